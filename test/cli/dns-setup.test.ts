@@ -250,9 +250,9 @@ describe("dns install --yes", () => {
   });
   it("stops the link's unit before removing its files", () => {
     const link = setupOf({ way: "link" }, AT).files;
-    const m = machine(Object.fromEntries(link.map((one) => [one.file, one.text])));
+    const m = machine(Object.fromEntries(link.map((entry) => [entry.file, entry.text])));
     const [found] = oursAmong(m, placesOf("cluster.local"));
-    const gone = link.map((one) => `removed ${one.file}`);
+    const gone = link.map((entry) => `removed ${entry.file}`);
     expect(remove(m, found as ResolverRemoval, "")).toEqual([
       "ran systemctl stop mockube-dns.service",
       ...gone,

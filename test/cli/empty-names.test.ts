@@ -21,17 +21,17 @@ afterAll(async () => {
 
 const withSubcommands = (command: Command, above: string[] = []): [string, Command][] => {
   const words = [...above, command.name()];
-  return [[words.join(" "), command], ...command.commands.flatMap((one) => withSubcommands(one, words))];
+  return [[words.join(" "), command], ...command.commands.flatMap((subcommand) => withSubcommands(subcommand, words))];
 };
 const ALL = (await commandsFor()).flatMap((command) => withSubcommands(command));
 
 /** `isDry`: the command's action is replaced, so that nothing happens if its arguments are accepted. */
 async function run([first, ...rest]: string[], isDry = false) {
   const [command] = await commandsFor(first);
-  for (const [, one] of withSubcommands(command)) {
-    one.exitOverride();
-    if (isDry && one.commands.length === 0) one.action(() => {});
-    if (isDry) for (const option of one.options) option.makeOptionMandatory(false);
+  for (const [, subcommand] of withSubcommands(command)) {
+    subcommand.exitOverride();
+    if (isDry && subcommand.commands.length === 0) subcommand.action(() => {});
+    if (isDry) for (const option of subcommand.options) option.makeOptionMandatory(false);
   }
   await command.parseAsync(rest, { from: "user" });
 }
@@ -44,7 +44,7 @@ describe("an empty argument", () => {
         .filter((argument) => argument.name() !== "command" && !argument.argChoices)
         .map(
           (argument) =>
-            [words, argument.name(), required(command).map((one) => (one === argument ? "" : "x"))] as const,
+            [words, argument.name(), required(command).map((other) => (other === argument ? "" : "x"))] as const,
         ),
     ),
   )("is refused by `%s` as <%s>", async (words, name, args) => {

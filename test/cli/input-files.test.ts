@@ -118,7 +118,7 @@ describe("a repeated file option", () => {
     const [command] = await commandsFor(name);
     const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
     try {
-      (command.commands.find((one) => one.name() === subcommand) ?? command).parseOptions([
+      (command.commands.find((candidate) => candidate.name() === subcommand) ?? command).parseOptions([
         flag,
         "a",
         flag,

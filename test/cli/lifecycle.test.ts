@@ -100,7 +100,7 @@ describe("a cluster in the background", () => {
     const both = await Promise.all([1, 2].map(() => cli(...UP, "--detach")));
     const { pid = 0, log = "" } = await status();
     started.push(pid);
-    const [winner, loser] = both.sort((one, other) => Number(one.code) - Number(other.code));
+    const [winner, loser] = both.sort((first, other) => Number(first.code) - Number(other.code));
     expect(winner).toMatchObject({ code: 0, stdout: expect.stringContaining(`${pid}, stop it with: mockube down\n`) });
     expect(loser).toMatchObject({ code: 1, stderr: expect.stringContaining(`another mockube (process ${pid})`) });
     expect(fs.readFileSync(log, "utf8")).not.toContain("in use");

@@ -62,8 +62,8 @@ describe("mockube requests", () => {
       [event({ verb: "watch" })],
     ],
   ])("%s", (_name, flags, wanted, others) => {
-    expect(wanted.filter((one) => !isWanted(one, flags))).toEqual([]);
-    expect(others.filter((one) => isWanted(one, flags))).toEqual([]);
+    expect(wanted.filter((event) => !isWanted(event, flags))).toEqual([]);
+    expect(others.filter((event) => isWanted(event, flags))).toEqual([]);
   });
 
   it("prints one line per request, followed by its error and body", () => {

@@ -19,7 +19,7 @@ let clusters: Wired[];
 beforeAll(async () => {
   clusters = await Promise.all(VERSIONS.map((kubernetesVersion) => wire({ kubernetesVersion, nodes: 1 })));
 });
-afterAll(() => Promise.all(clusters.map((one) => one.stop())));
+afterAll(() => Promise.all(clusters.map((cluster) => cluster.stop())));
 
 /** The results from 1.33 to 1.36. */
 const inEach = <T>(ask: (wired: Wired) => Promise<T>): Promise<T[]> => Promise.all(clusters.map(ask));
@@ -241,8 +241,8 @@ describe("controllers of an older version", () => {
       await cluster.apply(deployment("web"));
       const { status } = await cluster.wait("deployment/web", "ready");
       await cluster.settle();
-      const [one] = await cluster.list("pods", { labels: { name: "web" } });
-      return [one.status?.observedGeneration, status?.terminatingReplicas].join();
+      const [pod] = await cluster.list("pods", { labels: { name: "web" } });
+      return [pod.status?.observedGeneration, status?.terminatingReplicas].join();
     });
     expect(written).toEqual([",", "1,", "1,0", "1,0"]);
   });

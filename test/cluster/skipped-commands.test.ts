@@ -33,7 +33,7 @@ it("reports skipped commands, also in a fork and after a restart", async () => {
   await first.apply(pod("probed", PROBED, "Always"));
   await first.apply(pod("web", { image: "nginx" }, "Always"));
   await first.wait("job/dump", (job) => job?.status?.succeeded === 1);
-  await first.wait("pod/install", (one) => one?.status?.phase === "Succeeded");
+  await first.wait("pod/install", (pod) => pod?.status?.phase === "Succeeded");
   for (const name of ["shop", "probed", "web"]) await first.wait(`pod/${name}`, "ready");
   // commands run through exec are not reported
   expect((await first.exec("pod/web", ["openssl"])).code).toBe(127);
@@ -65,7 +65,7 @@ it("fails unsimulated commands in strict mode", async () => {
     shop: { image: "example.com/shop" },
   })) {
     await cluster.apply(pod(name, container));
-    const failed = await cluster.wait(`pod/${name}`, (one) => one?.status?.phase === "Failed");
+    const failed = await cluster.wait(`pod/${name}`, (pod) => pod?.status?.phase === "Failed");
     expect(failed?.status?.containerStatuses?.[0].state?.terminated?.exitCode).toBe(127);
     expect(await cluster.logs(`pod/${name}`)).toContain("not simulated by mockube");
   }

@@ -32,11 +32,11 @@ describe("disk-backed volumes", () => {
   it("share owners and modes between containers", () => {
     const { state, start } = machine();
     const disks = new Disks(state, () => TIME);
-    const [one, other] = [start(undefined, {}, disks), start(WEB, {}, disks)];
-    one.write("/data/x", "1");
-    one.setOwner("/data/x", 1000, 1000);
+    const [first, other] = [start(undefined, {}, disks), start(WEB, {}, disks)];
+    first.write("/data/x", "1");
+    first.setOwner("/data/x", 1000, 1000);
     other.setMode("/data/x", 0o600);
-    expect(one.stat("/data/x")).toMatchObject({ uid: 1000, gid: 1000, mode: 0o600 });
+    expect(first.stat("/data/x")).toMatchObject({ uid: 1000, gid: 1000, mode: 0o600 });
   });
   it("keep owners and modes over restarts and copies of the state folder", () => {
     const { start, folder, state } = machine();

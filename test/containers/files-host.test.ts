@@ -88,15 +88,15 @@ describe.each(Object.entries(HOSTS))("a volume on %s", (_, host) => {
     };
     const anyPath = (): string => `/data/${pick(names)}${pick(["", `/${pick(names)}`])}`;
     for (let step = 0; step <= 500; step++) {
-      const [one, other] = [anyPath(), anyPath()];
+      const [first, other] = [anyPath(), anyPath()];
       const change = pick<(view: ProcessFiles) => void>([
-        (view) => view.write(one, String(step)),
-        (view) => view.makeFolder(one),
-        (view) => view.rename(one, other),
-        (view) => view.join(one, other),
-        (view) => view.remove(one),
-        (view) => view.removeFolder(one),
-        (view) => view.setMode(one, step % 0o1000),
+        (view) => view.write(first, String(step)),
+        (view) => view.makeFolder(first),
+        (view) => view.rename(first, other),
+        (view) => view.join(first, other),
+        (view) => view.remove(first),
+        (view) => view.removeFolder(first),
+        (view) => view.setMode(first, step % 0o1000),
       ]);
       const [actual, expected] = [files, reference].map((view) => {
         try {

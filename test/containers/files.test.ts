@@ -10,9 +10,9 @@ const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 describe("container file system", () => {
   it("writes into its own copy of the image's files", () => {
     const layer = folder({ etc: folder({ motd: file("hello\n") }) });
-    const [one, other] = [boot({ layer }).files, boot({ layer }).files];
-    one.write("/etc/motd", "you\n", { append: true });
-    expect([text(one.read("/etc/motd")), text(other.read("/etc/motd"))]).toEqual(["hello\nyou\n", "hello\n"]);
+    const [first, other] = [boot({ layer }).files, boot({ layer }).files];
+    first.write("/etc/motd", "you\n", { append: true });
+    expect([text(first.read("/etc/motd")), text(other.read("/etc/motd"))]).toEqual(["hello\nyou\n", "hello\n"]);
   });
   it("resolves symlinks within the root and detects loops", () => {
     const { files } = boot({

@@ -15,7 +15,7 @@ afterEach(() => rmSync(state, { recursive: true, force: true }));
 function node() {
   const { start } = cluster(state);
   const first = (): readonly FirstFile[] => [
-    ...["bin", "srv", "proc", "proc/1", "proc/221"].map((one) => ({ path: one, mode: 0o755 })),
+    ...["bin", "srv", "proc", "proc/1", "proc/221"].map((folder) => ({ path: folder, mode: 0o755 })),
     { path: "proc/1/comm", mode: 0o444, content: "systemd\n" },
     { path: "proc/221/comm", mode: 0o444, content: "kubelet\n" },
   ];
@@ -63,7 +63,7 @@ describe("mounts inside containers", () => {
         "mkdir /data/a && mount -t tmpfs mine /data/a && echo one > /data/a/file && mv /data/a/file /data/a/x && mv /data/a/x /data/a/file",
       ),
     ).toEqual(["", 0]);
-    for (const one of [master, slave]) expect(await one("cat /data/a/file")).toEqual(["one\n", 0]);
+    for (const shell of [master, slave]) expect(await shell("cat /data/a/file")).toEqual(["one\n", 0]);
     expect(await alone("cat /data/a/file")).toEqual([MISSING, 1]);
     // a new container sees existing mounts
     expect(await run()("cat /data/a/file")).toEqual(["one\n", 0]);

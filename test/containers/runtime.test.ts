@@ -59,22 +59,22 @@ describe("container runtime", () => {
   it("shares a process namespace between containers", async () => {
     const { start } = cluster();
     const share = (isPod: boolean) => ({ command: ["sleep", "9"], processes: { name: `${isPod}`, isPod } });
-    const [one, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
+    const [first, other, debugged] = [share(true), share(true), share(false)].map((config) => start(config).container);
     const debugger_ = start({ ...share(false), command: ["sleep", "8"] }).container;
-    const ps = async (container: typeof one) =>
+    const ps = async (container: typeof first) =>
       (await execute(container, ["ps"])).out
         .split("\n")
         .flatMap((line) => /^ *(\d+) \w+ +\S+ (?!ps)(.*)$/.exec(line)?.slice(1).join(" ") ?? []);
-    expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9", "3 sleep 9"]);
+    expect(await ps(first)).toEqual(["1 /pause", "2 sleep 9", "3 sleep 9"]);
     expect(await ps(debugger_)).toEqual(["1 sleep 9", "2 sleep 8"]);
     expect(await ps(debugged)).toEqual(["1 sleep 9", "2 sleep 8"]);
     await execute(debugged, ["sh", "-c", "echo here > /tmp/x"]);
     expect(
       (await execute(debugger_, ["sh", "-c", "cd /proc/1/root && cat tmp/x; cd /proc/2/root && ls tmp"])).out,
     ).toBe("here\n");
-    await execute(one, ["kill", "3"]);
+    await execute(first, ["kill", "3"]);
     expect(await other.exited).toBe(143);
-    expect(await ps(one)).toEqual(["1 /pause", "2 sleep 9"]);
+    expect(await ps(first)).toEqual(["1 /pause", "2 sleep 9"]);
     debugger_.kill();
     expect(await ps(debugged)).toEqual(["1 sleep 9"]);
   });

@@ -31,7 +31,7 @@ describe("the command reference", () => {
     expect(examples.length).toBeGreaterThan(commands.length);
     for (const example of new Set(examples)) {
       const [own] = example.split(/ (?:--|&&|\|) |\)/);
-      const command = commands.findLast((one) => `${own} `.startsWith(`${fullName(one)} `))!;
+      const command = commands.findLast((candidate) => `${own} `.startsWith(`${fullName(candidate)} `))!;
       const flags = command.options.flatMap(({ short, long }) => [short, long]);
       expect(flags, example).toEqual(expect.arrayContaining(own.match(/(?<= )--?[a-z][\w-]*/g) ?? []));
     }

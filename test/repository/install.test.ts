@@ -38,8 +38,8 @@ function fits(version: string, range: string): boolean {
       .replace(/([<>=^~])\s+/g, "$1")
       .trim()
       .split(/\s+/)
-      .every((one) => {
-        const [, operator = "", wanted = ""] = /^([<>=^~]*)(.*)$/.exec(one) ?? [];
+      .every((comparator) => {
+        const [, operator = "", wanted = ""] = /^([<>=^~]*)(.*)$/.exec(comparator) ?? [];
         const order = compare(own, numbers(wanted));
         if (wanted === "*" || wanted === "") return true;
         if (operator === ">=") return order >= 0;

@@ -16,7 +16,7 @@ if (process.argv.includes("--list-tests")) {
   console.log("The following spec names can be used:\\n" + names.map((name, i) => "    ../a/b.go:" + i + ": " + name + "\\n").join(""));
   process.exit(0);
 }
-const [name, ...more] = names.filter((one) => new RegExp(flag("--ginkgo.focus")).test(one));
+const [name, ...more] = names.filter((spec) => new RegExp(flag("--ginkgo.focus")).test(spec));
 if (name === undefined || more.length > 0) process.exit(9);
 const isWrong = name.includes("wrong");
 if (name.includes("other")) console.log("  [SKIPPED] needs a cloud\\nRan 0 of 5 Specs\\nSUCCESS! -- 0 Passed | 0 Failed | 0 Pending | 5 Skipped");

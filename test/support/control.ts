@@ -13,7 +13,7 @@ export class Control {
     if (token) this.#metadata.set("authorization", `Bearer ${token}`);
   }
   #types(name: string) {
-    const method = ControlService.methods.find((one) => one.name === name);
+    const method = ControlService.methods.find((candidate) => candidate.name === name);
     if (!method) throw new Error(`no method ${name}`);
     const write = (fields: Doc) => Buffer.from(toBinary(method.input, fromJson(method.input, fields)));
     const readMessage = (bytes: Buffer) => toJson(method.output, fromBinary(method.output, bytes)) as Doc;

@@ -20,7 +20,9 @@ export class Etcd {
   }
   #types(method: string) {
     const [service, name] = method.split("/");
-    const found = rpc.services.find((one) => one.name === service)?.methods.find((one) => one.name === name);
+    const found = rpc.services
+      .find((candidate) => candidate.name === service)
+      ?.methods.find((candidate) => candidate.name === name);
     if (!found) throw new Error(`no method ${method}`);
     const write = (fields: object) => Buffer.from(toBinary(found.input, create(found.input, fields as never)));
     return [`/etcdserverpb.${method}`, write, (bytes: Buffer) => fromBinary(found.output, bytes) as Doc] as const;

@@ -72,7 +72,7 @@ export function issue(name: string, terms: Terms = {}, by?: KeyAndCert): KeyAndC
         ? []
         : [{ type: "2.5.29.19", critical: true, value: sequence(authority === false ? [] : [TRUE, ...path]) }]),
       ...(purposes.length
-        ? [{ type: "2.5.29.37", value: sequence(purposes.map((one) => oid(PURPOSES[one] as string))) }]
+        ? [{ type: "2.5.29.37", value: sequence(purposes.map((purpose) => oid(PURPOSES[purpose] as string))) }]
         : []),
       ...extensions,
     ],

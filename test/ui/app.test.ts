@@ -63,7 +63,7 @@ class FakeServer implements PageApi {
     }
     this.followers++;
     try {
-      yield JSON.stringify({ at: 0, scene: this.snapshot.map((one) => [summaryKey(one), one]), changes: [] });
+      yield JSON.stringify({ at: 0, scene: this.snapshot.map((object) => [summaryKey(object), object]), changes: [] });
       for (;;)
         yield await new Promise<string>((resolve, reject) => {
           this.#tell = resolve;
@@ -97,11 +97,11 @@ const open = (...snapshot: ObjectSummary[]): FakeServer => {
   return server;
 };
 const shown = (text: string | RegExp): Promise<void> => vi.waitFor(() => expect(readAloud(page)).toMatch(text), SOON);
-const one = <E extends HTMLElement>(selector: string): E => page.querySelector(selector) as E;
+const element = <E extends HTMLElement>(selector: string): E => page.querySelector(selector) as E;
 async function showView(name: string): Promise<void> {
   await shown("Workloads");
-  one(`#tab-${name}`).click();
-  await vi.waitFor(() => expect(one("#view").getAttribute("aria-labelledby")).toBe(`tab-${name}`), SOON);
+  element(`#tab-${name}`).click();
+  await vi.waitFor(() => expect(element("#view").getAttribute("aria-labelledby")).toBe(`tab-${name}`), SOON);
 }
 
 describe("the web UI", () => {
@@ -109,18 +109,18 @@ describe("the web UI", () => {
     open(pod("web"));
     await shown("Step 1 of 2");
     await shown("web ErrImagePull");
-    const [main, line, web] = [one("main"), one<HTMLInputElement>("[type=search]"), one(".slot-tile")];
+    const [main, line, web] = [element("main"), element<HTMLInputElement>("[type=search]"), element(".slot-tile")];
     line.value = "we";
     line.dispatchEvent(new Event("input"));
     web.focus();
     web.click();
     await shown("name: web");
     expect(readAloud(page)).not.toContain("managedFields");
-    expect(one("main")).toBe(main);
-    expect(one("[type=search]")).toBe(line);
+    expect(element("main")).toBe(main);
+    expect(element("[type=search]")).toBe(line);
     expect(line.value).toBe("we");
-    expect(document.activeElement).toBe(one("#details"));
-    one(".close").click();
+    expect(document.activeElement).toBe(element("#details"));
+    element(".close").click();
     await vi.waitFor(() => expect(page.querySelector(".details")).toBeNull(), SOON);
     expect(document.activeElement).toBe(web);
   });
@@ -150,7 +150,7 @@ describe("the web UI", () => {
     const lit = () =>
       [...new Set([...page.querySelectorAll("main .lit")].map((name) => name.getAttribute("data-choose")))].sort();
     expect(lit()).toEqual([]);
-    one(".volumes .name").click();
+    element(".volumes .name").click();
     await shown("Related objects\nUsed by\n- web Pod\n- a Node\nStores data in\n- pv-1 PV");
     expect(lit()).toEqual(["PersistentVolume//pv-1", "PersistentVolumeClaim/default/data", "Pod/default/web"]);
     await showView("nodes");
@@ -173,7 +173,7 @@ describe("the web UI", () => {
       },
     );
     await shown("pv-1 1Gi kept: its claim data is gone");
-    one(".close").click();
+    element(".close").click();
     await vi.waitFor(() => expect(lit()).toEqual([]), SOON);
   });
   it("shows the size of a volume whose name is generated, and says the name to screen readers", async () => {
@@ -186,7 +186,7 @@ describe("the web UI", () => {
     await showView("volumes");
     await shown(`data 10Gi · gp2 Bound ${volume}`);
     await showView("map");
-    const card = one(`.map [data-choose="PersistentVolume//${volume}"]`);
+    const card = element(`.map [data-choose="PersistentVolume//${volume}"]`);
     expect(readAloud(card)).toBe(`${volume}: 10Gi gp2`);
     expect(card.querySelector(".said")?.textContent).toBe(`${volume}: `);
     expect(card.title).toBe(volume);
@@ -230,20 +230,20 @@ describe("the web UI", () => {
     await shown("front Deployment");
     await server.tell({ at: 1000, key: summaryKey(front) });
     await shown("No pods.");
-    one<HTMLInputElement>(".time input").value = "0";
-    one(".time input").dispatchEvent(new Event("input"));
+    element<HTMLInputElement>(".time input").value = "0";
+    element(".time input").dispatchEvent(new Event("input"));
     await shown("front Deployment");
-    one(".time button").focus();
-    one(".time button").click();
+    element(".time button").focus();
+    element(".time button").click();
     await shown("● live");
-    expect(document.activeElement).toBe(one(".time input"));
+    expect(document.activeElement).toBe(element(".time input"));
   });
   it("shows the log of each container of a pod", async () => {
     const server = open({ ...pod("web"), containers: ["web", "proxy"] });
     await shown("web ErrImagePull");
-    one(".slot-tile").click();
+    element(".slot-tile").click();
     await shown("started web");
-    const select = one<HTMLSelectElement>(".choice select");
+    const select = element<HTMLSelectElement>(".choice select");
     select.value = "proxy";
     select.dispatchEvent(new Event("change", { bubbles: true }));
     await shown("started proxy");
@@ -257,7 +257,7 @@ describe("the web UI", () => {
     });
     await showView("workloads");
     await shown("web Ready");
-    one(".pod").click();
+    element(".pod").click();
     await shown(
       /Image\n*nginx:1.27\n*State● Running and ready\n*Restarts2\n*Ports80\/TCP, 53\/UDP\n*Nodea\n*Address10.244.0.2[\s\S]*started/,
     );
@@ -464,7 +464,7 @@ describe("untrusted text from objects and labs", () => {
     for (const button of page.querySelectorAll<HTMLElement>("[data-choose]")) button.click();
     await shown("It no longer exists.");
     await showView("map");
-    one(".view [data-choose]").click();
+    element(".view [data-choose]").click();
     await shown("name: web");
     const places = new Set(server.asked.map((path) => path.replace(/\?.*/, "")));
     expect([...places].sort()).toEqual([

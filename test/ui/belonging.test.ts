@@ -5,7 +5,7 @@ import { relatedTo } from "../../ui/model/related.js";
 import { relationsOf } from "../../ui/model/relations.js";
 import { volumesIn } from "../../ui/model/volumes.js";
 
-const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
 const claimKey = (name: string): string => keyOf("PersistentVolumeClaim", "default", name);
@@ -39,7 +39,7 @@ const slice = (of: string, ...pods: string[]): ObjectSummary => ({
   ...named(`${of}-x`),
   kind: "EndpointSlice",
   service: of,
-  answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: true })),
+  answers: pods.map((podName) => ({ address: "10.1.0.1", pod: podName, ready: true })),
 });
 const node = (name: string): ObjectSummary => ({ kind: "Node", namespace: "", name, ready: true });
 
@@ -129,7 +129,7 @@ describe("the search for related objects", () => {
   );
   const namesOf = (key: string): string =>
     [...relatedTo(snapshot, key)]
-      .map((one) => parseSummaryKey(one).name)
+      .map((relatedKey) => parseSummaryKey(relatedKey).name)
       .sort()
       .join(" ");
 
@@ -165,7 +165,10 @@ describe("the search for related objects", () => {
       policy,
       db,
       api,
-      ...[db, api].map((one) => ({ ...pod(`${one.name}-x`, "b", [], summaryKey(one)), labels: { app: one.name } })),
+      ...[db, api].map((workload) => ({
+        ...pod(`${workload.name}-x`, "b", [], summaryKey(workload)),
+        labels: { app: workload.name },
+      })),
     ),
   ]);
   it.each([
@@ -182,8 +185,8 @@ describe("the search for related objects", () => {
     ["a workload that a policy lets through", summaryKey(api), "manages api-x; runsOn b; leadsTo limit"],
     ["a policy", summaryKey(policy), "leadsTo b db db-x; usedBy api"],
   ])("groups them by relation for %s", (_, key, told) => {
-    const others = [...relatedTo(limited, key)].filter((one) => one !== key).sort();
-    const nameOf = (one: string): string => parseSummaryKey(one).name;
+    const others = [...relatedTo(limited, key)].filter((relatedKey) => relatedKey !== key).sort();
+    const nameOf = (relatedKey: string): string => parseSummaryKey(relatedKey).name;
     expect(
       relationsOf(limited, key, others)
         .map(([relation, keys]) => [relation, ...keys.map(nameOf).sort()].join(" "))

@@ -33,11 +33,11 @@ const service = (name: string, more: Partial<ServiceSummary>, ...pods: PodSummar
     ...named(`${name}-x`),
     kind: "EndpointSlice",
     service: name,
-    answers: pods.map((one) => ({
-      address: one.ip ?? "",
-      hostname: one.subdomain === name ? one.name : undefined,
-      pod: one.name,
-      ready: one.ready,
+    answers: pods.map((backend) => ({
+      address: backend.ip ?? "",
+      hostname: backend.subdomain === name ? backend.name : undefined,
+      pod: backend.name,
+      ready: backend.ready,
     })),
   },
 ];
@@ -86,7 +86,7 @@ beforeEach(() => {
 });
 
 function stateOf(all: readonly ObjectSummary[], key?: string): PageState {
-  const history = new ClusterHistory({ at: 0, scene: all.map((one) => [summaryKey(one), one]), changes: [] });
+  const history = new ClusterHistory({ at: 0, scene: all.map((object) => [summaryKey(object), object]), changes: [] });
   return { texts: en, history, namespace: "", reasonLog: [], details: key && { key } } as unknown as PageState;
 }
 const actions = { followLog: () => () => {} } as unknown as Actions;
@@ -96,18 +96,18 @@ function detailsOf(all: readonly ObjectSummary[], key: string): string {
   render(h(Details, { of: { key }, state: stateOf(all, key), actions }), page);
   return readAloud(page);
 }
-const one = <E extends HTMLElement>(selector: string): E => page.querySelector(selector) as E;
-const click = (selector: string) => act(() => one(selector).click());
+const element = <E extends HTMLElement>(selector: string): E => page.querySelector(selector) as E;
+const click = (selector: string) => act(() => element(selector).click());
 const card = (key: string): string =>
-  readAloud(one(`[data-choose="${key}"]`))
+  readAloud(element(`[data-choose="${key}"]`))
     .replace(/\s+/g, " ")
     .trim();
 const press = (key: string) =>
   act(() => void document.activeElement?.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true })));
 const searchFor = (query: string) =>
   act(() => {
-    one<HTMLInputElement>("[type=search]").value = query;
-    one("[type=search]").dispatchEvent(new Event("input"));
+    element<HTMLInputElement>("[type=search]").value = query;
+    element("[type=search]").dispatchEvent(new Event("input"));
   });
 /** The names of the objects in a view. */
 async function namesIn(view: string): Promise<string> {
@@ -122,7 +122,7 @@ describe("a Service on the map", () => {
     expect(card("Service/default/db")).toBe("db headless");
     expect(card("Service/default/front")).toBe("front 10.96.0.7 no pod ready");
     expect(card("Pod/default/db-0")).toContain("db-0.db.default.svc.cluster.local");
-    expect(one('[data-choose="Pod/default/web-5f7-cdkz9"] .pod-name').textContent).toBe("web-5f7-cdkz9");
+    expect(element('[data-choose="Pod/default/web-5f7-cdkz9"] .pod-name').textContent).toBe("web-5f7-cdkz9");
   });
   it("shows its selector and the matching labels only while it is selected", async () => {
     await draw(SHOP);
@@ -135,7 +135,7 @@ describe("a Service on the map", () => {
   it("shows the labels of collapsed pods", async () => {
     const pods = Array.from({ length: 20 }, (_, i) => pod(`web-${i}`, { labels: { app: "web" } }));
     await draw([...pods, ...service("web", { selector: { app: "web" } }, ...pods)], "Service/default/web");
-    expect(readAloud(one(".many"))).toContain("✓ app=web");
+    expect(readAloud(element(".many"))).toContain("✓ app=web");
   });
   it("shows which label differs when no pod matches", async () => {
     const all = [...SHOP, ...service("typo", { ip: "10.96.0.8", selector: { app: "web", tier: "fron", env: "prod" } })];
@@ -154,7 +154,7 @@ describe("a Service on the map", () => {
       );
     expect(stylesIn(".between")).toEqual(new Set(["solid", "silent", "allowed"]));
     expect(stylesIn(".legend")).toEqual(stylesIn(".between"));
-    expect(readAloud(one(".legend"))).toContain("headless Service");
+    expect(readAloud(element(".legend"))).toContain("headless Service");
   });
 });
 
@@ -180,7 +180,7 @@ describe("the details pane of a pod", () => {
 describe("the cluster panel", () => {
   it("switches tabs with the arrow keys", async () => {
     await draw(SHOP);
-    one("#tab-map").focus();
+    element("#tab-map").focus();
     for (const [key, view] of [
       ["ArrowRight", "workloads"],
       ["End", "events"],
@@ -188,8 +188,8 @@ describe("the cluster panel", () => {
       ["ArrowLeft", "events"],
     ] as const) {
       await press(key);
-      expect(document.activeElement).toBe(one('[aria-selected="true"]'));
-      expect(one("[role=tabpanel]").getAttribute("aria-labelledby")).toBe(`tab-${view}`);
+      expect(document.activeElement).toBe(element('[aria-selected="true"]'));
+      expect(element("[role=tabpanel]").getAttribute("aria-labelledby")).toBe(`tab-${view}`);
       expect(page.querySelectorAll(".map")).toHaveLength(view === "map" ? 1 : 0);
     }
   });
@@ -216,9 +216,9 @@ describe("the cluster panel", () => {
       pod("web", { namespace, ...(namespace === "shop" && { status: "ImagePullBackOff", ready: false }) }),
     );
     await draw(all);
-    expect(one(".faults strong").textContent).toBe("shop/web");
+    expect(element(".faults strong").textContent).toBe("shop/web");
     await click("[type=checkbox]");
-    expect(one(".land h3").textContent).toBe("shop");
+    expect(element(".land h3").textContent).toBe("shop");
     expect(detailsOf(all, "Pod/shop/web")).toContain("Pod · shop");
   });
   it("searches Events by object, reason and message", async () => {

@@ -9,7 +9,7 @@ import { barriersOn, useChromium } from "../support/chromium.js";
 import { WAIT_MS } from "../support/wait-for.js";
 
 /** What a browser may load before a lesson can begin. */
-const MOST_BYTES = 400_000;
+const MAX_BYTES = 400_000;
 /** Commands of a lesson wait for pods. */
 const PATIENCE = { timeout: WAIT_MS };
 
@@ -82,7 +82,7 @@ describe.runIf(CHROMIUM)("the deployment-or-statefulset lesson in a browser", ()
       ),
     ).toBe(true);
     expect(loaded).toBeGreaterThan(50_000);
-    expect(loaded).toBeLessThan(MOST_BYTES);
+    expect(loaded).toBeLessThan(MAX_BYTES);
   });
   it("starts exactly one new shell when the user types after an exit", async () => {
     let shells = 0;

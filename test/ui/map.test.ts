@@ -12,7 +12,7 @@ import { policiesIn } from "../../ui/model/policies.js";
 import { relatedTo } from "../../ui/model/related.js";
 import { viewModelOf } from "../../ui/model/view-model.js";
 
-const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;
 const named = (name: string) => ({ namespace: "default", name });
 const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
@@ -38,7 +38,7 @@ const service = (name: string, ...pods: string[]): ObjectSummary[] => [
     ...named(`${name}-x`),
     kind: "EndpointSlice",
     service: name,
-    answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: one !== "late" })),
+    answers: pods.map((podName) => ({ address: "10.1.0.1", pod: podName, ready: podName !== "late" })),
   },
 ];
 const SET: ObjectSummary = { ...named("db"), kind: "StatefulSet", wanted: 2, ready: 2, claims: ["data"] };
@@ -208,7 +208,7 @@ describe("the map of a namespace", () => {
         selector: { app: name },
       }),
     );
-    const routes = ["web", "api"].map((one) => ({ from: one, service: one }));
+    const routes = ["web", "api"].map((name) => ({ from: name, service: name }));
     const rest: ObjectSummary[] = [
       { ...named("door"), kind: "Ingress", routes },
       {
@@ -236,7 +236,7 @@ describe("the map of a namespace", () => {
       pod(`${name}-x`, { owner: `Deployment/default/${name}` }),
       ...service(name, `${name}-x`),
     ]);
-    const routes = ["a", "b"].map((one) => ({ from: one, service: one }));
+    const routes = ["a", "b"].map((name) => ({ from: name, service: name }));
     const sheets = sheetsOf([
       ...apps,
       { ...named("door"), kind: "Ingress", routes },

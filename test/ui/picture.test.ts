@@ -7,7 +7,7 @@ import { podAt, servicesOf } from "../../ui/model/services.js";
 import { groupsOf, waitingIn } from "../../ui/model/workloads.js";
 import { en } from "../../ui/texts/en.js";
 
-const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((one) => [summaryKey(one), one]));
+const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;
 
 const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
@@ -115,7 +115,7 @@ describe("the node and Service overview", () => {
       name: "n1",
       ready: true,
     });
-    expect(nodesOf(snapshot, everywhere).map(({ name, pods }) => `${name}: ${pods.map((one) => one.name)}`)).toEqual([
+    expect(nodesOf(snapshot, everywhere).map(({ name, pods }) => `${name}: ${pods.map((pod) => pod.name)}`)).toEqual([
       "n1: ",
       "n2: b",
       ": c",

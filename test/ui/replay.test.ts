@@ -20,7 +20,7 @@ const pod = (name: string, more: Partial<PodSummary> = {}): PodSummary => ({
   claims: [],
   ...more,
 });
-const at = (time: number, one: ObjectSummary): HistoryChange => ({ at: time, key: summaryKey(one), now: one });
+const at = (time: number, object: ObjectSummary): HistoryChange => ({ at: time, key: summaryKey(object), now: object });
 const everywhere = () => true;
 
 describe("the replay caption", () => {
@@ -29,7 +29,7 @@ describe("the replay caption", () => {
     ...named("web-x"),
     kind: "EndpointSlice",
     service: "web",
-    answers: pods.map((one) => ({ address: "10.1.0.1", pod: one, ready: true })),
+    answers: pods.map((podName) => ({ address: "10.1.0.1", pod: podName, ready: true })),
   });
   const event: ObjectSummary = {
     ...named("e"),
@@ -43,7 +43,7 @@ describe("the replay caption", () => {
   const start = [pod("a"), pod("b"), { ...set, ready: 2 }, slice("a", "b")] as const;
   const history = new ClusterHistory({
     at: 0,
-    scene: start.map((one) => [summaryKey(one), one]),
+    scene: start.map((object) => [summaryKey(object), object]),
     changes: [
       // a new IP address is not a visible change
       at(10, pod("a", { ip: "10.1.0.1" })),
@@ -127,7 +127,7 @@ describe("a replay", () => {
 
 describe("a wait reason in a replay", () => {
   const starting = pod("web", { ready: false, status: "ContainerCreating" });
-  const sceneWith = (one: PodSummary) => new Map<string, ObjectSummary>([[summaryKey(one), one]]);
+  const sceneWith = (pod: PodSummary) => new Map<string, ObjectSummary>([[summaryKey(pod), pod]]);
   const reason = (sentence: string) =>
     waitReason(
       { reasons: [{ about: { kind: "Pod", ...named("web") }, because: "it starts.", sentence, below: [] }], text: "" },

@@ -22,10 +22,10 @@ describe("RecentRequests", () => {
   it("keeps a long-running request in place, or appends it again if it was dropped", () => {
     const latest = new RecentRequests(2);
     const watch = event("watch", "ResponseStarted");
-    for (const one of [watch, event("a"), watch]) latest.add(one);
+    for (const entry of [watch, event("a"), watch]) latest.add(entry);
     expect([names(latest), latest.dropped]).toEqual(["watch a", 0]);
     const other = event("other", "ResponseStarted");
-    for (const one of [other, event("b"), event("c"), other]) latest.add(one);
+    for (const entry of [other, event("b"), event("c"), other]) latest.add(entry);
     expect([names(latest), latest.dropped]).toEqual(["c other", 4]);
   });
   it("keeps fewer requests when their objects are large", () => {

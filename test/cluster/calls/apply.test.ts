@@ -146,12 +146,12 @@ describe("cluster.apply", () => {
     ]);
   });
   it("creates a new object each time for generateName", async () => {
-    const [one, two] = await cluster.apply([
+    const [first, second] = await cluster.apply([
       config("x").replace("name: x", "generateName: run-"),
       config("x").replace("name: x", "generateName: run-"),
     ]);
-    expect(one.metadata.name).toMatch(/^run-\w{5}$/);
-    expect(two.metadata.name).not.toBe(one.metadata.name);
+    expect(first.metadata.name).toMatch(/^run-\w{5}$/);
+    expect(second.metadata.name).not.toBe(first.metadata.name);
   });
 });
 

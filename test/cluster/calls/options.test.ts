@@ -100,7 +100,7 @@ describe("option validation of cluster methods", () => {
   it("accepts a wait predicate that uses optional chaining", async () => {
     const found = await cluster.wait(
       "ns/default",
-      (one) => one?.status?.conditions?.some(() => true) ?? one.status?.phase === "Active",
+      (namespace) => namespace?.status?.conditions?.some(() => true) ?? namespace.status?.phase === "Active",
     );
     expect(found.metadata.name).toBe("default");
   });

@@ -197,7 +197,10 @@ describe("cluster.wait with a manual clock", () => {
 
 describe("wait conditions", () => {
   const judge = (kind: string, word: string, object: object): WaitVerdict =>
-    createWaitCheck(KINDS.find((one) => one.kind === kind)!, word)({ metadata: { generation: 2 }, ...object });
+    createWaitCheck(
+      KINDS.find((candidate) => candidate.kind === kind)!,
+      word,
+    )({ metadata: { generation: 2 }, ...object });
   const rolled = {
     observedGeneration: 2,
     replicas: 2,

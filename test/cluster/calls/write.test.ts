@@ -36,7 +36,8 @@ const configMap = (name: string, metadata: object = {}) => ({
   kind: "ConfigMap",
   metadata: { name, ...metadata },
 });
-const names = (objects: readonly { metadata: { name: string } }[]): string[] => objects.map((one) => one.metadata.name);
+const names = (objects: readonly { metadata: { name: string } }[]): string[] =>
+  objects.map((object) => object.metadata.name);
 
 let origin: Cluster;
 let cluster: Cluster;

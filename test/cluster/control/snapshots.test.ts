@@ -98,7 +98,7 @@ describe.each<[string, () => ClusterOptions]>([
       "POST /mockube/snapshots/restore?name=c",
       "DELETE /mockube/snapshots?name=c",
     ];
-    const answers = await Promise.all(all.map((one) => ask(wired, ...(one.split(" ") as [string, string]))));
+    const answers = await Promise.all(all.map((request) => ask(wired, ...(request.split(" ") as [string, string]))));
     expect(answers.map(({ name }) => name)).toEqual(["c", "c", "c", "c"]);
     await wired.cluster.apply(
       "{ apiVersion: apps/v1, kind: Deployment, metadata: { name: two }, spec: { replicas: 2, selector: { matchLabels: { a: b } }, template: { metadata: { labels: { a: b } }, spec: { containers: [{ name: c, image: nginx }] } } } }",

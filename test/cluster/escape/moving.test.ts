@@ -24,8 +24,8 @@ describe("a mounted folder that another pod replaces with a symlink", () => {
     ["a hostPath", "node", NODE, {}, [{ name: "v", hostPath: { path: "/srv/x/outside" } }]],
   ])("does not expose host files on %s", async (_, name, whole, part, volumes) => {
     if (name === "claim") await m.create("persistentvolumeclaims", claim("data", { storageClassName: "standard" }));
-    const [one, other] = [`${name}-all`, `${name}-part`];
-    await m.createPod(one, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/all" }] }], volumes: whole });
+    const [first, other] = [`${name}-all`, `${name}-part`];
+    await m.createPod(first, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/all" }] }], volumes: whole });
     await m.createPod(other, { containers: [{ volumeMounts: [{ name: "v", mountPath: "/part", ...part }] }], volumes });
     const open = exec(m.cluster, other, [
       "sh",
@@ -38,12 +38,12 @@ describe("a mounted folder that another pod replaces with a symlink", () => {
       name === "claim"
         ? await m.folderOf("data")
         : join(m.state, "nodes", readdirSync(join(m.state, "nodes")).filter((n) => !n.startsWith("."))[0], "srv");
-    expect(await m.run(one, `mv /all/x /all/y; ln -s ${dirname(m.outside)} /all/x`)).toEqual({ text: "", code: 0 });
+    expect(await m.run(first, `mv /all/x /all/y; ln -s ${dirname(m.outside)} /all/x`)).toEqual({ text: "", code: 0 });
     expect(readFileSync(join(folder, "x", "outside", "diary"), "utf8")).toContain(PRIVATE);
 
     open.type("\n");
     expect(await open.ended).toEqual({ text: "open\nmine\nmine\n", code: 0 });
-    expect(await m.run(one, "cat /all/y/outside/new")).toEqual({ text: "mine\n", code: 0 });
+    expect(await m.run(first, "cat /all/y/outside/new")).toEqual({ text: "mine\n", code: 0 });
     const scripts = [...Object.values(READS), ...Object.values(WRITES)].map(
       (script) => `rm -rf /tmp/try; mkdir /tmp/try; (cd /tmp/try; T=/part; ${script})`,
     );
@@ -79,7 +79,7 @@ describe("volume cleanup", () => {
     const names = [body.metadata.uid, basename(folder), body.spec.nodeName];
     const left = (): string[] =>
       ["pods", "volumes", "nodes"].flatMap((group) =>
-        readdirSync(join(m.state, group)).filter((name) => names.some((one) => name.includes(one))),
+        readdirSync(join(m.state, group)).filter((name) => names.some((part) => name.includes(part))),
       );
     await until(left, ({ length }) => length === 1);
     expect(left()).toEqual([`${basename(folder)}-moved`]);

@@ -84,5 +84,5 @@ it("hides the host's environment and processes", async () => {
   );
   expect(code).toBe(0);
   expect(text).toContain("KUBERNETES_SERVICE_HOST");
-  for (const one of [MARK, process.execPath, process.cwd(), `${process.pid}`]) expect(text).not.toContain(one);
+  for (const secret of [MARK, process.execPath, process.cwd(), `${process.pid}`]) expect(text).not.toContain(secret);
 });

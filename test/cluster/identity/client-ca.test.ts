@@ -8,13 +8,17 @@ import { authority } from "../../support/pki.js";
 const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-clientca-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 const file = path.join(folder, "ca.crt");
-const [own, one, two] = ["own", "one", "two"].map((name) => authority(`CN=${name}`).cert) as [string, string, string];
+const [own, firstCa, secondCa] = ["own", "one", "two"].map((name) => authority(`CN=${name}`).cert) as [
+  string,
+  string,
+  string,
+];
 
 describe("client CA provider", () => {
   it("combines the cluster CA with the file, and reloads valid changes", () => {
     let now = 0;
     const errors: string[] = [];
-    writeFileSync(file, one);
+    writeFileSync(file, firstCa);
     const authorities = createClientCaProvider(
       own,
       file,
@@ -27,7 +31,7 @@ describe("client CA provider", () => {
     };
     const first = authorities();
     expect([count(), authorities() === first]).toEqual([2, true]);
-    writeFileSync(file, one + two);
+    writeFileSync(file, firstCa + secondCa);
     expect([authorities() === first, count()]).toEqual([true, 3]);
     writeFileSync(file, "nothing");
     expect([count(), count(), errors]).toEqual([
@@ -37,13 +41,13 @@ describe("client CA provider", () => {
     ]);
     rmSync(file);
     expect([count(), errors.length]).toEqual([3, 2]);
-    writeFileSync(file, two);
+    writeFileSync(file, secondCa);
     expect([count(), authorities().pem.match(/BEGIN/g)?.length]).toEqual([2, 2]);
   });
 
   it.each([
     ["no certificate", "nothing", "data does not contain any valid RSA or ECDSA certificates"],
-    ["a truncated certificate", one.replace(/\n.*\n-----END/, "\n-----END"), "contains no client CA certificates"],
+    ["a truncated certificate", firstCa.replace(/\n.*\n-----END/, "\n-----END"), "contains no client CA certificates"],
   ])("throws if the file contains %s", (_, text, message) => {
     writeFileSync(file, text);
     expect(() => createClientCaProvider(own, file, () => {})).toThrow(message);

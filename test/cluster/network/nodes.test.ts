@@ -76,7 +76,7 @@ describe("kubelet API through nodes/proxy", () => {
     });
     expect(body.items[0].metadata.annotations).toMatchObject({ "kubernetes.io/config.source": "api" });
     const running = (await ask("/runningpods/")).body;
-    expect(running.items.map((one: { spec: object }) => one.spec)).toContainEqual({
+    expect(running.items.map((pod: { spec: object }) => pod.spec)).toContainEqual({
       containers: [{ name: "web", image: "nginx", resources: {} }],
     });
   });
@@ -90,7 +90,7 @@ describe("kubelet API through nodes/proxy", () => {
 
   it("reports the same usage in /stats/summary and the metrics endpoints", async () => {
     const { body } = await ask("/stats/summary");
-    const web = body.pods.find((one: { podRef: { name: string } }) => one.podRef.name === "web");
+    const web = body.pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "web");
     expect(web).toMatchObject({
       cpu: { usageNanoCores: 500_000_000 },
       memory: { workingSetBytes: 33_554_432 },
@@ -122,7 +122,7 @@ describe("kubelet API through nodes/proxy", () => {
       "head -c 3000 /dev/zero > /cache/file; head -c 50000 /dev/zero > /tmp/file; echo line > /proc/1/fd/1",
     ]);
     const { node, pods } = (await ask("/stats/summary")).body;
-    const own = pods.find((one: { podRef: { name: string } }) => one.podRef.name === "writer");
+    const own = pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "writer");
     const [{ rootfs, logs }] = own.containers;
     expect(own.volume).toMatchObject([{ name: "cache", usedBytes: 3000 }]);
     expect([rootfs.usedBytes >= 50_000, logs.usedBytes > 0]).toEqual([true, true]);
@@ -162,7 +162,7 @@ describe("kubelet API through nodes/proxy", () => {
     await cluster.wait("pod/full", "ready");
     await cluster.exec("pod/full", ["sh", "-c", "head -c 1000 /dev/zero > /data/file"]);
     const { pods } = (await ask("/stats/summary")).body;
-    const { volume } = pods.find((one: { podRef: { name: string } }) => one.podRef.name === "full");
+    const { volume } = pods.find((pod: { podRef: { name: string } }) => pod.podRef.name === "full");
     expect(volume).toMatchObject([
       { name: "disk", pvcRef: { name: "data", namespace: "default" }, capacityBytes: 1_048_576 },
     ]);
@@ -228,7 +228,10 @@ describe("services/proxy with a scheme", () => {
     ["https:talker:secure", '<a href="/api/v1/namespaces/default/services/https:talker:secure/proxy/there">x</a>'],
   ])("proxies to %s and rewrites links", async (name, page) => {
     const { cluster, api } = wired;
-    const env = ["SERVE_PORT_80", "SERVE_TLS_PORT_443"].map((one) => ({ name: one, value: '<a href="/there">x</a>' }));
+    const env = ["SERVE_PORT_80", "SERVE_TLS_PORT_443"].map((variable) => ({
+      name: variable,
+      value: '<a href="/there">x</a>',
+    }));
     const spec = {
       containers: [{ name: "main", image: "registry.k8s.io/e2e-test-images/agnhost:2.53", args: ["porter"], env }],
     };

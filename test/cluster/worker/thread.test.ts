@@ -131,7 +131,7 @@ describe("a cluster in a thread", () => {
     const begun = fork.fork();
     await fork.stop();
     await Promise.allSettled([begun]);
-    for (const one of [inner, fork]) await expect(one.list("pods")).rejects.toThrow("this cluster has stopped");
+    for (const stopped of [inner, fork]) await expect(stopped.list("pods")).rejects.toThrow("this cluster has stopped");
     await expect(fork.fork()).rejects.toThrow("this cluster has stopped");
     const last = await cluster.fork();
     await Promise.all([cluster.stop(), cluster.stop()]);

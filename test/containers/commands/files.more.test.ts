@@ -120,15 +120,15 @@ describe("file utilities", () => {
   });
   it("mktemp makes a file that only its owner reads", async () => {
     const { run, files } = boot();
-    const [one, other] = [
+    const [first, other] = [
       (await run(["mktemp"])).out.trim(),
       (await run(["mktemp", "-d", "/tmp/x.XXXXXX"])).out.trim(),
     ];
-    expect([one, other]).toEqual([
+    expect([first, other]).toEqual([
       expect.stringMatching(/^\/tmp\/tmp\.\w{6}$/),
       expect.stringMatching(/^\/tmp\/x\.\w{6}$/),
     ]);
-    expect([files.stat(one).mode, files.stat(other).mode]).toEqual([0o600, 0o700]);
+    expect([files.stat(first).mode, files.stat(other).mode]).toEqual([0o600, 0o700]);
     expect((await run(["mktemp", "/tmp/x"])).code).toBe(1);
   });
   it("base64 and gzip work on streams of any length", async () => {

@@ -94,13 +94,13 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
   it("kill, killall and pidof find and signal other processes", async () => {
     const { start, run, kernel } = boot();
     start(["sleep", "1000"], NULL, NULL, NULL);
-    const [one, other] = [start(["sleep", "1"], NULL, NULL, NULL), start(["nc", "-l", "-p", "80"], NULL, NULL, NULL)];
+    const [first, other] = [start(["sleep", "1"], NULL, NULL, NULL), start(["nc", "-l", "-p", "80"], NULL, NULL, NULL)];
     await kernel.rest();
     expect((await run(["pidof", "sleep"])).out).toBe("2 1\n");
     expect((await run(["kill", "-0", "2"])).code).toBe(0);
     expect((await run(["kill", "-9", "2"])).code).toBe(0);
     expect((await run(["killall", "nc"])).code).toBe(0);
-    expect(await Promise.all([one.exited, other.exited])).toEqual([137, 143]);
+    expect(await Promise.all([first.exited, other.exited])).toEqual([137, 143]);
     // PID 1 ignores signals without a handler
     await run(["kill", "1"]);
     expect(kernel.processes()).toHaveLength(1);

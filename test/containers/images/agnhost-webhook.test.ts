@@ -23,7 +23,7 @@ const asked = (more: Partial<AdmissionRequest>, resource = "pods", group = ""): 
 });
 const pod = (name: string, containers: readonly string[], labels = {}) => ({
   metadata: { name, labels },
-  spec: { containers: containers.map((one) => ({ name: one })) },
+  spec: { containers: containers.map((container) => ({ name: container })) },
 });
 
 describe("agnhost as a webhook", () => {

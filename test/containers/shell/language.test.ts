@@ -8,8 +8,8 @@ function casesOf(shell: string): readonly { readonly script: string; readonly ou
   return text
     .split(/^=== .*\n/m)
     .slice(1)
-    .map((one) => {
-      const [, script, code, isOpen, out] = /^(.*?)\n--- (\d+)( without newline)?\n(.*)$/s.exec(one) ?? [];
+    .map((section) => {
+      const [, script, code, isOpen, out] = /^(.*?)\n--- (\d+)( without newline)?\n(.*)$/s.exec(section) ?? [];
       return { script, code: Number(code), out: isOpen ? out.slice(0, -1) : out };
     });
 }

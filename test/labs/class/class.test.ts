@@ -31,7 +31,7 @@ const at = (link: string): PageApi => {
   const [base, token] = link.split("/#") as [string, string];
   return createPageApi(token, base);
 };
-const learner = (name: string) => opened.learners.find((one) => one.name === name) ?? opened.learners[0];
+const learner = (name: string) => opened.learners.find((candidate) => candidate.name === name) ?? opened.learners[0];
 const kubeconfigOf = (of: string, id: string): string => path.join(of, "kubeconfigs", id);
 const board = async (): Promise<Board["learners"]> => (await at(opened.link).ask<Board>("/board")).learners;
 

@@ -118,7 +118,7 @@ describeSandboxed("a learner's kubectl", () => {
   it("runs at mockube's priority when it is alone, so that other programs cannot starve it", async () => {
     const proxy = await start("proxy --port=0 --api-prefix=/alone/");
     await speaks(proxy);
-    const pid = left().find((one) => readFileSync(`/proc/${one}/cmdline`, "utf8").includes("/alone/"));
+    const pid = left().find((candidate) => readFileSync(`/proc/${candidate}/cmdline`, "utf8").includes("/alone/"));
     const [nice, autogroup] = [getPriority(Number(pid)), `/proc/${pid}/autogroup`];
     const session = existsSync(autogroup) ? readFileSync(autogroup, "utf8") : "";
     proxy.signal("SIGTERM");

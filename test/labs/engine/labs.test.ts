@@ -207,7 +207,7 @@ describe("the `get` of a check", () => {
       await whyOf(session, { check: { name: "ready", get: got }, found: "" });
     expect(asked).toEqual(
       ["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map(
-        (one) => `/mockube/why?object=${one}&language=ko`,
+        (query) => `/mockube/why?object=${query}&language=ko`,
       ),
     );
   });

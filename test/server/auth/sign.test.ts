@@ -82,7 +82,7 @@ describe("signed certificate contents", () => {
   /** A random subject, and the values of each attribute type that Go would parse from it. */
   function anySubject() {
     const seen = new Map<string, string[]>();
-    const one = (): Buffer => {
+    const randomAttribute = (): Buffer => {
       const [kind, type, text] = [
         pick([O, O, O, CN, "2.5.4.11", "1.2.3", "2.5.4.100"]),
         pick(Object.keys(STRING_TYPES) as StringType[]),
@@ -93,7 +93,7 @@ describe("signed certificate contents", () => {
       return attribute(kind, stringValue(type, written));
     };
     // one attribute per RDN, because DER sorts the members of a set
-    return { rdns: Array.from({ length: Math.floor(random() * 5) }, () => [one()]), seen };
+    return { rdns: Array.from({ length: Math.floor(random() * 5) }, () => [randomAttribute()]), seen };
   }
 
   it("keeps the validated subject for 100 random subjects of all ASN.1 string types", async () => {

@@ -38,7 +38,7 @@ describe("resource names in faults and request filters", () => {
   ])("resolves %s to the matching resources", (word, fits, others) => {
     expect(() => checkResource(word, kinds)).not.toThrow();
     const test = compileResourceMatcher(word, kinds);
-    expect([fits.filter((one) => !test(one)), others.filter(test)]).toEqual([[], []]);
+    expect([fits.filter((resource) => !test(resource)), others.filter(test)]).toEqual([[], []]);
   });
 
   it("follows kinds that are added or removed later", () => {

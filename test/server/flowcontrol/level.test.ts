@@ -22,18 +22,18 @@ describe("flow control: queues", () => {
   /** One seat, and queues that no two of the flows share. */
   function level(limit = 1) {
     const clock = manualClock(0);
-    const one = new PriorityLevel("some", clock, () => {});
+    const priorityLevel = new PriorityLevel("some", clock, () => {});
     const queuing = { queues: 64, handSize: 1, queueLengthLimit: 20 };
-    one.configure({ type: "Limited", limited: { limitResponse: { type: "Queue", queuing } } }, limit);
-    return { clock, one };
+    priorityLevel.configure({ type: "Limited", limited: { limitResponse: { type: "Queue", queuing } } }, limit);
+    return { clock, priorityLevel };
   }
 
   it("queues fairly between a light flow and a heavy flow", async () => {
-    const { clock, one } = level();
+    const { clock, priorityLevel } = level();
     const served: string[] = [];
     const seats: FlowSeat[] = [];
     const take = (distinguisher: string): void => {
-      void one.take(flow(distinguisher), 60_000).then((seat) => {
+      void priorityLevel.take(flow(distinguisher), 60_000).then((seat) => {
         served.push(distinguisher);
         seats.push(seat);
       });
@@ -43,21 +43,21 @@ describe("flow control: queues", () => {
     for (let i = 0; i < 12; i++) {
       await settled();
       clock.advance(100);
-      one.leave(seats.shift() as FlowSeat);
+      priorityLevel.leave(seats.shift() as FlowSeat);
     }
     expect(served).toHaveLength(12);
     expect(served.slice(0, 5).filter((flow) => flow === "little")).toHaveLength(2);
-    expect(one.isIdle).toBe(true);
+    expect(priorityLevel.isIdle).toBe(true);
   });
 
   it("rejects a request at its wait limit, and raises Retry-After as rejections grow", async () => {
-    const { clock, one } = level(0);
-    const refused = one.take(flow("a"), 15_000).catch((error: unknown) => error);
+    const { clock, priorityLevel } = level(0);
+    const refused = priorityLevel.take(flow("a"), 15_000).catch((error: unknown) => error);
     clock.advance(14_999);
-    expect(one.counts.waiting).toBe(1);
+    expect(priorityLevel.counts.waiting).toBe(1);
     clock.advance(1);
     expect(await refused).toBeInstanceOf(TooManyRequests);
-    expect(one.counts).toMatchObject({ waiting: 0, refused: 1, cancelled: 1 });
+    expect(priorityLevel.counts).toMatchObject({ waiting: 0, refused: 1, cancelled: 1 });
     const after = new RetryAfter();
     const refusals = { 0: 5, 1: 5, 2: 20, 3: 1, 4: 1, 20: 1, 21: 1 };
     const seconds = Object.entries(refusals).map(([second, count]) => {

@@ -10,8 +10,8 @@ const at = (
   wants: Readonly<Record<string, readonly [peak: number, smoothed: number]>>,
   peak = 1,
 ): Record<string, number> => {
-  const levels = bounds.map((one, i) => ({
-    ...one,
+  const levels = bounds.map((bound, i) => ({
+    ...bound,
     peak: wants[names[i]]?.[0] ?? 0,
     smoothed: wants[names[i]]?.[1] ?? 0,
   }));

@@ -213,8 +213,8 @@ describe("RBAC roles and bindings", () => {
       `secrets is forbidden: ${cannot("lou", 'list resource "secrets" in API group "" in the namespace "default"')}: RBAC: [role.${GROUP} "nowhere" not found, clusterrole.${GROUP} "nowhere" not found]`,
     );
     await ask("delete", `${BINDINGS}/lost-2`);
-    const { body: one } = await ask("get", `${HOME}/secrets`, as("lou"));
-    expect(one.message.endsWith(`"default": RBAC: role.${GROUP} "nowhere" not found`)).toBe(true);
+    const { body: denied } = await ask("get", `${HOME}/secrets`, as("lou"));
+    expect(denied.message.endsWith(`"default": RBAC: role.${GROUP} "nowhere" not found`)).toBe(true);
   });
   it("requires the create verb for a PUT or apply that creates the object", async () => {
     const leases = "/apis/coordination.k8s.io/v1/namespaces/default/leases";

@@ -24,8 +24,8 @@ describe("API server under load", () => {
       new Promise<{ code: string; session?: Buffer }>((resolve, reject) => {
         const socket = asking(HOME, session);
         let next: Buffer | undefined;
-        socket.on("session", (one) => {
-          next = one;
+        socket.on("session", (ticket) => {
+          next = ticket;
         });
         socket.on("error", reject);
         socket.once("data", (data) => {

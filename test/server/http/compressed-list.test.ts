@@ -60,7 +60,7 @@ describe("list compression and streaming", () => {
   });
   it("encodes an uncompressed list lazily as it is read", async () => {
     const seen: KeyValue[] = [];
-    const large = entries.map((one) => ({ ...one, bytes: Buffer.from(String(one.bytes).padEnd(5000)) }));
+    const large = entries.map((entry) => ({ ...entry, bytes: Buffer.from(String(entry.bytes).padEnd(5000)) }));
     const pieces = streamList(listOf(large, seen))[Symbol.asyncIterator]();
     expect(String((await pieces.next()).value)).toContain('"web-100"');
     expect(seen.length).toBeLessThan(large.length / 2);

@@ -94,8 +94,10 @@ async function install(given: Doc): Promise<void> {
 beforeAll(async () => {
   hook = await webhook((body) => {
     const { request, ...review } = body as Doc;
-    asked.push(...request.objects.map((one: Doc) => `${one.metadata.name}→${request.desiredAPIVersion.split("/")[1]}`));
-    const convertedObjects = request.objects.map((one: Doc) => convert(one, request.desiredAPIVersion));
+    asked.push(
+      ...request.objects.map((object: Doc) => `${object.metadata.name}→${request.desiredAPIVersion.split("/")[1]}`),
+    );
+    const convertedObjects = request.objects.map((object: Doc) => convert(object, request.desiredAPIVersion));
     return change({ ...review, response: { uid: request.uid, result: { status: "Success" }, convertedObjects } });
   });
   await install(definition("balls"));
@@ -107,7 +109,7 @@ beforeEach(async () => {
   seen();
 });
 
-const specs = (list: Doc): unknown[] => list.items.map((one: Doc) => [one.apiVersion.split("/")[1], one.spec]);
+const specs = (list: Doc): unknown[] => list.items.map((item: Doc) => [item.apiVersion.split("/")[1], item.spec]);
 
 describe("conversion webhooks", () => {
   it("serves every verb in a non-storage version", async () => {
@@ -404,10 +406,10 @@ describe("conversion webhooks", () => {
     const apply = (v: string, manager: string, spec: object) =>
       ask("patch", `${at(v, "a")}?fieldManager=${manager}`, { type: APPLY, body: ball(v, "a", spec) });
     const owners = (object: Doc): unknown[] =>
-      object.metadata.managedFields.map((one: Doc) => [
-        one.manager,
-        one.apiVersion.split("/")[1],
-        Object.keys(one.fieldsV1["f:spec"] ?? {}),
+      object.metadata.managedFields.map((entry: Doc) => [
+        entry.manager,
+        entry.apiVersion.split("/")[1],
+        Object.keys(entry.fieldsV1["f:spec"] ?? {}),
       ]);
     await apply("v1", "one", { place: "h:1", size: 3 });
     const conflict = await apply("v2", "two", { host: "i", port: "1" });
@@ -473,7 +475,7 @@ describe("conversion webhooks", () => {
     const cube = (v: string, name: string, spec: object): Doc => ({ ...ball(v, name, spec), kind: plural });
     await make(at("v1", "", plural), cube("v1", "old", { place: "h:1" }));
     const name = `${DEFINITIONS}/${plural}.${GROUP}`;
-    const versions = given.spec.versions.map((one: Doc) => ({ ...one, storage: one.name === "v2" }));
+    const versions = given.spec.versions.map((version: Doc) => ({ ...version, storage: version.name === "v2" }));
     expect(
       (await ask("patch", name, { type: MERGE, body: { spec: { versions } } })).body.status.storedVersions,
     ).toEqual(["v1", "v2"]);

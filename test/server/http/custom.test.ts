@@ -313,8 +313,8 @@ describe("server-side apply on custom kinds", () => {
 
 /** The managedFields entries, as `manager operation subresource fields`. */
 const owners = async (name: string): Promise<string[]> =>
-  ((await get200(at(name))).metadata.managedFields ?? []).map((one: Doc) =>
-    [one.manager, one.operation, one.subresource, Object.keys(one.fieldsV1["f:spec"])]
+  ((await get200(at(name))).metadata.managedFields ?? []).map((entry: Doc) =>
+    [entry.manager, entry.operation, entry.subresource, Object.keys(entry.fieldsV1["f:spec"])]
       .filter((part) => part !== undefined)
       .join(" "),
   );

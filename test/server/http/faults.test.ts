@@ -9,12 +9,12 @@ const { ask, get200, make } = server;
 
 const added: Fault[] = [];
 const fault = (options: FaultOptions): Fault => {
-  const one = server.cluster.fault(options);
-  added.push(one);
-  return one;
+  const injected = server.cluster.fault(options);
+  added.push(injected);
+  return injected;
 };
 afterEach(async () => {
-  for (const one of added.splice(0)) await one.end();
+  for (const injected of added.splice(0)) await injected.end();
   events.length = 0;
 });
 
@@ -121,9 +121,9 @@ describe("fault selectors", () => {
     ["does not inject 409 into reads", { error: 409 }, "get", `${HOME}/pods`, false],
   ];
   it.each(rows)("%s", async (_name, options, method, path, hits) => {
-    const one = fault(options);
+    const injected = fault(options);
     const answered = await code(method, path);
-    expect([answered === 500, one.hits]).toEqual([hits, hits ? 1 : 0]);
+    expect([answered === 500, injected.hits]).toEqual([hits, hits ? 1 : 0]);
   });
 
   it("matches the impersonated user", async () => {
@@ -156,10 +156,10 @@ describe("fault selectors", () => {
   });
 
   it("hits about half of the requests with chance 0.5", async () => {
-    const one = fault({ resource: "pods", error: 500, chance: 0.5 });
+    const injected = fault({ resource: "pods", error: 500, chance: 0.5 });
     for (let i = 0; i < 40; i++) await code("get", `${HOME}/pods`);
-    expect(one.hits).toBeGreaterThan(10);
-    expect(one.hits).toBeLessThan(30);
+    expect(injected.hits).toBeGreaterThan(10);
+    expect(injected.hits).toBeLessThan(30);
   });
 
   it("annotates the audit event with the fault", async () => {
@@ -173,17 +173,17 @@ describe("fault selectors", () => {
 
 describe("faults before and after the commit", () => {
   it("stores a committed write but returns a timeout", async () => {
-    const one = fault({ verb: "create", resource: "configmaps", error: 504, committed: true, times: 1 });
+    const injected = fault({ verb: "create", resource: "configmaps", error: 504, committed: true, times: 1 });
     const create = () => code("post", `${HOME}/configmaps`, { body: config("late") });
-    expect([await create(), await create(), one.hits]).toEqual([504, 409, 1]);
+    expect([await create(), await create(), injected.hits]).toEqual([504, 409, 1]);
     expect((await get200(`${HOME}/configmaps/late`)).metadata.name).toBe("late");
     expect(events[0]?.annotations?.["mockube.dev/fault"]).toMatch(/: error 504, committed$/);
   });
 
   it("does not spend a committed fault on an invalid request", async () => {
-    const one = fault({ resource: "configmaps", error: 504, committed: true, times: 1 });
-    expect([await code("post", `${HOME}/configmaps`, { body: config("BAD") }), one.hits]).toEqual([422, 0]);
-    expect([await code("post", `${HOME}/configmaps`, { body: config("good") }), one.hits]).toEqual([504, 1]);
+    const injected = fault({ resource: "configmaps", error: 504, committed: true, times: 1 });
+    expect([await code("post", `${HOME}/configmaps`, { body: config("BAD") }), injected.hits]).toEqual([422, 0]);
+    expect([await code("post", `${HOME}/configmaps`, { body: config("good") }), injected.hits]).toEqual([504, 1]);
   });
 
   it("resets the connection before or after the write", async () => {
@@ -217,7 +217,7 @@ describe("delay faults", () => {
       () => code("get", `${HOME}/configmaps/kept?resourceVersion=0`),
       (now) => now === 200,
     );
-    for (const one of added.splice(0)) await one.end();
+    for (const injected of added.splice(0)) await injected.end();
     server.api.close();
     expect((await waiting).map(({ status }) => status)).toEqual(["rejected", "rejected"]);
     expect([await code("get", `${HOME}/configmaps/lost`), await code("get", `${HOME}/configmaps/kept`)]).toEqual([
@@ -230,7 +230,7 @@ describe("stale read faults", () => {
   it("serves the state from when the fault was added", async () => {
     await make(`${HOME}/configmaps`, config("old"));
     const before = (await get200(`${HOME}/configmaps`)).metadata.resourceVersion;
-    const one = fault({ resource: "configmaps", stale: "all" });
+    const injected = fault({ resource: "configmaps", stale: "all" });
     await make(`${HOME}/configmaps`, config("new"));
     const stale = await get200(`${HOME}/configmaps`);
     expect(stale.metadata.resourceVersion).toBe(before);
@@ -238,12 +238,12 @@ describe("stale read faults", () => {
     expect([await code("get", `${HOME}/configmaps/new`), await code("get", `${HOME}/configmaps/old`)]).toEqual([
       404, 200,
     ]);
-    await one.end();
+    await injected.end();
     expect(await code("get", `${HOME}/configmaps/new`)).toBe(200);
   });
 
   it("starts new watches from the stale state and catches up when the fault ends", async () => {
-    const one = fault({ resource: "configmaps", stale: "all" });
+    const injected = fault({ resource: "configmaps", stale: "all" });
     const path = `${HOME}/configmaps?watch=1&sendInitialEvents=true&resourceVersionMatch=NotOlderThan&allowWatchBookmarks=true`;
     const ended: string[] = [];
     const open = server.api.watch(path, (all) => {
@@ -256,7 +256,7 @@ describe("stale read faults", () => {
       (count) => count > 0,
     );
     expect([ended.at(-1), ended.includes("unheard")]).toEqual(["end", false]);
-    await one.end();
+    await injected.end();
     expect((await open).slice(-2).map(({ type }) => type)).toEqual(["BOOKMARK", "ADDED"]);
   });
 
@@ -287,8 +287,8 @@ describe("watch faults", () => {
   it("ends all open matching watches with 410, and leaves later ones alone", async () => {
     const both = [watching(), watching()];
     await begun(2);
-    const one = fault({ watch: "gone", resource: "configmaps" });
-    await one.end();
+    const injected = fault({ watch: "gone", resource: "configmaps" });
+    await injected.end();
     for (const seen of await Promise.all(both)) {
       const last = seen.at(-1);
       expect([last?.type, last?.object.code, last?.object.reason, last?.object.message]).toEqual([
@@ -298,7 +298,7 @@ describe("watch faults", () => {
         expect.stringMatching(/^too old resource version: 0 \(\d+\)$/),
       ]);
     }
-    expect(one.hits).toBe(2);
+    expect(injected.hits).toBe(2);
     await make(`${HOME}/configmaps`, config("after"));
     expect(named("after")(await watching(undefined, named("after")))).toBe(true);
   });
@@ -313,7 +313,7 @@ describe("watch faults", () => {
   it("holds back events while silent and delivers them afterwards", async () => {
     const open = watching(undefined, named("loud"));
     await begun(1);
-    const one = fault({ watch: "silent" });
+    const injected = fault({ watch: "silent" });
     await make(`${HOME}/configmaps`, config("quiet"));
     const { metadata } = await get200(`${HOME}/configmaps`);
     const later = watching(
@@ -323,7 +323,7 @@ describe("watch faults", () => {
     await begun(2);
     await make(`${HOME}/configmaps`, config("loud"));
     expect(await Promise.race([open, later, get200(`${HOME}/configmaps/loud`).then(() => "silence")])).toBe("silence");
-    await one.end();
+    await injected.end();
     for (const seen of [await open, await later])
       expect(seen.slice(-2).map(({ object }) => object.metadata.name)).toEqual(["quiet", "loud"]);
   });

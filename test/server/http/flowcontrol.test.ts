@@ -17,7 +17,7 @@ async function placeOf(method: Method, path: string, more?: More): Promise<strin
   const { headers } = await ask(method, path, more);
   const names = async (resource: string, uid: string): Promise<string> => {
     const { items } = await get200(`${FLOW}/${resource}`);
-    return items.find((one: Doc) => one.metadata.uid === uid)?.metadata.name ?? "none";
+    return items.find((item: Doc) => item.metadata.uid === uid)?.metadata.name ?? "none";
   };
   return [
     await names("flowschemas", headers["x-kubernetes-pf-flowschema-uid"] as string),
@@ -95,9 +95,15 @@ describe("flow control: concurrency limits", () => {
     });
     const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"] }];
     const clientConfig = { url: `https://127.0.0.1:${hook.port}/`, caBundle: hook.caBundle };
-    const one = { name: "slow.example.com", rules, clientConfig, sideEffects: "None", admissionReviewVersions: ["v1"] };
+    const slowWebhook = {
+      name: "slow.example.com",
+      rules,
+      clientConfig,
+      sideEffects: "None",
+      admissionReviewVersions: ["v1"],
+    };
     const path = "/apis/admissionregistration.k8s.io/v1/validatingwebhookconfigurations";
-    await make(path, { metadata: { name: "slow" }, webhooks: [one] });
+    await make(path, { metadata: { name: "slow" }, webhooks: [slowWebhook] });
   });
   afterAll(() => hook?.stop());
   afterEach(async () => {
@@ -126,10 +132,10 @@ describe("flow control: concurrency limits", () => {
   let made = 0;
   function create(count: number): { readonly codes: number[]; readonly all: Promise<unknown> } {
     const codes: number[] = [];
-    const one = async (): Promise<void> => {
+    const create = async (): Promise<void> => {
       codes.push((await ask("post", `${HOME}/configmaps`, { ...as("carl"), body: config(`c${made++}`) })).code);
     };
-    return { codes, all: Promise.all(Array.from({ length: count }, one)) };
+    return { codes, all: Promise.all(Array.from({ length: count }, create)) };
   }
   const reached = (read: () => number, wanted: number): Promise<number> => until(read, (count) => count === wanted);
   const release = (): void => {

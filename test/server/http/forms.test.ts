@@ -232,8 +232,8 @@ describe("built-in kinds with several API versions", () => {
         (events) => events.length === 2,
       );
     await ask("patch", `${EVENTS}/e`, { type: MERGE, body: { metadata: { labels: { mine: null } } } });
-    const [one, other, same] = await Promise.all([watch(EVENTS), watch(CORE), watch(EVENTS)]);
-    expect(one.map((e) => [e.type, e.object.apiVersion, e.object.note])).toEqual([
+    const [first, other, same] = await Promise.all([watch(EVENTS), watch(CORE), watch(EVENTS)]);
+    expect(first.map((e) => [e.type, e.object.apiVersion, e.object.note])).toEqual([
       ["ADDED", "events.k8s.io/v1", "hello"],
       ["DELETED", "events.k8s.io/v1", "hello"],
     ]);
@@ -241,7 +241,7 @@ describe("built-in kinds with several API versions", () => {
       ["ADDED", "v1", "hello"],
       ["DELETED", "v1", "hello"],
     ]);
-    expect(same).toEqual(one);
+    expect(same).toEqual(first);
   });
 
   it("names the requested group in NotFound errors and the core kind in validation errors", async () => {

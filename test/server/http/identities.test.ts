@@ -56,7 +56,7 @@ describe("bearer token identities", () => {
     });
     const { data } = await until(
       () => get200(`${HOME}/secrets/robot`),
-      (one) => one.data?.token,
+      (secret) => secret.data?.token,
     );
     const token = Buffer.from(data.token, "base64").toString();
     const groups = ["system:serviceaccounts", "system:serviceaccounts:default", "system:authenticated"];

@@ -281,8 +281,10 @@ describe("list formats", () => {
 
   it("serves PartialObjectMetadata for objects and lists", async () => {
     await shelf();
-    const one = await get200(`${maps}/ash`, { accept: "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io" });
-    expect([one.kind, one.apiVersion, one.metadata.labels, Object.keys(one)]).toEqual([
+    const single = await get200(`${maps}/ash`, {
+      accept: "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io",
+    });
+    expect([single.kind, single.apiVersion, single.metadata.labels, Object.keys(single)]).toEqual([
       "PartialObjectMetadata",
       "meta.k8s.io/v1",
       { wood: "hard", size: "3" },

@@ -203,15 +203,15 @@ describe("protobuf with client-go's default Accept header", () => {
     const refused = await ask("GET", "/api/v1/namespaces", undefined, undefined, `${PROTOBUF};${table}`);
     expect(refused.code).toBe(406);
     const partial = "as=PartialObjectMetadata;v=v1;g=meta.k8s.io";
-    const one = await ask(
+    const single = await ask(
       "GET",
       "/api/v1/namespaces/default",
       undefined,
       undefined,
       `${PROTOBUF};${partial},application/json;${partial},application/json`,
     );
-    expect(one.type).toBe(PROTOBUF);
-    expect(opened(one.bytes, `${META}.PartialObjectMetadata`)).toMatchObject({
+    expect(single.type).toBe(PROTOBUF);
+    expect(opened(single.bytes, `${META}.PartialObjectMetadata`)).toMatchObject({
       kind: "PartialObjectMetadata",
       metadata: { name: "default" },
     });

@@ -60,11 +60,11 @@ describe("watch", () => {
       count(4),
     );
     expect(brief(events)).toEqual(["ADDED door 2", "MODIFIED door 3", "DELETED door 3", "ADDED door 6"]);
-    const one = await server.api.watch(
+    const single = await server.api.watch(
       `/api/v1/watch/namespaces/default/configmaps/door?resourceVersion=${from}`,
       count(6),
     );
-    expect(brief(one)).toHaveLength(6);
+    expect(brief(single)).toHaveLength(6);
     await ask("delete", `${maps}/door`);
   });
 

@@ -17,7 +17,7 @@ afterAll(async () => {
 const metrics = async (): Promise<string[]> => (await api.ask("GET", "/metrics")).text.split("\n");
 /** The value of a series; its labels in the order of the alphabet. */
 const readingOf = (lines: readonly string[], series: string): number | undefined => {
-  const line = lines.find((one) => one.startsWith(`${series} `));
+  const line = lines.find((candidate) => candidate.startsWith(`${series} `));
   return line === undefined ? undefined : Number(line.slice(series.length + 1));
 };
 const MAPS = "/api/v1/namespaces/default/configmaps";

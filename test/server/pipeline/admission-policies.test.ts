@@ -104,14 +104,14 @@ describe("authorization of a policy binding's paramRef", () => {
 
   it("requires read permission on the referenced parameters", async () => {
     await policy("p", CM);
-    const one = ref({ name: "a", namespace: "default" });
-    expect(await said(binding("validating", "p", one))).toEqual(refused("get"));
+    const paramRef = ref({ name: "a", namespace: "default" });
+    expect(await said(binding("validating", "p", paramRef))).toEqual(refused("get"));
     expect(await said(binding("validating", "p", ref({ selector: {} })))).toEqual(refused("list"));
     await binding("validating", "p", undefined);
     await w.remove("validatingadmissionpolicybindings/b");
     await grant(READ, "default");
     expect(await said(binding("validating", "p", ref({ name: "a" })))).toEqual(refused("get"));
-    await binding("validating", "p", one);
+    await binding("validating", "p", paramRef);
   });
 
   it("requires permission on all resources if the paramKind cannot be resolved", async () => {

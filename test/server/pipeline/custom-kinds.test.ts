@@ -52,7 +52,7 @@ const bus: Kind = {
 };
 const ROOT = "/apis/traffic.example.com/v1";
 const BUSES = `${ROOT}/namespaces/default/buses`;
-const one = (name: string, rest: object = {}) => ({
+const newBus = (name: string, rest: object = {}) => ({
   apiVersion: "traffic.example.com/v1",
   kind: "Bus",
   metadata: { name },
@@ -62,7 +62,7 @@ const one = (name: string, rest: object = {}) => ({
 describe("custom resource storage", () => {
   it("stores keys sorted, and decodes metadata in struct order", () => {
     const { bytes } = encodeAt(
-      { ...one("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } },
+      { ...newBus("a", { spec: {} }), metadata: { annotations: { b: "c" }, generation: 1, name: "a" } },
       5,
       bus.schema,
     );
@@ -112,14 +112,14 @@ describe("a custom kind registered at run time", () => {
     const made = await ask(
       "POST",
       `${BUSES}?fieldManager=maker`,
-      one("red", { spec: { wheels: [{ at: "front", size: 2 }] } }),
+      newBus("red", { spec: { wheels: [{ at: "front", size: 2 }] } }),
     );
     expect([made.code, made.body]).toMatchObject([
       201,
       { kind: "Bus", metadata: { name: "red", generation: 1 }, spec: { wheels: [{ at: "front", size: 2 }] } },
     ]);
     const applied = (manager: string, at: string) =>
-      ask("PATCH", `${BUSES}/red?fieldManager=${manager}`, one("red", { spec: { wheels: [{ at, size: 4 }] } }), {
+      ask("PATCH", `${BUSES}/red?fieldManager=${manager}`, newBus("red", { spec: { wheels: [{ at, size: 4 }] } }), {
         "content-type": "application/apply-patch+yaml",
       });
     // items are merged by the key that the schema names
@@ -149,7 +149,7 @@ describe("a custom kind registered at run time", () => {
     expect([table.body.kind, table.body.rows[0].cells]).toEqual(["Table", ["red", 2]]);
     expect((await ask("GET", BUSES, undefined, { accept: "application/vnd.kubernetes.protobuf" })).code).toBe(406);
     const strict = await ask("POST", `${BUSES}?fieldValidation=Strict`, {
-      ...one("odd"),
+      ...newBus("odd"),
       metadata: { name: "odd", size: 1 },
     });
     expect([strict.code, strict.body.message]).toEqual([
@@ -179,13 +179,13 @@ describe("a custom kind registered at run time", () => {
     for (const path of ["cars", "namespaces/default/cars/a", "namespaces/default/depots", "buses/red"])
       expect(await said("GET", `${ROOT}/${path}`)).toEqual(nothing);
     expect(await said("GET", "/apis/traffic.example.com/v9")).toEqual(nothing);
-    expect(await said("POST", `${ROOT}/buses`, one("a"))).toEqual(nothing);
+    expect(await said("POST", `${ROOT}/buses`, newBus("a"))).toEqual(nothing);
     expect(await said("GET", `${BUSES}/a/scale`)).toEqual([404, 'buses.traffic.example.com "a" not found']);
-    expect(await said("POST", BUSES, { ...one("a"), kind: "Car" })).toEqual([
+    expect(await said("POST", BUSES, { ...newBus("a"), kind: "Car" })).toEqual([
       422,
       'Car.traffic.example.com "a" is invalid: kind: Invalid value: "Car": must be Bus',
     ]);
-    expect(await said("POST", BUSES, { ...one("a"), apiVersion: "traffic.example.com/v2" })).toEqual([
+    expect(await said("POST", BUSES, { ...newBus("a"), apiVersion: "traffic.example.com/v2" })).toEqual([
       400,
       "the API version in the data (traffic.example.com/v2) does not match the expected API version (traffic.example.com/v1)",
     ]);
@@ -253,12 +253,12 @@ describe("a custom kind registered at run time", () => {
     const garage = made.get("configmaps/garage").metadata.uid as string;
     await made.create(
       "buses/red",
-      one("red", {
+      newBus("red", {
         metadata: { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name: "garage", uid: garage }] },
       }),
     );
-    await made.create("buses/blue", one("blue"));
-    await expect(made.create("buses/green", one("green"))).rejects.toThrow(
+    await made.create("buses/blue", newBus("blue"));
+    await expect(made.create("buses/green", newBus("green"))).rejects.toThrow(
       "exceeded quota: few, requested: count/buses.traffic.example.com=1, used: ",
     );
     await made.remove("configmaps/garage");
@@ -270,7 +270,7 @@ describe("a custom kind registered at run time", () => {
       { "count/buses.traffic.example.com": "1" },
     ]);
     await made.create("namespaces/away", {});
-    await made.create("away:buses/one", one("one"));
+    await made.create("away:buses/one", newBus("one"));
     await made.remove("namespaces/away");
     await settled();
     expect([made.has("away:buses/one"), made.has("namespaces/away")]).toEqual([false, false]);
@@ -279,12 +279,12 @@ describe("a custom kind registered at run time", () => {
     kinds.change({ removed: [bus] });
     expect(() => informers.informer<Fixture>(bus)).toThrow("not served");
     kinds.change({ added: [{ ...bus, version: "v2" }] });
-    await made.create("buses/late", one("late", { apiVersion: "traffic.example.com/v2" }));
+    await made.create("buses/late", newBus("late", { apiVersion: "traffic.example.com/v2" }));
     await settled();
     await made.remove("buses/late");
     await settled();
     expect(used()).toEqual({ "count/buses.traffic.example.com": "0" });
-    for (const one of running) one.stop();
+    for (const controller of running) controller.stop();
     informers.stop();
     await made.server.stop();
   });

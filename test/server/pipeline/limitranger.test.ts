@@ -112,9 +112,9 @@ describe("LimitRanger: bounds", () => {
       of({ cpu: "1m" }, { cpu: "2", memory: "2" }),
       "[minimum cpu usage per Pod is 1, but request is 1m, maximum cpu usage per Pod is 1, but limit is 2, maximum memory usage per Pod is 1, but limit is 2]",
     ],
-  ])("rejects %s", async (_, limits, one, message) => {
+  ])("rejects %s", async (_, limits, object, message) => {
     const made = await limited(limits);
-    const status = await refusal(made.create("pods/x", pod(one)));
+    const status = await refusal(made.create("pods/x", pod(object)));
     expect(status).toMatchObject({
       code: 403,
       reason: "Forbidden",

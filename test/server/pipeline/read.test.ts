@@ -304,8 +304,8 @@ describe("pipeline: pagination", () => {
   it("returns no continue token when metadata.name selects a single key", async () => {
     const made = await filled(["a", "b", "c"]);
     const { kind } = made.target("configmaps");
-    const one = page(made, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
-    expect([names(one), one.continue, one.remainingItemCount]).toEqual(["b", "", undefined]);
+    const single = page(made, { limit: 1 }, parseSelection(kind, "", "metadata.name=b"));
+    expect([names(single), single.continue, single.remainingItemCount]).toEqual(["b", "", undefined]);
     expect(names(page(made, { limit: 1 }, parseSelection(kind, "odd=1", "metadata.name=b")))).toBe("");
     // over all namespaces there is no such key
     const everywhere = list(

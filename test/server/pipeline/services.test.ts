@@ -124,9 +124,10 @@ describe("IPAddresses of Services", () => {
   it("are distinct for concurrently created Services", async () => {
     const w = await world({ ranges: NARROW });
     const made = await Promise.allSettled(["a", "b", "c"].map((name) => w.create(`services/${name}`, service())));
-    expect(made.map((one) => one.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
+    expect(made.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected"]);
     expect(
-      new Set(made.slice(0, 2).map((one) => (one as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP)).size,
+      new Set(made.slice(0, 2).map((result) => (result as PromiseFulfilledResult<KubeObject>).value.spec.clusterIP))
+        .size,
     ).toBe(2);
   });
 });
@@ -281,8 +282,8 @@ describe("node ports", () => {
     const of = (name: string, nodePort?: number) =>
       w.create(`services/${name}`, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
     const made = await Promise.allSettled([of("a"), of("b"), of("c"), of("d", 30000)]);
-    expect(made.map((one) => one.status)).toEqual(["fulfilled", "fulfilled", "rejected", "rejected"]);
-    const [a, b] = made.map((one) => (one as PromiseFulfilledResult<KubeObject>).value?.spec.ports[0].nodePort);
+    expect(made.map((result) => result.status)).toEqual(["fulfilled", "fulfilled", "rejected", "rejected"]);
+    const [a, b] = made.map((result) => (result as PromiseFulfilledResult<KubeObject>).value?.spec.ports[0].nodePort);
     expect([a, b].sort()).toEqual([30000, 30001]);
   });
 

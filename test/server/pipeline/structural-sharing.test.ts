@@ -35,12 +35,12 @@ describe("shareParts", () => {
     ["null and undefined", { a: { b: null } }, { a: { b: undefined } }],
     ["an empty list and an empty map", { a: [] }, { a: {} }],
     ["RawText values", { a: new RawText("{}") }, { a: new RawText("{}") }],
-  ])("does not merge %s", (_, one: { a: unknown }, other: { a: unknown }) => {
-    const [a, b] = [one.a, other.a];
-    expect(shareParts(other, one)).toBe(false);
-    expect(one.a).toBe(a);
+  ])("does not merge %s", (_, first: { a: unknown }, other: { a: unknown }) => {
+    const [a, b] = [first.a, other.a];
+    expect(shareParts(other, first)).toBe(false);
+    expect(first.a).toBe(a);
     expect(other.a).toBe(b);
-    expect(other).not.toBe(one);
+    expect(other).not.toBe(first);
   });
 
   it("leaves frozen objects unchanged", () => {

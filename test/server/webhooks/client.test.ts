@@ -57,7 +57,7 @@ describe("webhook client", () => {
       { a: 1 },
       port,
     ];
-    const ports = seen.map((one) => (one as unknown[]).at(-1));
+    const ports = seen.map((request) => (request as unknown[]).at(-1));
     expect(seen).toEqual([
       asked("/x?timeout=30s", ports[0]),
       asked("/?timeout=7s", ports[1]),
@@ -403,7 +403,7 @@ describe("webhooks behind a proxy", () => {
       );
     } finally {
       client.close();
-      await Promise.all([plain, secure, refusing, hook].map((one) => one.stop()));
+      await Promise.all([plain, secure, refusing, hook].map((server) => server.stop()));
     }
   });
 });

@@ -200,25 +200,25 @@ describe("an invalid load description", () => {
       await rm(folder, { recursive: true });
     }
   });
-  const one = { template: DEPLOYMENT };
+  const entry = { template: DEPLOYMENT };
   it.each<[name: string, given: unknown, message: string]>([
     ["a list at the top level", [], "the description: needs fields"],
     ["no objects", { objects: [] }, "objects: name at least one template"],
-    ["an unknown field", { rat: 3, objects: [one] }, "the description: unknown field rat; valid fields: name, seed,"],
-    ["a rate of 0", { rate: 0, objects: [one] }, "rate: must be a number of requests per second"],
+    ["an unknown field", { rat: 3, objects: [entry] }, "the description: unknown field rat; valid fields: name, seed,"],
+    ["a rate of 0", { rate: 0, objects: [entry] }, "rate: must be a number of requests per second"],
     [
       "a duration without a unit",
-      { stages: [{ duration: 30, target: 5 }], objects: [one] },
+      { stages: [{ duration: 30, target: 5 }], objects: [entry] },
       "stages[0].duration: must be a duration such as 30s",
     ],
     [
       "a scale that is not a percentage",
-      { objects: [{ ...one, scale: 30 }] },
+      { objects: [{ ...entry, scale: 30 }] },
       "objects[0].scale: must be a percentage of the objects, such as 30%",
     ],
     [
       "deleting more than all objects",
-      { objects: [{ ...one, delete: "200%" }] },
+      { objects: [{ ...entry, delete: "200%" }] },
       "objects[0].delete: an object can be deleted only once",
     ],
     [
@@ -231,7 +231,7 @@ describe("an invalid load description", () => {
       { objects: [{ template: { ...DEPLOYMENT, spec: "{{x}}" } }] },
       "objects[0]: {{x}} is not a valid placeholder",
     ],
-    ["an upper-case name", { name: "Shop", objects: [one] }, "name: must be at most 50 lowercase letters"],
+    ["an upper-case name", { name: "Shop", objects: [entry] }, "name: must be at most 50 lowercase letters"],
   ])("is rejected for %s", async (_name, given, message) => {
     await expect(describeLoad(given, AT)).rejects.toThrow(message);
   });

@@ -50,7 +50,7 @@ describe("sending requests", () => {
     const done = play(all, { server, report, signal: new AbortController().signal });
     await turns();
     expect(open.map(({ path }) => path)).toEqual(["/a", "/api/v1/namespaces/shop", "/c"]);
-    for (const one of open.splice(0)) one.answer(201);
+    for (const request of open.splice(0)) request.answer(201);
     await turns();
     expect(open.map(({ path }) => path)).toEqual(["/a/scale", "/b"]);
     open[0].answer(404, '{"reason":"NotFound","message":"gone"}');
@@ -75,7 +75,7 @@ describe("sending requests", () => {
     await turns();
     expect(open).toHaveLength(51);
     stop.abort();
-    for (const one of open) one.answer(201);
+    for (const request of open) request.answer(201);
     await done;
     expect(report.requests).toBe(51);
   });

@@ -31,7 +31,7 @@ beforeAll(async () => {
   wired = await wire({ kubeconfig, dnsPort: 0, nodes: 1 });
 });
 afterEach(async () => {
-  for (const one of started) one.kill("SIGTERM");
+  for (const child of started) child.kill("SIGTERM");
   await Promise.all(started.splice(0).map(({ ended }) => ended));
 });
 afterAll(async () => {
@@ -162,10 +162,10 @@ describe("mockube run", () => {
     expect(args).toEqual(["--own", `--pod=${pod}`, `--settings=${env.MOCKUBE_ROOT}/settings/colour`]);
     expect(await ask("/api?/api/v1/secrets")).toContain('User \\"system:serviceaccount:default:plain\\" cannot list');
     expect(await cluster.logs(`pod/${pod}`)).toBe(`${pod} listens\n`);
-    for (const one of await cluster.list("pods", { labels: { name: "plain" } }))
-      expect((await api.get(`/api/v1/namespaces/default/pods/${one.metadata.name}:${env.PORT}/proxy/ready`)).text).toBe(
-        "ok",
-      );
+    for (const replica of await cluster.list("pods", { labels: { name: "plain" } }))
+      expect(
+        (await api.get(`/api/v1/namespaces/default/pods/${replica.metadata.name}:${env.PORT}/proxy/ready`)).text,
+      ).toBe("ok");
     expect(await refusal()).toContain(`${pod} says no`);
     // the API server listens on this machine, but no container or Service names its port
     expect(
@@ -182,7 +182,7 @@ describe("mockube run", () => {
     expect((await process.ended).code).toBe(7);
     const simulated = await cluster.wait(
       `pod/${next}`,
-      (one) => one?.status?.containerStatuses?.[0].lastState?.terminated !== undefined,
+      (pod) => pod?.status?.containerStatuses?.[0].lastState?.terminated !== undefined,
     );
     expect(simulated?.status?.containerStatuses?.[0].lastState?.terminated?.exitCode).toBe(7);
   });
@@ -265,7 +265,7 @@ describe("mockube run", () => {
     );
     await ask("/exit?1");
     await process.shows(/listens\n.* listens\n/);
-    await wired.cluster.wait(`pod/${pod}`, (one) => one?.status?.containerStatuses?.[0].restartCount === 1);
+    await wired.cluster.wait(`pod/${pod}`, (pod) => pod?.status?.containerStatuses?.[0].restartCount === 1);
   });
 
   it.runIf(hasNamespaces())(

@@ -66,10 +66,10 @@ clusterTest("does not leak a hook's objects out of its describe block", async ({
   expect(await cluster.list("configmaps")).toHaveLength(1);
 });
 
-const one = clusterTest.extend({
+const withOptions = clusterTest.extend({
   clusterOptions: { nodes: 1, clock: "skipping", from: "examples/statefulset/corrected.yaml" },
 });
-const test = one.extend<{ shop: string }>({
+const test = withOptions.extend<{ shop: string }>({
   shop: async ({ cluster }, use) => {
     const [made] = await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop" } });
     await use(made.metadata.name);

@@ -19,7 +19,7 @@ function show(view: ComponentChild): HTMLElement {
   return page;
 }
 const press = (page: HTMLElement, label: string): void =>
-  [...page.querySelectorAll("button")].find((one) => one.textContent === label)?.click();
+  [...page.querySelectorAll("button")].find((button) => button.textContent === label)?.click();
 
 describe("isStuck", () => {
   it.each<[string, Partial<LearnerRow>, boolean]>([

@@ -76,7 +76,7 @@ const HIDDEN_PARTS = `(() => {
   const parts = {
     prompt: rows.findLast((row) => row.textContent.startsWith("prompt-42>")),
     heading: document.querySelector("#lab"),
-    check: [...document.querySelectorAll("button")].find((one) => ${CHECK}.test(one.textContent)),
+    check: [...document.querySelectorAll("button")].find((button) => ${CHECK}.test(button.textContent)),
   };
   const hidden = Object.entries(parts).filter(([, part]) => {
     if (!part) return true;
@@ -152,7 +152,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     await select(page, "web");
     const separator = (name: string) => page.getByRole("separator", { name: `Resize the ${name}` });
     const sizes = () =>
-      page.locator(".pane").evaluateAll((panes) => panes.map((one) => [one.clientWidth, one.clientHeight]));
+      page.locator(".pane").evaluateAll((panes) => panes.map((pane) => [pane.clientWidth, pane.clientHeight]));
     await separator("details").waitFor();
     const [[lessonWidth]] = await sizes();
     const rows = await screen(page).locator("> div").count();
@@ -198,7 +198,7 @@ describe.runIf(hasTool("chromium") && hasTool("kubectl"))("the page of `mockube 
     };
     await expect.poll(eventsAtNextMoment).toBeGreaterThan(0);
     for (const part of await page.locator(".caption, .caption > *").all())
-      expect(await part.evaluate((one) => one.scrollWidth > one.clientWidth)).toBe(false);
+      expect(await part.evaluate((element) => element.scrollWidth > element.clientWidth)).toBe(false);
   });
   it("needs no horizontal scrolling on a phone", async () => {
     const page = await open(lab.pageUrl, { viewport: PHONE });

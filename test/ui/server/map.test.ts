@@ -46,15 +46,15 @@ const OBJECTS = [
   },
 ];
 
-const TAB_STOPS = `[...document.querySelectorAll("main :is(button, input, select)")].filter((one) => one.tabIndex >= 0).length`;
+const TAB_STOPS = `[...document.querySelectorAll("main :is(button, input, select)")].filter((element) => element.tabIndex >= 0).length`;
 const HEIGHT = `document.querySelector("main").scrollHeight`;
 /** The names, statuses and causes that are cut or beyond the edge of the screen. */
-const CUT_TEXTS = `[...document.querySelectorAll(".map :is(.pod-name, .status, .cause span)")].filter((one) => {
+const CUT_TEXTS = `[...document.querySelectorAll(".map :is(.pod-name, .status, .cause span)")].filter((element) => {
   const text = document.createRange();
-  text.selectNodeContents(one);
-  const [inner, outer] = [text.getBoundingClientRect(), one.getBoundingClientRect()];
+  text.selectNodeContents(element);
+  const [inner, outer] = [text.getBoundingClientRect(), element.getBoundingClientRect()];
   return inner.right > Math.min(outer.right, innerWidth) + 1 || inner.bottom > outer.bottom + 3;
-}).map((one) => one.textContent)`;
+}).map((element) => element.textContent)`;
 
 describe.runIf(CHROMIUM)("the cluster panel in a browser", () => {
   const browser = useChromium();

@@ -3,7 +3,7 @@ import { WATCHED_RESOURCES } from "../../../ui/server/summary.js";
 import type { Fixture } from "../../support/fixture.js";
 
 const summarize = (resource: string, spec: object, more: object = {}) =>
-  WATCHED_RESOURCES.find((one) => one.resource.resource === resource)?.summarize({
+  WATCHED_RESOURCES.find((entry) => entry.resource.resource === resource)?.summarize({
     metadata: { name: "one", namespace: "default" },
     spec,
     ...more,

@@ -41,7 +41,7 @@ describe("stopping a cluster with forks", () => {
     const early = [origin.fork(), fork.fork()];
     const stopped = origin.stop();
     const told = await Promise.allSettled([...early, origin.fork(), fork.fork()]);
-    expect(told.map((one) => one.status === "rejected" && one.reason.message)).toEqual([
+    expect(told.map((result) => result.status === "rejected" && result.reason.message)).toEqual([
       STOPPED,
       STOPPED,
       STOPPED,

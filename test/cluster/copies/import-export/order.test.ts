@@ -7,8 +7,8 @@ import { sortByInstallOrder } from "../../../../cluster/copies/import-export/ord
 
 /** Parses `apps/v1 Deployment shop/web < v1 Pod shop/a`, where the object after `<` is the owner. */
 function parse(text: string) {
-  const [self, owner] = text.split(" < ").map((one) => {
-    const [apiVersion, kind, place] = one.split(" ");
+  const [self, owner] = text.split(" < ").map((part) => {
+    const [apiVersion, kind, place] = part.split(" ");
     const [namespace, name] = place.includes("/") ? place.split("/") : [undefined, place];
     return { apiVersion, kind, metadata: { name, namespace } };
   });

@@ -72,7 +72,7 @@ describe("mongo: a replica set", () => {
     expect(await script(first, "db.users.insertOne({})")).toBe("MongoServerError[NotWritablePrimary]: not primary");
     expect(await script(first, `rs.initiate({ _id: "rs0", members: [${MEMBERS}] }).ok`)).toBe("1");
     await pass(1000, all);
-    for (const one of all) expect(await script(one, STATES)).toBe("PRIMARY SECONDARY SECONDARY");
+    for (const member of all) expect(await script(member, STATES)).toBe("PRIMARY SECONDARY SECONDARY");
     expect(await script(first, "rs.isMaster().ismaster + ' ' + db.hello().primary")).toBe("true 10.244.1.2:27017");
     await script(first, "db.users.insertMany([{ _id: 1, name: 'Ann' }, { _id: 2, name: 'Bob' }])");
     expect(await script(third, "db.users.find()")).toBe("[ { _id: 1, name: 'Ann' }, { _id: 2, name: 'Bob' } ]");

@@ -11,7 +11,7 @@ interface Options {
 function members(...options: readonly Options[]) {
   const names = options.map((_, i) => `m${i}:27017`);
   const config = readConfig(
-    { _id: "rs0", term: 1, members: options.map((one, i) => ({ _id: i, host: names[i], ...one })) },
+    { _id: "rs0", term: 1, members: options.map((overrides, i) => ({ _id: i, host: names[i], ...overrides })) },
     "rs0",
     0,
   );

@@ -121,12 +121,12 @@ describe("redis: internals", () => {
         ["n", Number.POSITIVE_INFINITY],
       ]),
     ];
-    const items = new Map(data.map((one, i) => [`key ${i}`, { data: one, ...(i === 1 ? { until: 1e12 } : {}) }]));
+    const items = new Map(data.map((value, i) => [`key ${i}`, { data: value, ...(i === 1 ? { until: 1e12 } : {}) }]));
     const found: RdbRecord[] = [];
-    const { facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (one) => found.push(one));
+    const { facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) => found.push(entry));
     expect(facts.get("redis-ver")).toBe("7.4.7");
     expect(found).toEqual(
-      data.map((one, i) => ({ db: 1, key: `key ${i}`, data: one, ...(i === 1 ? { until: 1e12 } : {}) })),
+      data.map((value, i) => ({ db: 1, key: `key ${i}`, data: value, ...(i === 1 ? { until: 1e12 } : {}) })),
     );
   });
   it("returns used_memory_dataset to zero after all keys are deleted", async () => {

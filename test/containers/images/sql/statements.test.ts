@@ -107,7 +107,7 @@ describe("everyday statements", () => {
   it("PostgreSQL accepts the settings of a dump, but not those that change transactions", async () => {
     const { sql } = await databases().server("postgres:16");
     const dump = ["tablespace = ''", "table_access_method = heap", "with_oids = false", "transaction_read_only = off"];
-    expect(await sql(dump.map((one) => `SET default_${one};`).join(" "))).toBe("");
+    expect(await sql(dump.map((setting) => `SET default_${setting};`).join(" "))).toBe("");
     for (const setting of ["read_only = on", "isolation = 'serializable'"])
       expect(await sql(`SET default_transaction_${setting}`)).toContain("not simulated by mockube");
   });

@@ -114,13 +114,13 @@ describe("openapi over HTTP", () => {
   });
 
   it("does not leak one cluster's custom kinds into another's index", async () => {
-    const [one, other] = [new KindCatalogue(), new KindCatalogue()];
-    const [changing, still] = [serve(one), serve(other)];
+    const [first, other] = [new KindCatalogue(), new KindCatalogue()];
+    const [changing, still] = [serve(first), serve(other)];
     const index = async (app: FastifyInstance) => Object.keys((await app.inject({ url: "/openapi/v3" })).json().paths);
     const before = await index(still);
     expect(await index(changing)).toEqual(before);
     const schema = { builtIn: false, name: "com.example.v1.Widget" } as const;
-    one.change({
+    first.change({
       added: [
         {
           group: "example.com",

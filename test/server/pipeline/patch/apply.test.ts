@@ -128,35 +128,35 @@ describe("managedFields: creates and updates", () => {
   });
 
   it("transfers changed fields and keeps the previous manager's timestamp", () => {
-    const one = writeShop(undefined, "ann", shop());
-    const two = writeShop(one, "bob", shop({ replicas: 3 }));
-    expect(owned(two, "bob")).toEqual({ "f:spec": { "f:replicas": {} } });
-    expect((owned(two, "ann") as { "f:spec": object })["f:spec"]).not.toHaveProperty("f:replicas");
-    expect(entry(two, "ann")?.time).toBe(entry(one, "ann")?.time);
-    expect(two.metadata.managedFields?.map((m) => m.manager)).toEqual(["ann", "bob"]);
+    const first = writeShop(undefined, "ann", shop());
+    const second = writeShop(first, "bob", shop({ replicas: 3 }));
+    expect(owned(second, "bob")).toEqual({ "f:spec": { "f:replicas": {} } });
+    expect((owned(second, "ann") as { "f:spec": object })["f:spec"]).not.toHaveProperty("f:replicas");
+    expect(entry(second, "ann")?.time).toBe(entry(first, "ann")?.time);
+    expect(second.metadata.managedFields?.map((m) => m.manager)).toEqual(["ann", "bob"]);
   });
 
   it("leaves managedFields unchanged when only empty values differ", () => {
-    const one = writeShop(undefined, "ann", shop());
+    const first = writeShop(undefined, "ann", shop());
     const next = shop({ strategy: {}, minReadySeconds: 0 });
     next.metadata.managedFields = undefined;
-    const two = writeShop(one, "bob", next);
-    expect(two.metadata.managedFields).toBe(one.metadata.managedFields);
+    const second = writeShop(first, "bob", next);
+    expect(second.metadata.managedFields).toBe(first.metadata.managedFields);
   });
 
   it("keeps one entry per manager and subresource", () => {
-    const one = writeShop(undefined, "ann", shop());
-    const two = writeShop(
-      one,
+    const first = writeShop(undefined, "ann", shop());
+    const second = writeShop(
+      first,
       "ann",
-      { ...one, status: { replicas: 2, conditions: [{ type: "Available", status: "True" }] } },
+      { ...first, status: { replicas: 2, conditions: [{ type: "Available", status: "True" }] } },
       "status",
     );
-    expect(two.metadata.managedFields?.map((m) => [m.manager, m.subresource])).toEqual([
+    expect(second.metadata.managedFields?.map((m) => [m.manager, m.subresource])).toEqual([
       ["ann", undefined],
       ["ann", "status"],
     ]);
-    expect(owned(two, "ann", "status")).toEqual({
+    expect(owned(second, "ann", "status")).toEqual({
       "f:status": {
         "f:conditions": {
           ".": {},
@@ -181,7 +181,7 @@ describe("managedFields: creates and updates", () => {
   });
 
   it("accepts or resets client-supplied managedFields only on the main resource", () => {
-    const one = writeMenu(undefined, "ann", menu({ soup: "1" }));
+    const first = writeMenu(undefined, "ann", menu({ soup: "1" }));
     const mine: ManagedFieldsEntry = {
       manager: "me",
       operation: "Apply",
@@ -189,28 +189,29 @@ describe("managedFields: creates and updates", () => {
       fieldsType: "FieldsV1",
       fieldsV1: { "f:data": { "f:soup": {} } },
     };
-    expect(writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [mine] })).metadata.managedFields).toEqual([
+    expect(writeMenu(first, "bob", menu({ soup: "1" }, { managedFields: [mine] })).metadata.managedFields).toEqual([
       mine,
     ]);
     expect(
-      writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: [{ operation: "Nonsense" }] })).metadata.managedFields,
-    ).toEqual(one.metadata.managedFields);
+      writeMenu(first, "bob", menu({ soup: "1" }, { managedFields: [{ operation: "Nonsense" }] })).metadata
+        .managedFields,
+    ).toEqual(first.metadata.managedFields);
     for (const reset of [[], [{}]]) {
-      const gone = writeMenu(one, "bob", menu({ soup: "1" }, { managedFields: reset }));
+      const gone = writeMenu(first, "bob", menu({ soup: "1" }, { managedFields: reset }));
       expect(gone.metadata).not.toHaveProperty("managedFields");
       // untracked objects stay so through updates
       expect(writeMenu(gone, "bob", menu({ soup: "2" })).metadata).not.toHaveProperty("managedFields");
     }
     const sub = updateManagedFields({
       schema: CONFIG_MAP,
-      live: one,
+      live: first,
       next: menu({ soup: "1" }, { managedFields: [] }),
       manager: "x",
       subresource: "status",
       apiVersion: "v1",
       nowIso: tick(),
     });
-    expect(sub.metadata.managedFields).toEqual(one.metadata.managedFields);
+    expect(sub.metadata.managedFields).toEqual(first.metadata.managedFields);
   });
 
   it("folds the oldest of more than ten updaters into ancient-changes", () => {
@@ -298,13 +299,13 @@ describe("apply: custom resources", () => {
     );
 
   it("merges lists by x-kubernetes-list-map-keys", () => {
-    const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
-    const two = run(keyed, one, "bob", [{ no: 2, who: "y" }]);
-    expect(two.spec.seats).toEqual([
+    const first = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
+    const second = run(keyed, first, "bob", [{ no: 2, who: "y" }]);
+    expect(second.spec.seats).toEqual([
       { no: 1, who: "x" },
       { no: 2, who: "y" },
     ]);
-    expect(run(keyed, two, "ann", []).spec.seats).toEqual([{ no: 2, who: "y" }]);
+    expect(run(keyed, second, "ann", []).spec.seats).toEqual([{ no: 2, who: "y" }]);
   });
 
   it("clears managedFields on update, and fails an apply, if a manager's version lacks a field", () => {
@@ -314,7 +315,7 @@ describe("apply: custom resources", () => {
       object: { ...object, apiVersion },
     });
     const context = { schema: keyed, manager: "ann", apiVersion: "example.com/v1", convert };
-    const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
+    const first = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
     const old = {
       manager: "old",
       operation: "Update",
@@ -322,7 +323,10 @@ describe("apply: custom resources", () => {
       fieldsType: "FieldsV1",
       fieldsV1: { "f:spec": {} },
     } as const;
-    const live = { ...one, metadata: { ...one.metadata, managedFields: [...(one.metadata.managedFields ?? []), old] } };
+    const live = {
+      ...first,
+      metadata: { ...first.metadata, managedFields: [...(first.metadata.managedFields ?? []), old] },
+    };
     expect(updateManagedFields({ ...context, live, next: live, nowIso: tick() }).metadata).not.toHaveProperty(
       "managedFields",
     );
@@ -331,14 +335,14 @@ describe("apply: custom resources", () => {
   });
 
   it("owns a whole list after the schema makes it atomic", () => {
-    const one = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
-    expect(failing(() => run(atomic, one, "bob", [{ no: 2 }])).message).toBe(
+    const first = run(keyed, undefined, "ann", [{ no: 1, who: "x" }]);
+    expect(failing(() => run(atomic, first, "bob", [{ no: 2 }])).message).toBe(
       'Apply failed with 1 conflict: conflict with "ann": .spec.seats',
     );
     const edited = updateManagedFields({
       schema: atomic,
-      live: one,
-      next: { ...one, metadata: { ...one.metadata, labels: { a: "1" }, managedFields: undefined } },
+      live: first,
+      next: { ...first, metadata: { ...first.metadata, labels: { a: "1" }, managedFields: undefined } },
       manager: "bob",
       apiVersion: "example.com/v1",
       nowIso: tick(),
@@ -349,24 +353,24 @@ describe("apply: custom resources", () => {
 
 describe("server-side apply", () => {
   it("prunes omitted keys but keeps those of other managers", () => {
-    const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
-    expect(owned(one, "cook")).toEqual({ "f:data": { "f:salad": {}, "f:soup": {} } });
-    const two = writeMenu(one, "waiter", { ...one, data: { ...(one.data as object), wine: "red" } });
-    const three = applyMenu(two, "cook", menu({ soup: "tomato" }));
-    expect(three.changed).toBe(true);
-    expect((three.object as Fixture).data).toEqual({ soup: "tomato", wine: "red" });
-    expect(owned(three.object, "waiter")).toEqual({ "f:data": { "f:wine": {} } });
+    const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
+    expect(owned(first, "cook")).toEqual({ "f:data": { "f:salad": {}, "f:soup": {} } });
+    const second = writeMenu(first, "waiter", { ...first, data: { ...(first.data as object), wine: "red" } });
+    const third = applyMenu(second, "cook", menu({ soup: "tomato" }));
+    expect(third.changed).toBe(true);
+    expect((third.object as Fixture).data).toEqual({ soup: "tomato", wine: "red" });
+    expect(owned(third.object, "waiter")).toEqual({ "f:data": { "f:wine": {} } });
   });
 
   it("treats a repeated apply as a no-op, including timestamps", () => {
-    const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
-    const again = applyMenu(one, "cook", menu({ soup: "tomato" }));
-    expect(again).toEqual({ object: one, changed: false, merged: false });
+    const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
+    const again = applyMenu(first, "cook", menu({ soup: "tomato" }));
+    expect(again).toEqual({ object: first, changed: false, merged: false });
   });
 
   it("conflicts on different values, shares equal ones and transfers ownership with force", () => {
-    const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
-    const both = failing(() => applyMenu(one, "chef", menu({ soup: "onion", salad: "mixed" })));
+    const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato", salad: "green" })).object);
+    const both = failing(() => applyMenu(first, "chef", menu({ soup: "onion", salad: "mixed" })));
     expect(both).toMatchObject({ code: 409, reason: "Conflict" });
     expect(both.message).toBe('Apply failed with 2 conflicts: conflicts with "cook":\n- .data.salad\n- .data.soup');
     expect(both.details).toEqual({
@@ -376,7 +380,7 @@ describe("server-side apply", () => {
         field,
       })),
     });
-    const shared = stored(applyMenu(one, "chef", menu({ salad: "green" })).object);
+    const shared = stored(applyMenu(first, "chef", menu({ salad: "green" })).object);
     expect(entry(shared, "chef")).not.toHaveProperty("time");
     const forced = applyMenu(shared, "chef", menu({ soup: "onion", salad: "green" }), true).object;
     expect((forced as Fixture).data).toEqual({ soup: "onion", salad: "green" });
@@ -388,7 +392,7 @@ describe("server-side apply", () => {
   });
 
   it("names an updater's apiVersion and subresource in conflicts", () => {
-    const one = writeShop(undefined, "kubectl-edit", shop());
+    const first = writeShop(undefined, "kubectl-edit", shop());
     const scaled = {
       apiVersion: "apps/v1",
       kind: "Deployment",
@@ -397,14 +401,14 @@ describe("server-side apply", () => {
     };
     const run = (live: KubeObject) =>
       apply({ schema: DEPLOYMENT, live, patchObject: scaled, manager: "robot", apiVersion: "apps/v1", nowIso: tick() });
-    expect(failing(() => run(one)).message).toBe(
+    expect(failing(() => run(first)).message).toBe(
       'Apply failed with 1 conflict: conflict with "kubectl-edit" using apps/v1: .spec.replicas',
     );
     const byScale = {
-      ...one,
+      ...first,
       metadata: {
-        ...one.metadata,
-        managedFields: [{ ...(entry(one, "kubectl-edit") as object), subresource: "scale" }],
+        ...first.metadata,
+        managedFields: [{ ...(entry(first, "kubectl-edit") as object), subresource: "scale" }],
       },
     };
     expect(failing(() => run(byScale)).message).toBe(
@@ -437,31 +441,31 @@ describe("server-side apply", () => {
       );
     const list = (o: KubeObject) =>
       o.spec.template.spec.containers as { name: string; image?: string; ports?: object[] }[];
-    const one = run(undefined, "ann", [
+    const first = run(undefined, "ann", [
       { name: "a", image: "a:1", ports: [{ containerPort: 80 }] },
       { name: "b", image: "b:1" },
     ]);
-    expect(JSON.stringify(owned(one, "ann"))).toContain(
+    expect(JSON.stringify(owned(first, "ann"))).toContain(
       '"f:ports":{"k:{\\"containerPort\\":80,\\"protocol\\":\\"TCP\\"}":{".":{},"f:containerPort":{}}}',
     );
-    const two = run(one, "bob", [
+    const second = run(first, "bob", [
       { name: "c", image: "c:1" },
       { name: "a", ports: [{ containerPort: 80, protocol: "TCP", name: "web" }] },
     ]);
-    expect(list(two).map((c) => c.name)).toEqual(["c", "a", "b"]);
-    expect(list(two)[1]?.ports).toEqual([{ containerPort: 80, protocol: "TCP", name: "web" }]);
+    expect(list(second).map((c) => c.name)).toEqual(["c", "a", "b"]);
+    expect(list(second)[1]?.ports).toEqual([{ containerPort: 80, protocol: "TCP", name: "web" }]);
     // simulate defaulting, whose fields have no manager
-    for (const c of list(two)) Object.assign(c, { imagePullPolicy: "Always" });
-    const three = run(two, "ann", [{ name: "a", image: "a:1" }]);
-    expect(list(three).map((c) => c.name)).toEqual(["c", "a"]);
-    expect(list(three)[1]).toMatchObject({
+    for (const c of list(second)) Object.assign(c, { imagePullPolicy: "Always" });
+    const third = run(second, "ann", [{ name: "a", image: "a:1" }]);
+    expect(list(third).map((c) => c.name)).toEqual(["c", "a"]);
+    expect(list(third)[1]).toMatchObject({
       image: "a:1",
       imagePullPolicy: "Always",
       ports: [{ containerPort: 80, protocol: "TCP", name: "web" }],
     });
     expect(
       list(
-        run(three, "ann", [
+        run(third, "ann", [
           { name: "z", image: "z" },
           { name: "a", image: "a:1" },
         ]),
@@ -490,37 +494,37 @@ describe("server-side apply", () => {
       data: { soup: "tomato", salad: "green" },
     };
     const annotation = "kubectl.kubernetes.io/last-applied-configuration";
-    const one = writeMenu(
+    const first = writeMenu(
       undefined,
       "kubectl-client-side-apply",
       menu({ soup: "tomato", salad: "green" }, { annotations: { [annotation]: `${JSON.stringify(last)}\n` } }),
     );
-    const two = applyMenu(one, "kubectl", menu({ soup: "<onion>" })).object;
-    expect((two as Fixture).data).toEqual({ soup: "<onion>", salad: "green" });
-    expect(two.metadata.annotations?.[annotation]).toBe(
+    const second = applyMenu(first, "kubectl", menu({ soup: "<onion>" })).object;
+    expect((second as Fixture).data).toEqual({ soup: "<onion>", salad: "green" });
+    expect(second.metadata.annotations?.[annotation]).toBe(
       '{"apiVersion":"v1","data":{"soup":"\\u003conion\\u003e"},"kind":"ConfigMap","metadata":{"name":"menu"}}\n',
     );
-    expect(owned(two, "kubectl-client-side-apply")).not.toHaveProperty("f:data.f:soup");
+    expect(owned(second, "kubectl-client-side-apply")).not.toHaveProperty("f:data.f:soup");
     // somebody else changed the value since: that is a conflict
-    const edited = writeMenu(one, "editor", { ...one, data: { soup: "pea", salad: "green" } });
+    const edited = writeMenu(first, "editor", { ...first, data: { soup: "pea", salad: "green" } });
     expect(failing(() => applyMenu(edited, "kubectl", menu({ soup: "onion" }))).message).toContain(
       'conflict with "editor" using v1: .data.soup',
     );
-    expect(failing(() => applyMenu(one, "other", menu({ soup: "onion" }))).code).toBe(409);
+    expect(failing(() => applyMenu(first, "other", menu({ soup: "onion" }))).code).toBe(409);
   });
 
   it("discards changes that affect only managedFields timestamps", () => {
-    const one = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
+    const first = stored(applyMenu(undefined, "cook", menu({ soup: "tomato" })).object);
     const later = {
-      ...one,
+      ...first,
       metadata: {
-        ...one.metadata,
-        managedFields: one.metadata.managedFields?.map((m) => ({ ...m, time: "2030-01-01T00:00:00Z" })),
+        ...first.metadata,
+        managedFields: first.metadata.managedFields?.map((m) => ({ ...m, time: "2030-01-01T00:00:00Z" })),
       },
     };
-    expect(ignoreTimestamps(one, later)).toEqual(one);
+    expect(ignoreTimestamps(first, later)).toEqual(first);
     const changed = { ...later, data: { soup: "pea" } };
-    expect(ignoreTimestamps(one, changed)).toBe(changed);
+    expect(ignoreTimestamps(first, changed)).toBe(changed);
   });
 });
 
@@ -582,8 +586,8 @@ describe("server-side apply errors", () => {
 describe("managedFields: scale and names", () => {
   const paths = { "apps/v1": ["spec", "replicas"] };
   it("maps ownership of replicas to and from a Scale", () => {
-    const one = writeShop(undefined, "ann", shop());
-    const scale = toScaleManagedFields(one.metadata.managedFields, paths) as ManagedFieldsEntry[];
+    const first = writeShop(undefined, "ann", shop());
+    const scale = toScaleManagedFields(first.metadata.managedFields, paths) as ManagedFieldsEntry[];
     expect(scale.map((m) => [m.manager, m.apiVersion, m.fieldsV1])).toEqual([
       ["ann", "autoscaling/v1", { "f:spec": { "f:replicas": {} } }],
     ]);
@@ -595,13 +599,13 @@ describe("managedFields: scale and names", () => {
       fieldsType: "FieldsV1",
       fieldsV1: { "f:spec": { "f:replicas": {} } },
     };
-    const back = fromScaleManagedFields(one.metadata.managedFields, [bob], "apps/v1", paths) as ManagedFieldsEntry[];
-    const after = { ...one, metadata: { ...one.metadata, managedFields: back } };
+    const back = fromScaleManagedFields(first.metadata.managedFields, [bob], "apps/v1", paths) as ManagedFieldsEntry[];
+    const after = { ...first, metadata: { ...first.metadata, managedFields: back } };
     expect(owned(after, "bob", "scale")).toEqual({ "f:spec": { "f:replicas": {} } });
     expect(entry(after, "bob", "scale")?.apiVersion).toBe("apps/v1");
     expect((owned(after, "ann") as { "f:spec": object })["f:spec"]).not.toHaveProperty("f:replicas");
     // an applier that keeps the replicas keeps its entry as it is
-    const applied = (one.metadata.managedFields ?? []).map((m) => ({ ...m, operation: "Apply" as const }));
+    const applied = (first.metadata.managedFields ?? []).map((m) => ({ ...m, operation: "Apply" as const }));
     expect(fromScaleManagedFields(applied, toScaleManagedFields(applied, paths), "apps/v1", paths)).toEqual(applied);
   });
 
