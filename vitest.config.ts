@@ -7,7 +7,7 @@ import { MissingTools } from "./test/support/tools.js";
 export const SYSTEM_TESTS = [
   // packages and test runners
   "test/packaging/image.test.ts",
-  "test/packaging/lines.test.ts",
+  "test/packaging/install.test.ts",
   "test/packaging/package.test.ts",
   "test/testing/runners/failures.test.ts",
   "test/testing/runners/fake-timers.test.ts",
@@ -44,7 +44,7 @@ export const SYSTEM_TESTS = [
   "test/cli/cli.test.ts",
   "test/cli/data.test.ts",
   "test/cli/dns-setup.test.ts",
-  "test/cli/ends.test.ts",
+  "test/cli/cleanup.test.ts",
   "test/cli/image.test.ts",
   "test/cli/images.test.ts",
   "test/cli/kubeconfig.test.ts",
@@ -79,7 +79,7 @@ export const SYSTEM_TESTS = [
   "test/dns/fuzz.test.ts",
   "test/histories/histories.test.ts",
   "test/scripts/bench/bench.test.ts",
-  "test/server/http/bad-day.test.ts",
+  "test/server/http/overload.test.ts",
   "test/server/http/fuzz/fuzz.test.ts",
 ];
 
