@@ -67,8 +67,8 @@ acceptance("Deployment", (fresh) => {
     await kubectl.ok(`patch deploy d -p '{"spec":{"strategy":{"rollingUpdate":{"maxSurge":1,"maxUnavailable":0}}}}'`);
     await done(kubectl, 4);
     const from = await kubectl.revision();
-    await kubectl.ok("set image deploy/d nginx=nginx:1.26");
     const old = new Set(await kubectl.names("pods -l app=d"));
+    await kubectl.ok("set image deploy/d nginx=nginx:1.26");
     await done(kubectl, 4);
     const events = await kubectl.history("pods", from, (es) => es.filter((e) => e.type === "DELETED").length === 4);
     const ready = new Set<string>(old);

@@ -40,6 +40,7 @@ describe("the guestbook tutorial", () => {
       }),
     );
     for (const name of Object.keys(PARTS)) await cluster.wait(`deployment/${name}`, "available");
+    await cluster.settle();
   });
   afterAll(() => cluster.stop());
 

@@ -89,6 +89,7 @@ beforeAll(async () => {
   ]);
   await cluster.wait("pod/echo", "ready");
   await cluster.wait("pod/web", "ready");
+  await cluster.settle();
 });
 afterAll(() => cluster.stop());
 

@@ -30,6 +30,7 @@ beforeAll(async () => {
       ({ status }) => status.availableReplicas === 1,
     );
   }
+  await wired.cluster.settle();
 });
 afterAll(() => wired.stop());
 

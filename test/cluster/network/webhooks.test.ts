@@ -89,6 +89,7 @@ beforeAll(async () => {
     ...behind("plain", { args: ["netexec", "--http-port=8444"] }),
   ]);
   for (const name of ["hook", "convert", "shop", "plain"]) await cluster.wait(`pod/${name}`, "ready");
+  await cluster.settle();
   await cluster.apply([
     configuration("Validating", "guard", "hook", "/configmaps"),
     configuration("Mutating", "stages", "hook", "/mutating-configmaps"),
