@@ -97,6 +97,8 @@ export default defineConfig({
     testTimeout: 120_000,
     hookTimeout: 240_000,
     expect: { poll: { timeout: 60_000 } },
+    // values in the titles of table tests are cut at 40 characters by default
+    chaiConfig: { truncateThreshold: 120 },
     // also reaches the programs from the docs, which run unchanged in child processes
     env: { MOCKUBE_WAIT_TIMEOUT_MS: "60000" },
     // a new worker for each file would load all sources again

@@ -24,7 +24,7 @@ describe("an operator in bad weather", () => {
     expect(cluster.requests({ verb: "update", resource: "configmaps" })).toHaveLength(6);
   });
 
-  it("does nothing twice when a write was stored, and timed out", async () => {
+  it("does not repeat a write that was stored but timed out", async () => {
     cluster.fault({ verb: "update", resource: "configmaps", error: 504, committed: true, times: 1 });
     const ledger = createLedger(config);
     await ledger.see("order-2");

@@ -6,9 +6,7 @@ const from = fileURLToPath(new URL("redis.yaml", import.meta.url));
 const test = clusterTest.extend({ clusterOptions: { from, environment: "kind", pace: "instant" } });
 
 describe("one main and its replicas", () => {
-  test("the data is there again after the main's pod was deleted, and replicas follow it again", async ({
-    cluster,
-  }) => {
+  test("keeps its data and resumes replication after the main's pod is deleted", async ({ cluster }) => {
     const redis = async (pod: string, ...command: string[]): Promise<string> => {
       const { stdout } = await cluster.exec(`pod/${pod}`, ["redis-cli", ...command]);
       return stdout.trim();

@@ -44,7 +44,7 @@ describe.runIf(hasOpenssl)("a Database", () => {
     expect(made.spec).toEqual({ replicas: 1, volume: { size: "10Gi", storageClassName: "standard" } });
   });
 
-  it("names a storage class that there is", async () => {
+  it("is rejected if its storage class does not exist", async () => {
     const body = orders("v2", { volume: { size: "10Gi", storageClassName: "fast" } });
     await expect(databases.createNamespacedCustomObject({ ...where, version: "v2", body })).rejects.toThrow(
       "there is no storage class",

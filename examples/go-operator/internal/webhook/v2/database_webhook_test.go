@@ -30,7 +30,7 @@ var _ = Describe("A Database", func() {
 		Expect(db.Spec.Volume.StorageClassName).To(HaveValue(Equal("gp2")))
 	})
 
-	It("names a storage class that there is", func() {
+	It("is rejected if its storage class does not exist", func() {
 		db.Spec.Volume.StorageClassName = ptr.To("gp9")
 		Expect(k8sClient.Create(ctx, db)).To(MatchError(`admission webhook "vdatabase-v2.kb.io" denied the request: ` +
 			`Database.data.example.com "orders" is invalid: spec.volume.storageClassName: Not found: "gp9"`))
