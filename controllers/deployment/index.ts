@@ -7,7 +7,7 @@ import { createReconcile } from "./reconcile.js";
 
 const NAME = "deployment-controller";
 
-/** Rolls Deployments out over ReplicaSets. plan.ts and numbers.ts decide. */
+/** Rolls Deployments out over ReplicaSets. plan.ts and replica-counts.ts decide. */
 export const deploymentController: Controller = {
   name: NAME,
   start(ctx) {

@@ -146,7 +146,7 @@ export class Scheduler implements RunningController {
     this.dequeue(key);
     this.view.assumed.delete(key);
     const before = old?.spec.nodeName ? old : undefined;
-    // The maximum number of updates of a scheduled pod change only its status, where only a resize matters.
+    // Most updates of a scheduled pod change only its status, where only a resize matters.
     const unchanged =
       before !== undefined &&
       this.view.cluster.placeOf(key)?.name === pod.spec.nodeName &&
