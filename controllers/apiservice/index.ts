@@ -6,7 +6,7 @@ import type { Controller, ControllerContext, RunningController } from "../../cli
 import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { exponentialBackoff } from "../../client/workqueue/backoff.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { type APIServiceBackend, planAvailability, problem } from "./plan.js";
+import { type APIServiceBackend, findBackendProblem, planAvailability } from "./plan.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
@@ -25,14 +25,14 @@ export interface AggregatedServers {
 }
 
 /** How often the controller checks a service again. Source: the resync of the informer, and the limit of the queue. */
-const AGAIN_MS = 30_000;
+const RESYNC_MS = 30_000;
 const FIRST_MS = 100;
 
 /** Sets the Available condition of each APIService. Source: kube-aggregator pkg/controllers/status. */
 export const createAvailabilityController = (servers: AggregatedServers): Controller => ({
   name: "apiservice-availability-controller",
   start(ctx: ControllerContext): RunningController {
-    const backoff = exponentialBackoff(FIRST_MS, AGAIN_MS);
+    const backoff = exponentialBackoff(FIRST_MS, RESYNC_MS);
     const client = ctx.client.as("system:apiserver", "kube-apiserver").resource(API_SERVICES);
     const apiServices = ctx.informers.informer(API_SERVICES);
     const stops: (() => void)[] = [];
@@ -45,15 +45,15 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         const found = apiServices.get("", name);
         if (!found) return;
         const ref = found.spec?.service as { namespace: string; name: string } | undefined;
-        if (ref) backends ??= followBackends();
+        if (ref) backends ??= watchBackends();
         const isOutside = ref !== undefined && servers.isOutside(found.spec);
         const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NONE;
-        const isAsked = ref !== undefined && !problem(found, backend);
+        const isAsked = ref !== undefined && !findBackendProblem(found, backend);
         const fault = isAsked ? await servers.check(found.spec) : undefined;
         if (fault === undefined) backoff.forget(name);
         // changes outside the cluster cause no event
         const next = isAsked
-          ? ({ requeueAfterMs: fault === undefined ? AGAIN_MS : backoff.next(name), periodic: "periodic" } as const)
+          ? ({ requeueAfterMs: fault === undefined ? RESYNC_MS : backoff.next(name), periodic: "periodic" } as const)
           : undefined;
         const change = (current: APIService): APIService | undefined => {
           const status = planAvailability(current, backend, ctx.clock.now(), fault);
@@ -66,14 +66,14 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     });
     /** Names of aggregated APIs; most clusters have none. */
     const remote = new Set<string>();
-    const look = (object: APIService): void => {
+    const enqueue = (object: APIService): void => {
       const { name = "" } = object.metadata;
       if (object.spec?.service) remote.add(name);
       else remote.delete(name);
       queue.add(name);
     };
     /** Watches services only once there is an aggregated API: most clusters have none. */
-    function followBackends(): BackendLookup {
+    function watchBackends(): BackendLookup {
       const services = ctx.informers.informer(SERVICES);
       const slices = ctx.informers.informer(ENDPOINT_SLICES);
       const about = (namespace: string | undefined, service: string | undefined): void => {
@@ -93,7 +93,11 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
       };
     }
     stops.push(
-      apiServices.handle({ add: look, update: look, delete: (object) => remote.delete(object.metadata.name ?? "") }),
+      apiServices.handle({
+        add: enqueue,
+        update: enqueue,
+        delete: (object) => remote.delete(object.metadata.name ?? ""),
+      }),
     );
     return stoppable(...stops, queue.stop);
   },

@@ -23,7 +23,7 @@ const hasEndpoint = (slices: readonly EndpointSlice[], portName: string): boolea
  * Checks the Service and endpoints of an aggregated API. Returns the reason and message if they are unusable. Source:
  * kube-aggregator pkg/controllers/status/remote sync.
  */
-export function problem(
+export function findBackendProblem(
   object: APIService,
   { service, slices, isOutside }: APIServiceBackend,
 ): readonly [reason: string, message: string] | undefined {
@@ -59,7 +59,7 @@ export function planAvailability(
   let wanted = localCondition(now);
   if (object.spec?.service) {
     const [reason, message] =
-      problem(object, backend) ??
+      findBackendProblem(object, backend) ??
       (fault === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", fault]);
     wanted = {
       type: "Available",

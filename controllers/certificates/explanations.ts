@@ -7,20 +7,20 @@ import type {
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
-export function aboutRequest({ metadata, spec, status }: CertificateSigningRequest): DecisionStatement[] {
+export function explainRequest({ metadata, spec, status }: CertificateSigningRequest): DecisionStatement[] {
   if (status?.certificate || metadata.deletionTimestamp) return [];
   const { name = "" } = metadata;
   const about = { kind: "CertificateSigningRequest", name };
   const state = say`has no certificate`;
   const conditions: readonly CertificateSigningRequestCondition[] = status?.conditions ?? [];
-  const over = conditions.find(({ type }) => type === "Denied" || type === "Failed");
-  if (over)
+  const rejection = conditions.find(({ type }) => type === "Denied" || type === "Failed");
+  if (rejection)
     return [
       {
         about,
         state,
-        because: over.message ? verbatim(over.message) : say`it is ${over.type}`,
-        rule: over.type,
+        because: rejection.message ? verbatim(rejection.message) : say`it is ${rejection.type}`,
+        rule: rejection.type,
         unblocks: say`it is deleted, and a new request is made`,
       },
     ];

@@ -9,13 +9,13 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { ignoreErrors, isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { aboutRequest } from "./explanations.js";
+import { explainRequest } from "./explanations.js";
 import { isOverdue, planApproval, planSigning } from "./plan.js";
 
 const REVIEWS = typedResource<SubjectAccessReview>("authorization.k8s.io", "subjectaccessreviews");
 const CLEAN_MS = 3600_000;
 /** The queue key for the cleanup pass. Other keys are CSR names, which are never empty. */
-const CLEAN = "";
+const CLEANUP_KEY = "";
 
 /** The usages and lifetime of a new certificate. */
 interface CertificateRequirements {
@@ -41,7 +41,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     const requests = ctx.informers.informer(SIGNING_REQUESTS);
 
     /** Whether the requester has permission to create this subresource of CSRs. */
-    async function mayCreate({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
+    async function canCreate({ spec }: CertificateSigningRequest, subresource: string): Promise<boolean> {
       const resourceAttributes = {
         group: SIGNING_REQUESTS.group,
         resource: SIGNING_REQUESTS.resource,
@@ -56,7 +56,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
 
     async function approve(request: CertificateSigningRequest): Promise<void> {
       for (const { subresource, message } of planApproval(request)) {
-        if (!(await mayCreate(request, subresource))) continue;
+        if (!(await canCreate(request, subresource))) continue;
         const condition = { type: "Approved", status: "True", reason: "AutoApproved", message };
         const conditions = [...(request.status?.conditions ?? []), condition];
         await write(request, "approval", { ...request.status, conditions });
@@ -104,7 +104,7 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
     const queue = createWorkQueue(ctx, {
       name: "certificates",
       reconcile: async (name) => {
-        if (name === CLEAN) {
+        if (name === CLEANUP_KEY) {
           for (const request of requests.list())
             if (isOverdue(request, ctx.clock.now()))
               await client.delete("", request.metadata.name ?? "").catch(ignoreErrors(isNotFound));
@@ -116,13 +116,13 @@ export const createCertificatesController = ({ sign }: { readonly sign: Sign }):
         await issue(request);
       },
     });
-    const look = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");
-    const stop = requests.handle({ add: look, update: look });
-    const mute = ctx.journal.source(
+    const enqueue = (request: CertificateSigningRequest): void => queue.add(request.metadata.name ?? "");
+    const stop = requests.handle({ add: enqueue, update: enqueue });
+    const stopExplaining = ctx.journal.source(
       "certificate-controller",
-      explainKind("CertificateSigningRequest", requests, aboutRequest),
+      explainKind("CertificateSigningRequest", requests, explainRequest),
     );
-    queue.add(CLEAN);
-    return stoppable(mute, stop, queue.stop);
+    queue.add(CLEANUP_KEY);
+    return stoppable(stopExplaining, stop, queue.stop);
   },
 });

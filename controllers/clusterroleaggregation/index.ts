@@ -7,7 +7,7 @@ import { planAggregation } from "./plan.js";
 const CLUSTER_ROLES = typedResource<ClusterRole>("rbac.authorization.k8s.io", "clusterroles");
 const MANAGER = "clusterrole-aggregation-controller";
 /** All aggregated roles share one queue key: there are few, and any role may be selected by any of them. */
-const ALL = "aggregated roles";
+const QUEUE_KEY = "aggregated roles";
 
 /** Keeps the rules of aggregated ClusterRoles up to date. Source: pkg/controller/clusterroleaggregation. */
 export const clusterRoleAggregationController: Controller = {
@@ -33,8 +33,8 @@ export const clusterRoleAggregationController: Controller = {
         }
       },
     });
-    const look = (): void => queue.add(ALL);
-    const stop = roles.handle({ update: look, delete: look, add: look });
+    const enqueue = (): void => queue.add(QUEUE_KEY);
+    const stop = roles.handle({ update: enqueue, delete: enqueue, add: enqueue });
     return stoppable(stop, queue.stop);
   },
 };

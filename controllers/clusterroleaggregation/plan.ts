@@ -12,17 +12,17 @@ interface Correction {
  * Caches the roles against which an aggregated role was found up to date. Forks share these objects, so they skip the
  * check at startup.
  */
-const right = new WeakMap<ClusterRole, readonly ClusterRole[]>();
+const upToDate = new WeakMap<ClusterRole, readonly ClusterRole[]>();
 const areSame = (a: readonly ClusterRole[] | undefined, b: readonly ClusterRole[]): boolean =>
   a?.length === b.length && b.every((role, i) => role === a[i]);
 
 /** The updates that aggregated ClusterRoles need, sorted by name. Nested aggregation takes one more sync. */
 export function planAggregation(roles: readonly ClusterRole[]): Correction[] {
   return roles.flatMap((role) => {
-    if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(right.get(role), roles)) return [];
+    if (!role.aggregationRule || role.metadata.deletionTimestamp || areSame(upToDate.get(role), roles)) return [];
     const rules = aggregatedRules(role, roles);
     if (!semanticEqual(rules, role.rules)) return [{ name: role.metadata.name ?? "", rules }];
-    right.set(role, roles);
+    upToDate.set(role, roles);
     return [];
   });
 }

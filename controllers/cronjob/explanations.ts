@@ -4,7 +4,7 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { say, verbatim } from "../../client/component/phrase.js";
 
 /** `next` is the next start time in milliseconds, undefined if there is none, or the error of an invalid schedule. */
-export function aboutCronJob(
+export function explainCronJob(
   { metadata, spec, status }: CronJob,
   next: number | undefined | Error,
 ): DecisionStatement[] {

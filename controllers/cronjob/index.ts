@@ -5,7 +5,7 @@ import { explainKind } from "../../client/component/journal.js";
 import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
-import { aboutCronJob } from "./explanations.js";
+import { explainCronJob } from "./explanations.js";
 import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { scheduleOf } from "./schedule.js";
@@ -52,7 +52,7 @@ export const cronJobController: Controller = {
     const remove = [
       ctx.journal.source(
         "cronjob-controller",
-        explainKind("CronJob", cronJobs, (cronJob) => aboutCronJob(cronJob, nextStart(cronJob))),
+        explainKind("CronJob", cronJobs, (cronJob) => explainCronJob(cronJob, nextStart(cronJob))),
       ),
       cronJobs.handle({
         add: (cronJob) => queue.add(keyOf(cronJob)),

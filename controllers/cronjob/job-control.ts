@@ -10,31 +10,40 @@ import { endOf, jobName, jobOf } from "./plan.js";
 import { zoneOf } from "./schedule.js";
 
 /** Records an Event about the CronJob. */
-export type TellCronJobEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
+export type RecordCronJobEvent = (type: "Normal" | "Warning", reason: string, message: string) => void;
 
 interface JobControl {
-  remove(job: Job, status: CronJobStatus, tell: TellCronJobEvent): Promise<[CronJobStatus, boolean]>;
-  follow(children: readonly Job[], before: CronJobStatus, tell: TellCronJobEvent): CronJobStatus;
-  create(cronJob: CronJob, at: number, status: CronJobStatus, tell: TellCronJobEvent): Promise<Job | undefined>;
+  remove(job: Job, status: CronJobStatus, recordEvent: RecordCronJobEvent): Promise<[CronJobStatus, boolean]>;
+  follow(children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus;
+  create(
+    cronJob: CronJob,
+    at: number,
+    status: CronJobStatus,
+    recordEvent: RecordCronJobEvent,
+  ): Promise<Job | undefined>;
 }
 
 export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<Job>): JobControl {
   /** Deletes a Job with its pods. Returns the status without it, or the old status when that fails. */
-  const remove = async (job: Job, status: CronJobStatus, tell: TellCronJobEvent): Promise<[CronJobStatus, boolean]> => {
+  const remove = async (
+    job: Job,
+    status: CronJobStatus,
+    recordEvent: RecordCronJobEvent,
+  ): Promise<[CronJobStatus, boolean]> => {
     try {
       await jobClient.delete(job.metadata.namespace ?? "", job.metadata.name ?? "", {
         propagationPolicy: "Background",
       });
     } catch (error) {
-      tell("Warning", "FailedDelete", `Deleted job: ${errorMessage(error)}`);
+      recordEvent("Warning", "FailedDelete", `Deleted job: ${errorMessage(error)}`);
       return [status, false];
     }
-    tell("Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
+    recordEvent("Normal", "SuccessfulDelete", `Deleted job ${job.metadata.name}`);
     return [withoutActive(status, job.metadata.uid), true];
   };
 
   /** Updates the status for the Jobs that exist. */
-  const follow = (children: readonly Job[], before: CronJobStatus, tell: TellCronJobEvent): CronJobStatus => {
+  const follow = (children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus => {
     let status = before;
     for (const job of children) {
       const { name, uid } = job.metadata;
@@ -42,12 +51,12 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
       const end = endOf(job);
       if (!end) {
         if (!listed)
-          tell("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
+          recordEvent("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);
         continue;
       }
       if (listed) {
         status = withoutActive(status, uid);
-        tell("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${end}`);
+        recordEvent("Normal", "SawCompletedJob", `Saw completed job: ${name}, condition: ${end}`);
       }
       const ended = end === "Complete" ? job.status?.completionTime : undefined;
       if (ended && (parseTime(ended) ?? 0) > (parseTime(status.lastSuccessfulTime) ?? Number.NEGATIVE_INFINITY))
@@ -56,7 +65,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     for (const ref of status.active ?? []) {
       if (children.some((job) => job.metadata.uid === ref.uid) || jobs.get(ref.namespace ?? "", ref.name ?? ""))
         continue;
-      tell("Normal", "MissingJob", `Active job went missing: ${ref.name}`);
+      recordEvent("Normal", "MissingJob", `Active job went missing: ${ref.name}`);
       status = withoutActive(status, ref.uid);
     }
     return status;
@@ -70,12 +79,12 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     cronJob: CronJob,
     at: number,
     status: CronJobStatus,
-    tell: TellCronJobEvent,
+    recordEvent: RecordCronJobEvent,
   ): Promise<Job | undefined> => {
     const { namespace = "" } = cronJob.metadata;
     try {
       const job = await jobClient.create(namespace, jobOf(cronJob, at, zoneOf(cronJob)));
-      tell("Normal", "SuccessfulCreate", `Created job ${job.metadata.name}`);
+      recordEvent("Normal", "SuccessfulCreate", `Created job ${job.metadata.name}`);
       return job;
     } catch (error) {
       if (isAlreadyExists(error)) {
@@ -83,7 +92,8 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
         const known = status.active?.some((ref) => ref.uid === job.metadata.uid) ?? false;
         return controllerOf(job)?.uid === cronJob.metadata.uid && !known ? job : undefined;
       }
-      if (!isNamespaceTerminating(error)) tell("Warning", "FailedCreate", `Error creating job: ${errorMessage(error)}`);
+      if (!isNamespaceTerminating(error))
+        recordEvent("Warning", "FailedCreate", `Error creating job: ${errorMessage(error)}`);
       throw error;
     }
   };

@@ -15,9 +15,9 @@ export const CRON_JOB: Gvk = { apiVersion: "batch/v1", kind: "CronJob" };
 const SCHEDULED_AT = "batch.kubernetes.io/cronjob-scheduled-timestamp";
 
 /** Added to the requeue delay, so that a slightly early timer does not miss the scheduled time. */
-const MARGIN = 100;
+const REQUEUE_MARGIN_MS = 100;
 /** With more missed starts than this, the controller writes a warning Event. */
-const MANY = 100;
+const MAX_MISSED_SCHEDULES = 100;
 
 /** A schedule that is valid but has no date, such as the 31st of February. */
 export class UnschedulableError extends Error {}
@@ -70,7 +70,7 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
     if (!(error instanceof UnschedulableError)) throw error;
   }
   // A schedule without a next start is checked again when a client changes it.
-  return (schedule.next(from) ?? Number.POSITIVE_INFINITY) + MARGIN - now;
+  return (schedule.next(from) ?? Number.POSITIVE_INFINITY) + REQUEUE_MARGIN_MS - now;
 }
 
 interface CronJobDecision {
@@ -86,7 +86,7 @@ interface CronJobDecision {
 export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
   const { at, count } = missed(cronJob, status, schedule, now, true);
   if (at === undefined) return { action: "none", tooMany: false };
-  const tooMany = count > MANY;
+  const tooMany = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
   if (deadline !== undefined && at + milliseconds(deadline) < now) return { at, action: "late", tooMany };
   const active = status.active ?? [];
@@ -107,8 +107,8 @@ function localTime(at: number, zone: TimeZone): string {
   const offset = Math.round(zone.offset(at) / 60_000);
   const local = new Date(at + offset * 60_000).toISOString().slice(0, 19);
   if (offset === 0) return `${local}Z`;
-  const two = (n: number): string => String(n).padStart(2, "0");
-  return `${local}${offset < 0 ? "-" : "+"}${two(Math.trunc(Math.abs(offset) / 60))}:${two(Math.abs(offset) % 60)}`;
+  const twoDigits = (n: number): string => String(n).padStart(2, "0");
+  return `${local}${offset < 0 ? "-" : "+"}${twoDigits(Math.trunc(Math.abs(offset) / 60))}:${twoDigits(Math.abs(offset) % 60)}`;
 }
 
 /** Builds the Job for a scheduled time, in the CronJob's time zone. */

@@ -10,7 +10,7 @@ import { errorMessage, ignoreErrors, isNotFound } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { createJobControl, type TellCronJobEvent } from "./job-control.js";
+import { createJobControl, type RecordCronJobEvent } from "./job-control.js";
 import { CRON_JOB, decide, findJobsOverLimit, referenceTo, UnschedulableError, untilNext } from "./plan.js";
 import { scheduleOf, zoneOf } from "./schedule.js";
 
@@ -37,7 +37,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   const run = async (
     cronJob: CronJob,
     given: CronJobStatus,
-    tell: TellCronJobEvent,
+    recordEvent: RecordCronJobEvent,
     update: (status: CronJobStatus) => void,
   ): Promise<ReconcileResult> => {
     let status = given;
@@ -46,12 +46,12 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       zoneOf(cronJob);
     } catch (error) {
       if (!(error instanceof ZoneError)) throw error;
-      tell("Warning", "UnknownTimeZone", `invalid timeZone: ${JSON.stringify(spec.timeZone)}: ${error.message}`);
+      recordEvent("Warning", "UnknownTimeZone", `invalid timeZone: ${JSON.stringify(spec.timeZone)}: ${error.message}`);
       return undefined;
     }
     if (spec.suspend) return undefined;
     if (spec.schedule.includes("TZ"))
-      tell(
+      recordEvent(
         "Warning",
         "UnsupportedSchedule",
         `CRON_TZ or TZ used in schedule ${JSON.stringify(spec.schedule)} is not officially supported, see https://kubernetes.io/docs/concepts/workloads/controllers/cron-jobs/ for more details`,
@@ -61,7 +61,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       schedule = scheduleOf(cronJob);
     } catch (error) {
       if (!(error instanceof ScheduleError)) throw error;
-      tell(
+      recordEvent(
         "Warning",
         "UnparseableSchedule",
         `unparseable schedule: ${JSON.stringify(spec.schedule)} : ${error.message}`,
@@ -74,7 +74,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
       due = decide(cronJob, status, schedule, now);
     } catch (error) {
       if (!(error instanceof UnschedulableError)) throw error;
-      tell("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
+      recordEvent("Warning", "InvalidSchedule", `invalid schedule: ${spec.schedule} : ${error.message}`);
       return undefined;
     }
     const next = (): ReconcileResult => {
@@ -83,15 +83,15 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     };
     const { at, action, tooMany } = due;
     if (tooMany)
-      tell(
+      recordEvent(
         "Warning",
         "TooManyMissedTimes",
         "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew",
       );
     if (at !== undefined && action === "late")
-      tell("Warning", "MissSchedule", `Missed scheduled time to start a job: ${rfc1123(at)}`);
+      recordEvent("Warning", "MissSchedule", `Missed scheduled time to start a job: ${rfc1123(at)}`);
     if (action === "blocked")
-      tell(
+      recordEvent(
         "Normal",
         "JobAlreadyActive",
         "Not starting job because prior execution is running and concurrency policy is Forbid",
@@ -103,16 +103,16 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
         try {
           running = await jobClient.get(ref.namespace ?? "", ref.name ?? "");
         } catch (error) {
-          tell("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
+          recordEvent("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
           throw error;
         }
-        const [without, gone] = await control.remove(running, status, tell);
+        const [without, gone] = await control.remove(running, status, recordEvent);
         if (!gone) throw new Error(`could not replace job ${ref.namespace}/${ref.name}`);
         status = without;
         update(status);
       }
     }
-    const job = await control.create(cronJob, at, status, tell);
+    const job = await control.create(cronJob, at, status, recordEvent);
     if (!job) return undefined;
     status = { ...status, active: [...(status.active ?? []), referenceTo(job)], lastScheduleTime: timestamp(at) };
     update(status);
@@ -123,17 +123,17 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     const { namespace, name } = splitKey(key);
     const cronJob = cronJobs.get(namespace, name);
     if (!cronJob) return undefined;
-    const tell: TellCronJobEvent = (type, reason, message) =>
+    const recordEvent: RecordCronJobEvent = (type, reason, message) =>
       deps.recorder.event(withGvk(cronJob, CRON_JOB), type, reason, message);
     const children = jobs.list(namespace).filter((job) => controllerOf(job)?.name === name);
     let status: CronJobStatus = cronJob.status ?? {};
-    for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, tell);
-    status = control.follow(children, status, tell);
+    for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
+    status = control.follow(children, status, recordEvent);
     let result: ReconcileResult;
     let failure: unknown;
     if (!cronJob.metadata.deletionTimestamp) {
       try {
-        result = await run(cronJob, status, tell, (next) => {
+        result = await run(cronJob, status, recordEvent, (next) => {
           status = next;
         });
       } catch (error) {

@@ -12,7 +12,7 @@ import { aggregate, errorMessage, isConflict, isNotFound } from "../../client/er
 import { explainTerminatingDefinition } from "./explanations.js";
 
 /** How often a CRD that waits for its objects is checked, in case an event was missed. Source: crd_finalizer.go. */
-const AGAIN_MS = 5000;
+const RESYNC_MS = 5000;
 
 interface CleanupDeps {
   readonly client: Client;
@@ -22,7 +22,7 @@ interface CleanupDeps {
     next: (current: CustomResourceDefinition) => CustomResourceDefinition | undefined,
   ) => Promise<CustomResourceDefinition>;
   /** Requeues the CRD. */
-  readonly again: (name: string) => void;
+  readonly requeue: (name: string) => void;
   readonly notes: DecisionNotes;
 }
 
@@ -42,12 +42,12 @@ function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
     .map(({ name }) => ({ group, version: name, resource: names.plural }));
 }
 
-export function createCleanup(ctx: ControllerContext, { client, change, again, notes }: CleanupDeps): Cleanup {
+export function createCleanup(ctx: ControllerContext, { client, change, requeue, notes }: CleanupDeps): Cleanup {
   /** The terminating CRDs whose objects are watched, so that the deletion of the last one is noticed immediately. */
-  const followed = new Map<string, () => void>();
+  const watched = new Map<string, () => void>();
   const forget = (name: string): void => {
-    followed.get(name)?.();
-    followed.delete(name);
+    watched.get(name)?.();
+    watched.delete(name);
   };
 
   /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
@@ -64,8 +64,8 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
     return undefined;
   };
 
-  const follow = (name: string, ref: ResourceRef): void => {
-    if (!followed.has(name)) followed.set(name, ctx.informers.informer(ref).handle({ delete: () => again(name) }));
+  const watchObjects = (name: string, ref: ResourceRef): void => {
+    if (!watched.has(name)) watched.set(name, ctx.informers.informer(ref).handle({ delete: () => requeue(name) }));
   };
 
   /** Deletes the objects, and returns those that are left. */
@@ -73,7 +73,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
     const found = await find(definition);
     if (!found || found.items.length === 0) return [];
     const { ref, items } = found;
-    follow(definition.metadata.name ?? "", ref);
+    watchObjects(definition.metadata.name ?? "", ref);
     const resource = client.resource(ref);
     const errors: unknown[] = [];
     for (const { metadata } of items) {
@@ -95,7 +95,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
       try {
         const left = hasObjects(definition) ? await clear(definition) : [];
         notes.state(name, explainTerminatingDefinition(definition, left));
-        if (left.length > 0) return { requeueAfterMs: AGAIN_MS };
+        if (left.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {
         const failure = {
           reason: "InstanceDeletionFailed",
@@ -110,7 +110,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, again, n
     },
     forget,
     stop() {
-      for (const name of [...followed.keys()]) forget(name);
+      for (const name of [...watched.keys()]) forget(name);
     },
   };
 }

@@ -70,28 +70,28 @@ export const customResourceDefinitionController: Controller = {
     };
 
     const queue = createWorkQueue(ctx, { name: "customresourcedefinition", workers: WORKERS, reconcile });
-    const cleanup = createCleanup(ctx, { client, change, again: (name) => queue.add(name), notes });
-    const look = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
+    const cleanup = createCleanup(ctx, { client, change, requeue: (name) => queue.add(name), notes });
+    const enqueue = ({ metadata }: CustomResourceDefinition): void => queue.add(metadata.name ?? "");
     /** CRDs with a name conflict. Any change to another CRD may resolve it. */
     const waiting = new Map<string, string>();
-    const lookAtWaiting = ({ spec, metadata }: CustomResourceDefinition): void => {
+    const enqueueConflicting = ({ spec, metadata }: CustomResourceDefinition): void => {
       for (const [name, group] of waiting) if (group === spec.group && name !== metadata.name) queue.add(name);
     };
     const stop = definitions.handle({
-      add: look,
+      add: enqueue,
       update(definition, old) {
         const { name = "" } = definition.metadata;
         if (conditionOf(definition, "NamesAccepted")?.status === "False") waiting.set(name, definition.spec.group);
         else waiting.delete(name);
         // status writes during cleanup need no resync
-        if (!awaitsCleanup(old)) look(definition);
-        lookAtWaiting(definition);
+        if (!awaitsCleanup(old)) enqueue(definition);
+        enqueueConflicting(definition);
       },
       delete(definition) {
         const { name = "" } = definition.metadata;
         waiting.delete(name);
         cleanup.forget(name);
-        lookAtWaiting(definition);
+        enqueueConflicting(definition);
       },
     });
     return stoppable(stop, cleanup.stop, queue.stop);

@@ -2,8 +2,8 @@
  * Failed pods are replaced with a backoff: a kubelet that refuses a pod would refuse the next one too. Source:
  * client-go util/flowcontrol Backoff.
  */
-const FIRST_MS = 1000;
-const MOST_MS = 15 * 60_000;
+const INITIAL_BACKOFF_MS = 1000;
+const MAX_BACKOFF_MS = 15 * 60_000;
 
 interface FailureBackoff {
   wait: number;
@@ -15,10 +15,10 @@ export class Failures {
 
   /** Milliseconds to wait before replacing a failed pod. Returning 0 also advances the backoff. */
   wait(key: string, now: number): number {
-    for (const [k, entry] of this.entries) if (now - entry.since > 2 * MOST_MS) this.entries.delete(k);
+    for (const [k, entry] of this.entries) if (now - entry.since > 2 * MAX_BACKOFF_MS) this.entries.delete(k);
     const entry = this.entries.get(key);
     if (entry && now - entry.since < entry.wait) return entry.wait;
-    this.entries.set(key, { wait: entry ? Math.min(entry.wait * 2, MOST_MS) : FIRST_MS, since: now });
+    this.entries.set(key, { wait: entry ? Math.min(entry.wait * 2, MAX_BACKOFF_MS) : INITIAL_BACKOFF_MS, since: now });
     return 0;
   }
 }

@@ -43,16 +43,16 @@ function start(ctx: ControllerContext): RunningController {
     reconcile: async (name) => {
       const node = nodes.get("", name);
       if (!node) return;
-      const there = setsOn(name);
+      const setsWithPods = setsOn(name);
       for (const set of sets.list()) {
         const { run, stay } = shouldRun(set, node);
-        const scheduled = there.has(keyOf(set));
+        const scheduled = setsWithPods.has(keyOf(set));
         if (scheduled ? !stay || (set.status?.numberMisscheduled ?? 0) > 0 : run) queue.add(keyOf(set));
       }
     },
   });
 
-  const look = (set: DaemonSet): void => queue.add(keyOf(set));
+  const enqueue = (set: DaemonSet): void => queue.add(keyOf(set));
   const dependents = enqueueOwnersHandler({
     owners: sets,
     kind: "DaemonSet",
@@ -60,7 +60,7 @@ function start(ctx: ControllerContext): RunningController {
     wake: queue.add,
   });
   const remove = [
-    sets.handle({ add: look, update: look, delete: (set) => deps.notes.state(keyOf(set)) }),
+    sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.state(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),
     // a new revision that already has an owner needs no sync Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),

@@ -37,7 +37,7 @@ export interface DaemonSetUpkeep extends DaemonSetPlan {
 const nameOf = (object: Node | Pod): string => object.metadata.name ?? "";
 
 /** Pods with a node before those without, older before younger. */
-export const byPlaceAndAge = (a: Pod, b: Pod): number =>
+export const byNodeAndAge = (a: Pod, b: Pod): number =>
   Number(!a.spec.nodeName) - Number(!b.spec.nodeName) ||
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   (nameOf(a) < nameOf(b) ? -1 : 1);
@@ -66,11 +66,11 @@ export function planDaemonSetUpkeep(
   for (const node of nodes) {
     const name = nameOf(node);
     const { run, stay } = shouldRun(set, node);
-    const there = pods.get(name);
-    if (run && !there) create.push(name);
+    const nodePods = pods.get(name);
+    if (run && !nodePods) create.push(name);
     else if (stay) {
       const running: Pod[] = [];
-      for (const pod of there ?? []) {
+      for (const pod of nodePods ?? []) {
         const phase = pod.status?.phase;
         if (isTerminating(pod)) continue;
         if (phase !== "Failed" && phase !== "Succeeded") {
@@ -87,8 +87,8 @@ export function planDaemonSetUpkeep(
       const surging = counts(set, 1).surge > 0;
       if (surging && run && running.length === 0) create.push(name);
       else if (running.length > 1)
-        remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byPlaceAndAge).slice(1)).map(nameOf));
-    } else if (there) remove.push(...there.filter((pod) => !isTerminating(pod)).map(nameOf));
+        remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byNodeAndAge).slice(1)).map(nameOf));
+    } else if (nodePods) remove.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
   const known = new Set(nodes.map(nameOf));
@@ -105,7 +105,7 @@ function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod
   const out: Pod[] = [];
   let fresh: Pod | undefined;
   let stale: Pod | undefined;
-  for (const pod of running.sort(byPlaceAndAge)) {
+  for (const pod of running.sort(byNodeAndAge)) {
     if (pod.metadata.labels?.[REVISION_HASH] === hash) {
       if (fresh) out.push(pod);
       else fresh = pod;
@@ -130,44 +130,44 @@ function pair(set: DaemonSet, pods: readonly Pod[], hash: string): { fresh?: Pod
 }
 
 /** The next step of a rolling update. */
-export function rollingUpdate(world: DaemonSetState): DaemonSetPlan {
-  const { set, nodes } = world;
+export function rollingUpdate(state: DaemonSetState): DaemonSetPlan {
+  const { set, nodes } = state;
   const wanted = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
   const { surge, unavailable } = counts(set, wanted.length);
   // Nodes without a pod count as unavailable.
-  const places = [...new Set([...world.pods.keys(), ...wanted])].sort();
+  const nodeNames = [...new Set([...state.pods.keys(), ...wanted])].sort();
   return surge === 0
-    ? replaceInPlace(world, places, unavailable)
-    : replaceBySurge(world, places, surge, new Set(wanted));
+    ? replaceInPlace(state, nodeNames, unavailable)
+    : replaceBySurge(state, nodeNames, surge, new Set(wanted));
 }
 
 /** Deletes old pods within the maxUnavailable limit. `planDaemonSetUpkeep` creates the replacements. */
 function replaceInPlace(
   { set, pods, hash, now }: DaemonSetState,
-  places: readonly string[],
-  most: number,
+  nodeNames: readonly string[],
+  limit: number,
 ): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const broken: string[] = [];
   const working: string[] = [];
   let down = 0;
-  for (const place of places) {
+  for (const place of nodeNames) {
     const found = pair(set, pods.get(place) ?? [], hash);
     if (!found || Boolean(found.fresh) === Boolean(found.stale)) down++;
     else if (found.fresh) down += available(found.fresh) ? 0 : 1;
     else if (found.stale && !available(found.stale)) {
       broken.push(nameOf(found.stale));
       down++;
-    } else if (found.stale && down < most) working.push(nameOf(found.stale));
+    } else if (found.stale && down < limit) working.push(nameOf(found.stale));
   }
-  return { create: [], delete: [...broken, ...working.slice(0, Math.max(0, most - down))] };
+  return { create: [], delete: [...broken, ...working.slice(0, Math.max(0, limit - down))] };
 }
 
 /** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
 function replaceBySurge(
   { set, pods, hash, now }: DaemonSetState,
-  places: readonly string[],
-  most: number,
+  nodeNames: readonly string[],
+  limit: number,
   wanted: ReadonlySet<string>,
 ): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
@@ -177,7 +177,7 @@ function replaceBySurge(
   const candidates: string[] = [];
   let surging = 0;
   let working = 0;
-  for (const place of places) {
+  for (const place of nodeNames) {
     const found = pair(set, pods.get(place) ?? [], hash);
     if (!found) {
       surging++;
@@ -194,12 +194,12 @@ function replaceBySurge(
       if (wanted.has(place)) atOnce.push(place);
       else remove.push(nameOf(stale));
     } else if (!wanted.has(place)) unwanted.push(nameOf(stale));
-    else if (surging < most) candidates.push(place);
+    else if (surging < limit) candidates.push(place);
   }
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
   const spare = Math.max(0, working - wanted.size);
   return {
-    create: [...atOnce, ...candidates.slice(0, Math.max(0, most - surging))],
+    create: [...atOnce, ...candidates.slice(0, Math.max(0, limit - surging))],
     delete: [...remove, ...unwanted.slice(0, spare)],
   };
 }

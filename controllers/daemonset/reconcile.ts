@@ -65,7 +65,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     });
   };
 
-  const look = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
+  const readState = async (set: DaemonSet, hash: string): Promise<DaemonSetState> => {
     const byNode = new Map<string, Pod[]>();
     for (const pod of await ownPods(set)) {
       // Ignore a terminated pod that is only waiting for a finalizer.
@@ -102,22 +102,22 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     hash: string,
     old: readonly ControllerRevision[],
   ): Promise<number | undefined> => {
-    const world = await look(set, hash);
+    const state = await readState(set, hash);
     const key = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
-    const found = planDaemonSetUpkeep(world, (node) => failures.wait(key(node), world.now));
+    const found = planDaemonSetUpkeep(state, (node) => failures.wait(key(node), state.now));
     report(set, found);
-    await act(world, found);
+    await act(state, found);
     // If pods were created or deleted, the rolling update continues in the sync that this triggers.
     const settled = found.create.length === 0 && found.delete.length === 0;
-    if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await act(world, rollingUpdate(world));
+    if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await act(state, rollingUpdate(state));
     await revisions.cleanUp(old, await ownPods(set), set.spec.revisionHistoryLimit ?? 10);
     return found.retryMs;
   };
 
-  const tell = async (world: DaemonSetState): Promise<void> => {
-    const { set } = world;
+  const updateStatus = async (state: DaemonSetState): Promise<void> => {
+    const { set } = state;
     const { generation = 0 } = set.metadata;
-    const status = calculateStatus(world);
+    const status = calculateStatus(state);
     if (
       (set.status?.observedGeneration ?? 0) >= generation &&
       canonicalJson(set.status ?? {}) === canonicalJson(status)
@@ -147,14 +147,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       failure = error;
     }
-    const world = await look(set, hash);
-    await tell(world);
-    const living = [...world.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
-    notes.state(key, statementsOf({ ...set, status: calculateStatus(world) }, living, failure, world.now));
+    const state = await readState(set, hash);
+    await updateStatus(state);
+    const living = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
+    notes.state(key, statementsOf({ ...set, status: calculateStatus(state) }, living, failure, state.now));
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    const ready = [...world.pods.values()].flat();
-    const waits = [retryMs, nextAvailabilityCheck(ready, minReadySeconds, world.now)].filter((ms) => ms !== undefined);
+    const ready = [...state.pods.values()].flat();
+    const waits = [retryMs, nextAvailabilityCheck(ready, minReadySeconds, state.now)].filter((ms) => ms !== undefined);
     if (waits.length > 0) return { requeueAfterMs: Math.min(...waits) };
   };
 }

@@ -2,7 +2,7 @@
 import type { DaemonSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { isUpdated, shouldRun } from "./nodes.js";
-import { byPlaceAndAge, type DaemonSetState } from "./plan.js";
+import { byNodeAndAge, type DaemonSetState } from "./plan.js";
 
 /** The new counts with the rest of the old status; in Go's field order, without the zero values that Go omits. */
 export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetStatus {
@@ -13,13 +13,13 @@ export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState)
   let updated = 0;
   let available = 0;
   for (const node of nodes) {
-    const there = pods.get(node.metadata.name ?? "") ?? [];
+    const nodePods = pods.get(node.metadata.name ?? "") ?? [];
     if (!shouldRun(set, node).run) {
-      if (there.length > 0) misscheduled++;
+      if (nodePods.length > 0) misscheduled++;
       continue;
     }
     desired++;
-    const [pod] = [...there].sort(byPlaceAndAge);
+    const [pod] = [...nodePods].sort(byNodeAndAge);
     if (!pod) continue;
     current++;
     if (isPodReady(pod)) ready++;

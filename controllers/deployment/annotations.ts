@@ -16,7 +16,7 @@ const MAX_HISTORY = 2000;
 type DeploymentAnnotations = Readonly<Record<string, string>>;
 
 /** Annotations that belong to a single object, and are not copied. */
-const OWN = new Set([
+const UNCOPIED_ANNOTATIONS = new Set([
   "kubectl.kubernetes.io/last-applied-configuration",
   REVISION,
   REVISION_HISTORY,
@@ -75,7 +75,7 @@ export function newSetAnnotations(
   const next: Record<string, string> = { ...current };
   let changed = false;
   for (const [key, value] of Object.entries(d.metadata.annotations ?? {})) {
-    if (OWN.has(key) || next[key] === value) continue;
+    if (UNCOPIED_ANNOTATIONS.has(key) || next[key] === value) continue;
     next[key] = value;
     changed = true;
   }
@@ -108,7 +108,9 @@ function appendRevision(history: string, revision: string): string | undefined {
 
 /** The Deployment's annotations after a rollback: those of `set`, plus the ones that are never copied. */
 export function annotationsAfterRollback(d: Deployment, set: ReplicaSet): Record<string, string> {
-  const own = Object.entries(d.metadata.annotations ?? {}).filter(([key]) => OWN.has(key) && key !== ROLLBACK_TO);
-  const theirs = Object.entries(set.metadata.annotations ?? {}).filter(([key]) => !OWN.has(key));
-  return Object.fromEntries([...own, ...theirs]);
+  const own = Object.entries(d.metadata.annotations ?? {}).filter(
+    ([key]) => UNCOPIED_ANNOTATIONS.has(key) && key !== ROLLBACK_TO,
+  );
+  const copied = Object.entries(set.metadata.annotations ?? {}).filter(([key]) => !UNCOPIED_ANNOTATIONS.has(key));
+  return Object.fromEntries([...own, ...copied]);
 }

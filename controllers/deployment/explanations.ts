@@ -3,8 +3,15 @@ import type { Deployment, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 import { adviceForRejectedWrite } from "../runtime/explanations.js";
-import { desiredReplicas, isRollingUpdate, maxSurge, maxUnavailable, sizeOf, totalAvailable } from "./numbers.js";
 import { allOf, type Sets } from "./plan.js";
+import {
+  desiredReplicas,
+  isRollingUpdate,
+  maxSurge,
+  maxUnavailable,
+  sizeOf,
+  totalAvailable,
+} from "./replica-counts.js";
 import { findCondition, isComplete } from "./status.js";
 
 const refOf = (set: ReplicaSet): NamedObject => ({
@@ -41,7 +48,7 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
     ? say`, and has made no progress for progressDeadlineSeconds (${d.spec.progressDeadlineSeconds})`
     : "";
   if (d.spec.paused) {
-    if (newSet && outdated.length === 0) return short(d, sets, deadline);
+    if (newSet && outdated.length === 0) return explainUnavailable(d, sets, deadline);
     return [
       {
         about,
@@ -52,7 +59,7 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
       },
     ];
   }
-  if (outdated.length === 0 && updated >= desired) return short(d, sets, deadline);
+  if (outdated.length === 0 && updated >= desired) return explainUnavailable(d, sets, deadline);
   if (!isRollingUpdate(d)) {
     if (!hasOldPods) return statements;
     return [
@@ -81,7 +88,7 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
 }
 
 /** All pods have the new template, but some are not available. */
-function short(d: Deployment, sets: Sets, deadline: Phrase | ""): DecisionStatement[] {
+function explainUnavailable(d: Deployment, sets: Sets, deadline: Phrase | ""): DecisionStatement[] {
   const { newSet } = sets;
   if (!newSet || (isComplete(d, d.status) && !isShort(newSet)) || !isShort(newSet)) return [];
   return [

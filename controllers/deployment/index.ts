@@ -16,10 +16,10 @@ export const deploymentController: Controller = {
     const pods = ctx.informers.informer(PODS);
     const reconcile = createReconcile(createReconcilerDeps(ctx, NAME, "Deployment"));
     const queue = createWorkQueue(ctx, { name: "deployment", workers: 5, reconcile });
-    const look = (d: Deployment): void => queue.add(keyOf(d));
+    const enqueue = (d: Deployment): void => queue.add(keyOf(d));
 
     const remove = [
-      deployments.handle({ canWait: true, add: look, update: look }),
+      deployments.handle({ canWait: true, add: enqueue, update: enqueue }),
       sets.handle({
         canWait: true,
         ...enqueueOwnersHandler({
@@ -34,7 +34,7 @@ export const deploymentController: Controller = {
         delete: (pod) => {
           const set = resolveControllerRef(sets, "ReplicaSet", pod);
           const d = set && resolveControllerRef(deployments, "Deployment", set);
-          if (d?.spec.strategy?.type === "Recreate") look(d);
+          if (d?.spec.strategy?.type === "Recreate") enqueue(d);
         },
       }),
     ];

@@ -17,7 +17,7 @@ import {
   sizeOf,
   totalAvailable,
   totalSize,
-} from "./numbers.js";
+} from "./replica-counts.js";
 
 export const HASH_LABEL = "pod-template-hash";
 
@@ -62,8 +62,8 @@ export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
 /** Whether the Deployment's size has changed since its active sets got their annotations. */
 export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
   activeOf(allOf(sets)).some((set) => {
-    const told = nonNegative(set, DESIRED_REPLICAS);
-    return told !== undefined && told !== desiredReplicas(d);
+    const annotated = nonNegative(set, DESIRED_REPLICAS);
+    return annotated !== undefined && annotated !== desiredReplicas(d);
   });
 
 /**
@@ -101,8 +101,8 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
   const minAvailable = desiredReplicas(d) - maxUnavailable(d);
   const newUnavailable = sizeOf(newSet) - (newSet.status?.availableReplicas ?? 0);
   // Unavailable new pods limit the scale-down; otherwise a broken rollout would delete all old pods.
-  const most = totalSize(allOf(sets)) - minAvailable - newUnavailable;
-  if (most <= 0) return [];
+  const maxScaleDown = totalSize(allOf(sets)) - minAvailable - newUnavailable;
+  if (maxScaleDown <= 0) return [];
 
   const sizes = new Map(old.map((set) => [set, sizeOf(set)]));
   const steps: Scale[] = [];
@@ -114,13 +114,13 @@ export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scal
 
   let cleaned = 0;
   for (const set of old) {
-    if (cleaned >= most) break;
+    if (cleaned >= maxScaleDown) break;
     const unhealthy = sizes.get(set)! - (set.status?.availableReplicas ?? 0);
     if (unhealthy === 0) continue;
     // The set has more available pods than replicas: it was just scaled and its status is old. The plan waits for the
     // new status.
     if (unhealthy < 0) return steps;
-    const by = Math.min(most - cleaned, unhealthy);
+    const by = Math.min(maxScaleDown - cleaned, unhealthy);
     shrink(set, by);
     cleaned += by;
   }

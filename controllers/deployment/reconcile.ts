@@ -30,7 +30,6 @@ import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
 import { failed, statementsOf } from "./explanations.js";
-import { desiredReplicas, sizeOf } from "./numbers.js";
 import {
   allOf,
   HASH_LABEL,
@@ -45,6 +44,7 @@ import {
   sameTemplate,
   sortSets,
 } from "./plan.js";
+import { desiredReplicas, sizeOf } from "./replica-counts.js";
 import { DEPLOYMENT, newReplicaSet, refreshNewSet, scaleSet } from "./sets.js";
 import {
   calculateRolloutStatus,
@@ -94,7 +94,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const sync = new Sync(resources, d, own);
     try {
       const result = await sync.run();
-      deps.notes.state(key, sync.held());
+      deps.notes.state(key, sync.explain());
       return result;
     } catch (error) {
       // The Deployment was deleted during the sync.
@@ -131,7 +131,7 @@ class Sync {
   }
 
   /** Explains what the rollout is still waiting for. */
-  held(): DecisionStatement[] {
+  explain(): DecisionStatement[] {
     const sets = this.sets();
     return statementsOf(this.d, sets, this.d.spec.strategy?.type === "Recreate" && this.hasOldPods(sets));
   }

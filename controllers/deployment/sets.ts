@@ -11,8 +11,8 @@ import { controllerRef } from "../../client/helpers/pod-template.js";
 import { computeHash } from "../runtime/hash.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { newSetAnnotations, nextRevision, withReplicas } from "./annotations.js";
-import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./numbers.js";
 import { HASH_LABEL, type Scale } from "./plan.js";
+import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./replica-counts.js";
 
 export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const;
 const MAX_NAME = 253;

@@ -6,7 +6,7 @@ import type { DeploymentCondition, DeploymentStatus } from "../../api/kinds/sche
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { parseTime, timestamp } from "../../client/helpers/time.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./numbers.js";
+import { desiredReplicas, maxUnavailable, totalAvailable, totalSize } from "./replica-counts.js";
 
 const MAX_INT32 = 0x7fffffff;
 type DeploymentConditions = readonly DeploymentCondition[];
@@ -83,7 +83,7 @@ export function calculateStatus(
           now,
         ),
   );
-  return tidy({
+  return omitZeroValues({
     observedGeneration: d.metadata.generation,
     replicas: sum(sets, (set) => set.status?.replicas),
     updatedReplicas: newSet?.status?.replicas,
@@ -97,7 +97,7 @@ export function calculateStatus(
 }
 
 /** Omits zero values as Go does. Pointer fields keep their 0. */
-function tidy(status: DeploymentStatus): DeploymentStatus {
+function omitZeroValues(status: DeploymentStatus): DeploymentStatus {
   const pointers = new Set(["terminatingReplicas", "collisionCount"]);
   return Object.fromEntries(
     Object.entries(status).filter(
@@ -175,7 +175,7 @@ export function calculateRolloutStatus(
   }
   const failure = replicaFailure(newSet) ?? sets.map(replicaFailure).find((c) => c !== undefined);
   conditions = failure ? withCondition(conditions, failure) : withoutCondition(conditions, "ReplicaFailure");
-  return tidy({ ...status, conditions: [...conditions] });
+  return omitZeroValues({ ...status, conditions: [...conditions] });
 }
 
 function replicaFailure(set: ReplicaSet | undefined): DeploymentCondition | undefined {
@@ -206,10 +206,10 @@ export function pauseCondition(d: Deployment, now: number): DeploymentCondition 
   if (!hasProgressDeadline(d)) return undefined;
   const current = findCondition(d.status?.conditions, "Progressing");
   if (current?.reason === "ProgressDeadlineExceeded") return undefined;
-  const told = current?.reason === "DeploymentPaused";
-  if (d.spec.paused && !told)
+  const wasPaused = current?.reason === "DeploymentPaused";
+  if (d.spec.paused && !wasPaused)
     return condition("Progressing", "Unknown", "DeploymentPaused", "Deployment is paused", now);
-  if (!d.spec.paused && told)
+  if (!d.spec.paused && wasPaused)
     return condition("Progressing", "Unknown", "DeploymentResumed", "Deployment is resumed", now);
   return undefined;
 }

@@ -34,7 +34,7 @@ export const deviceTaintEvictionController: Controller = {
     const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`);
     /** The UIDs of pods that will be deleted. */
     const planned = new Set<string>();
-    const tell = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
+    const recordEvent = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
       recorder.event(
         { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
         "Normal",
@@ -52,12 +52,12 @@ export const deviceTaintEvictionController: Controller = {
         const { uid = "" } = pod.metadata;
         const [now, due] = [ctx.clock.now(), podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf)];
         if (due === Number.POSITIVE_INFINITY) {
-          if (planned.delete(uid)) tell(pod, "Cancelling deletion");
+          if (planned.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;
         }
         planned.add(uid);
         if (due > now) return { requeueAfterMs: due - now };
-        tell(pod, "Marking for deletion");
+        recordEvent(pod, "Marking for deletion");
         await addConditionAndDeletePod(
           client,
           pod,

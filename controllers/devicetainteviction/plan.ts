@@ -47,7 +47,7 @@ export function claimDeadline({ status }: ResourceClaim, slicesOf: PoolLookup): 
       .filter(({ effect }) => effect === "NoExecute")
       .map((taint) => {
         const tolerations = (result.tolerations ?? []).filter(
-          (one) => one.effect === "NoExecute" && tolerates(one, taint),
+          (toleration) => toleration.effect === "NoExecute" && tolerates(toleration, taint),
         );
         return (parseTime(taint.timeAdded) ?? 0) + secondsFor(tolerations) * 1000;
       }),

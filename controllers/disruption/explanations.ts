@@ -3,7 +3,7 @@ import type { PodDisruptionBudget } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
-export function aboutBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
+export function explainBudget({ metadata, spec, status }: PodDisruptionBudget): DecisionStatement[] {
   if (!status || (status.disruptionsAllowed ?? 0) > 0 || metadata.deletionTimestamp) return [];
   const about: NamedObject = { kind: "PodDisruptionBudget", namespace: metadata.namespace, name: metadata.name ?? "" };
   const state = say`allows no evictions`;

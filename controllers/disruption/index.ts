@@ -19,14 +19,14 @@ import { formatLabelSelectorAsGo } from "../runtime/format-selector.js";
 import { canonicalJson } from "../runtime/hash.js";
 import { indexBySelector, listByLabels } from "../runtime/label-index.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import { aboutBudget } from "./explanations.js";
+import { explainBudget } from "./explanations.js";
 import {
-  asksControllers,
   disrupted,
   expectation,
   failedStatus,
   getDisruptionTimeout,
   healthy,
+  needsControllerScale,
   statusOf,
 } from "./plan.js";
 import { createScaleFinder } from "./scale.js";
@@ -53,8 +53,12 @@ export const disruptionController = (served: ServedResources): Controller => ({
     const scaleOf = createScaleFinder(client, served);
     const recorder = ctx.recorder("controllermanager");
 
-    const tell = (budget: PodDisruptionBudget, type: "Normal" | "Warning", reason: string, message: string): void =>
-      recorder.event(withGvk(budget, GVK), type, reason, message);
+    const recordEvent = (
+      budget: PodDisruptionBudget,
+      type: "Normal" | "Warning",
+      reason: string,
+      message: string,
+    ): void => recorder.event(withGvk(budget, GVK), type, reason, message);
 
     /** If the budget has changed meanwhile, the write conflicts and the budget is requeued. */
     const write = async (budget: PodDisruptionBudget, status: PodDisruptionBudgetStatus): Promise<void> => {
@@ -66,22 +70,22 @@ export const disruptionController = (served: ServedResources): Controller => ({
       const own = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) =>
         selects(budget, pod),
       );
-      if (own.length === 0) tell(budget, "Normal", "NoPods", "No matching pods found");
+      if (own.length === 0) recordEvent(budget, "Normal", "NoPods", "No matching pods found");
       let scale = 0;
-      if (asksControllers(budget.spec)) {
+      if (needsControllerScale(budget.spec)) {
         try {
           const { total, unmanaged } = await scaleOf(own);
           scale = total;
           const selector = formatLabelSelectorAsGo(budget.spec.selector);
           if (unmanaged.length > 0)
-            tell(
+            recordEvent(
               budget,
               "Warning",
               "UnmanagedPods",
               `Pods selected by this PodDisruptionBudget (selector: ${selector}) were found to be unmanaged. As a result, the status of the PDB cannot be calculated correctly, which may result in undefined behavior. To account for these pods please set ".spec.minAvailable" field of the PDB to an integer value.`,
             );
         } catch (error) {
-          tell(
+          recordEvent(
             budget,
             "Warning",
             "CalculateExpectedPodCountFailed",
@@ -164,7 +168,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
 
     const budgetsNear = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);
     /** A pod belongs to one budget; where several match, any of them will do. */
-    const wakeBudget = (pod: Pod): void => {
+    const enqueueBudget = (pod: Pod): void => {
       if (!pod.metadata.labels) return;
       const found = budgetsNear(pod).filter((budget) => selects(budget, pod));
       const [first] = found;
@@ -177,14 +181,14 @@ export const disruptionController = (served: ServedResources): Controller => ({
       queue.add(keyOf(first));
     };
     const changed = (pod: Pod): void => {
-      wakeBudget(pod);
+      enqueueBudget(pod);
       if (getDisruptionTimeout(pod, clock.now()) !== undefined) staleQueue.add(keyOf(pod));
     };
 
     const remove = [
-      ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, aboutBudget)),
+      ctx.journal.source("disruption-controller", explainKind("PodDisruptionBudget", budgets, explainBudget)),
       budgets.handle({ add: (budget) => queue.add(keyOf(budget)), update: (budget) => queue.add(keyOf(budget)) }),
-      pods.handle({ canWait: true, add: changed, update: changed, delete: wakeBudget }),
+      pods.handle({ canWait: true, add: changed, update: changed, delete: enqueueBudget }),
     ];
     return stoppable(...remove, queue.stop, staleQueue.stop);
   },

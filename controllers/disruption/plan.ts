@@ -11,7 +11,7 @@ const DELETION_TIMEOUT = 120_000;
 const STALE_TIMEOUT = 120_000;
 
 /** Whether the budget depends on the replica counts of the pods' controllers. */
-export const asksControllers = ({ minAvailable, maxUnavailable }: PodDisruptionBudget["spec"]): boolean =>
+export const needsControllerScale = ({ minAvailable, maxUnavailable }: PodDisruptionBudget["spec"]): boolean =>
   maxUnavailable !== undefined || typeof minAvailable === "string";
 
 /** A number, or a percentage of `total` rounded up. Source: intstr.GetScaledValueFromIntOrPercent. */
@@ -99,11 +99,11 @@ export function statusOf(
 /** The status after an error: it allows no disruption. */
 export function failedStatus(budget: PodDisruptionBudget, message: string, now: number): PodDisruptionBudgetStatus {
   const { status = {} } = budget;
-  const news = { status: "False", reason: "SyncFailed", message };
+  const update = { status: "False", reason: "SyncFailed", message };
   return {
     ...status,
     disruptionsAllowed: 0,
-    conditions: withDisruptionCondition(status.conditions, news, status.observedGeneration, timestamp(now)),
+    conditions: withDisruptionCondition(status.conditions, update, status.observedGeneration, timestamp(now)),
   };
 }
 

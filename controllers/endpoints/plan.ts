@@ -114,7 +114,7 @@ function labelsAreCorrect(
 }
 
 /** Subsets as text, for comparisons; a target's resourceVersion is left out. */
-const said = (subsets: readonly EndpointSubset[]): string => {
+const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
   const address = (a: EndpointAddress): unknown => {
     const r = a.targetRef;
     return [
@@ -151,7 +151,8 @@ export function planEndpoints(
     : 0;
   if (
     current &&
-    (said(current.subsets ?? []) === said(subsets) || said(repackSubsets(current.subsets ?? [])) === said(subsets)) &&
+    (serializeSubsets(current.subsets ?? []) === serializeSubsets(subsets) ||
+      serializeSubsets(repackSubsets(current.subsets ?? [])) === serializeSubsets(subsets)) &&
     labelsAreCorrect(current.metadata.labels ?? {}, own) &&
     total <= MAX_ADDRESSES &&
     current.metadata.annotations?.[OVER_CAPACITY] === undefined

@@ -6,10 +6,10 @@ import { say } from "../../client/component/phrase.js";
 import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 
 /** The maximum number of pods named in a message. */
-const FEW = 3;
+const MAX_PODS_SHOWN = 3;
 
 /** `selected`: the pods that the service selects; `byHand`: whether a client has made endpoints for it. */
-export function aboutService(service: Service, selected: readonly Pod[], byHand: boolean): DecisionStatement[] {
+export function explainService(service: Service, selected: readonly Pod[], byHand: boolean): DecisionStatement[] {
   const { namespace, name = "" } = service.metadata;
   const about: NamedObject = { kind: "Service", namespace, name };
   const state = say`has no endpoints`;
@@ -37,13 +37,13 @@ export function aboutService(service: Service, selected: readonly Pod[], byHand:
       },
     ];
   }
-  const told = labels.join(",");
+  const selectorText = labels.join(",");
   if (selected.length === 0)
     return [
       {
         about,
         state,
-        because: say`no pod matches its selector: ${told}`,
+        because: say`no pod matches its selector: ${selectorText}`,
         rule: "spec.selector",
         unblocks: say`a pod with these labels is created`,
       },
@@ -58,15 +58,15 @@ export function aboutService(service: Service, selected: readonly Pod[], byHand:
     return [];
   const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
   const which = alive.length > 0 ? alive : selected;
-  const few = which.slice(0, FEW).map((pod) => pod.metadata.name);
+  const shown = which.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
   const unready = which.length === 1 ? say`its only pod is not Ready` : say`none of its ${which.length} pods is Ready`;
   const what = alive.length > 0 ? unready : say`all its pods have terminated`;
-  const more = which.length > FEW ? say` and ${which.length - FEW} more` : "";
+  const more = which.length > MAX_PODS_SHOWN ? say` and ${which.length - MAX_PODS_SHOWN} more` : "";
   return [
     {
       about,
       state,
-      because: say`${what}: ${few.join(", ")}${more}`,
+      because: say`${what}: ${shown.join(", ")}${more}`,
       rule: say`only pods that are Ready are endpoints`,
       waitsFor: which.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
       unblocks: say`one of them is Ready`,

@@ -12,13 +12,13 @@ const SPREADS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSame
 const ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
 /** Source: utils.go hintsEnabled. */
-const followsTopology = ({ metadata: { annotations } }: Service): boolean => {
-  const value = ANNOTATIONS.map((name) => annotations?.[name]).find((one) => one !== undefined);
+const wantsTopologyHints = ({ metadata: { annotations } }: Service): boolean => {
+  const value = ANNOTATIONS.map((name) => annotations?.[name]).find((annotation) => annotation !== undefined);
   return value === "Auto" || value === "auto";
 };
 
 export const hasHintsByTopology = (service: Service, slices: readonly EndpointSlice[]): boolean =>
-  followsTopology(service) && slices.some((slice) => endpointsOf(slice).some(({ hints }) => hints));
+  wantsTopologyHints(service) && slices.some((slice) => endpointsOf(slice).some(({ hints }) => hints));
 
 interface HintInput {
   readonly service: Service;
@@ -71,9 +71,9 @@ export function withHints(
   state: HintState,
 ): { readonly changes: SliceChanges; readonly event?: HintEvent } {
   const { service, type, changes, unchanged } = input;
-  if (!followsTopology(service)) {
+  if (!wantsTopologyHints(service)) {
     const distribution: string | undefined = service.spec?.trafficDistribution;
-    const event = state.isTold
+    const event = state.isAnnounced
       ? ({
           type: "Warning",
           reason: "TopologyAwareHintsDisabled",
@@ -97,7 +97,7 @@ export function withHints(
       changes: changeAll(input, withoutHints),
     };
   }
-  const event = state.isTold
+  const event = state.isAnnounced
     ? undefined
     : ({
         type: "Normal",

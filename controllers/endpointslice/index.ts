@@ -14,18 +14,18 @@ import {
   podsForService,
   TriggerTimeTracker,
 } from "../runtime/endpoints/pods.js";
-import { aboutService } from "./explanations.js";
+import { explainService } from "./explanations.js";
 import { hasHintsByTopology } from "./hints.js";
 import { CONTROLLER_NAME, planSlices } from "./plan.js";
 import { isChanged, MANAGED_BY, SERVICE_NAME, serviceOf, withTriggerTime } from "./slices.js";
 import { HintState } from "./topology.js";
-import { followZones } from "./zones.js";
+import { watchZones } from "./zones.js";
 
 export { endpointSliceMirroringController } from "./mirroring.js";
 
 const SERVICE_INDEX = "endpointslice/service";
 
-const mine = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === CONTROLLER_NAME;
+const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === CONTROLLER_NAME;
 
 /** EndpointSlices of services with a selector. Source: pkg/controller/endpointslice. */
 export const endpointSliceController: Controller = {
@@ -39,10 +39,10 @@ export const endpointSliceController: Controller = {
     const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
-    slices.addIndex(SERVICE_INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
+    slices.addIndex(SERVICE_INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
     /** The Services that have topology hints. */
     const hinted = new Map<string, HintState>();
-    const zones = followZones(nodes, () => {
+    const zones = watchZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
     const times = new TriggerTimeTracker();
@@ -121,8 +121,8 @@ export const endpointSliceController: Controller = {
       sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
-    const sliceMoved = (slice: EndpointSlice): void => {
-      if (mine(slice)) queue.add(serviceOf(slice));
+    const onSliceChange = (slice: EndpointSlice): void => {
+      if (isManaged(slice)) queue.add(serviceOf(slice));
     };
     const stops = [
       ctx.journal.source("endpoint-slice-controller", ({ kind, namespace = "", name }) => {
@@ -132,17 +132,17 @@ export const endpointSliceController: Controller = {
         const byHand = slices
           .list(namespace)
           .some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
-        return aboutService(service, selected, byHand);
+        return explainService(service, selected, byHand);
       }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({
         update: (slice, old) => {
           if (writing.delete(keyOf(slice)) || !isChanged(slice, old)) return;
-          sliceMoved(old);
-          sliceMoved(slice);
+          onSliceChange(old);
+          onSliceChange(slice);
         },
         delete: (slice) => {
-          if (!writing.delete(keyOf(slice))) sliceMoved(slice);
+          if (!writing.delete(keyOf(slice))) onSliceChange(slice);
         },
       }),
     ];

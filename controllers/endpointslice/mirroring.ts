@@ -11,7 +11,7 @@ import { isChanged, MANAGED_BY, serviceOf } from "./slices.js";
 
 const INDEX = "endpointslicemirroring/service";
 
-const mine = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
+const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
 
 /** Whether the Endpoints are mirrored: not where their label forbids it, nor for old leader election records. */
 const mirrored = (endpoints: Endpoints): boolean =>
@@ -31,7 +31,7 @@ export const endpointSliceMirroringController: Controller = {
     const services: Informer<Service> = ctx.informers.informer(SERVICES);
     const endpoints: Informer<Endpoints> = ctx.informers.informer(ENDPOINTS);
     const slices: Informer<EndpointSlice> = ctx.informers.informer(ENDPOINT_SLICES);
-    slices.addIndex(INDEX, (slice) => (mine(slice) ? [serviceOf(slice)] : []));
+    slices.addIndex(INDEX, (slice) => (isManaged(slice) ? [serviceOf(slice)] : []));
 
     const queue = createWorkQueue(ctx, {
       name: "endpointslice-mirroring-controller",
@@ -52,39 +52,39 @@ export const endpointSliceMirroringController: Controller = {
         ]).catch(ignoreErrors(isNamespaceTerminating));
       },
     });
-    const serviceMoved = (service: Service): void => {
+    const onServiceChange = (service: Service): void => {
       if (endpoints.get(service.metadata.namespace ?? "", service.metadata.name ?? "")) queue.add(keyOf(service));
     };
-    const sliceMoved = (slice: EndpointSlice): void => {
-      if (mine(slice)) queue.add(serviceOf(slice));
+    const onSliceChange = (slice: EndpointSlice): void => {
+      if (isManaged(slice)) queue.add(serviceOf(slice));
     };
     // Skip Endpoints of Services with a selector, which would only cost a needless reconcile.
-    const endpointsMoved = (o: ApiObject): void => {
+    const onEndpointsChange = (o: ApiObject): void => {
       const service = services.get(o.metadata.namespace ?? "", o.metadata.name ?? "");
       if (!service?.spec?.selector || slices.byIndex(INDEX, keyOf(o)).length > 0) queue.add(keyOf(o));
     };
     const stops = [
       services.handle({
         canWait: true,
-        add: serviceMoved,
+        add: onServiceChange,
         update: (service, old) => {
-          if ((service.spec?.selector === undefined) !== (old.spec?.selector === undefined)) serviceMoved(service);
+          if ((service.spec?.selector === undefined) !== (old.spec?.selector === undefined)) onServiceChange(service);
         },
-        delete: serviceMoved,
+        delete: onServiceChange,
       }),
       endpoints.handle({
         canWait: true,
-        add: endpointsMoved,
-        update: endpointsMoved,
+        add: onEndpointsChange,
+        update: onEndpointsChange,
         delete: (o) => queue.add(keyOf(o)),
       }),
       slices.handle({
         update: (slice, old) => {
           if (!isChanged(slice, old)) return;
-          sliceMoved(old);
-          sliceMoved(slice);
+          onSliceChange(old);
+          onSliceChange(slice);
         },
-        delete: sliceMoved,
+        delete: onSliceChange,
       }),
     ];
     return stoppable(...stops, queue.stop);

@@ -35,26 +35,26 @@ const leastOf = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERL
 export class HintState {
   /** Holds whether an Event has announced the hints, and the number of endpoints allocated to each zone. */
   constructor(
-    public isTold = false,
+    public isAnnounced = false,
     private readonly zones = new Map<AddressType, ReadonlyMap<string, number>>(),
   ) {}
 
   copy(): HintState {
-    return new HintState(this.isTold, new Map(this.zones));
+    return new HintState(this.isAnnounced, new Map(this.zones));
   }
 
   put(type: AddressType, perZone: ReadonlyMap<string, number>): void {
     this.zones.set(type, perZone);
-    this.isTold = true;
+    this.isAnnounced = true;
   }
 
   drop(type: AddressType): void {
     this.zones.delete(type);
-    this.isTold = false;
+    this.isAnnounced = false;
   }
 
   get isEmpty(): boolean {
-    return !this.isTold && this.zones.size === 0;
+    return !this.isAnnounced && this.zones.size === 0;
   }
 
   /** Whether a zone has too few endpoints by now. Source: serviceOverloaded. */
@@ -134,7 +134,7 @@ function exchanges(
   const [gives, gets]: [PerZone, PerZone] = [new Map(), new Map()];
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
   const getters = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
-  const most = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
+  const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
     zones.reduce(
       (best, zone) => {
         const count = sign * (surplus.get(zone) ?? 0);
@@ -143,7 +143,7 @@ function exchanges(
       { zone: "", count: 0 },
     );
   for (;;) {
-    const [from, to] = [most(givers, 1), most(getters, -1)];
+    const [from, to] = [largest(givers, 1), largest(getters, -1)];
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { gives, gets };
     add(gives, from.zone, 1);
     add(gets, to.zone, 1);

@@ -4,7 +4,7 @@ import { isNodeReady } from "../../client/helpers/nodes.js";
 import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
 /** Tracks the CPUs of each zone. Calls `changed` when a node is added or removed, or changes its zone or readiness. */
-export function followZones(nodes: Informer<Node>, changed: () => void) {
+export function watchZones(nodes: Informer<Node>, changed: () => void) {
   let known: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {
     known ??= { shares: zoneShares(nodes.list()) };

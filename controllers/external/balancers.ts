@@ -22,7 +22,7 @@ import {
 
 const BY_ADDRESS = "external/address";
 /** How long the controller waits after a failure. */
-const [RETRY_MS, LONGEST_RETRY_MS] = [5_000, 300_000];
+const [RETRY_MS, MAX_RETRY_MS] = [5_000, 300_000];
 
 /**
  * Gives Services of type LoadBalancer the addresses that the environment's cloud would give them. Source:
@@ -37,7 +37,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     services.addIndex(BY_ADDRESS, (service) => addressesOf(service).flatMap(({ ip }) => ip ?? []));
     const recorder = ctx.recorder("service-controller");
     const notes = ctx.journal.notes("service-controller", "Service");
-    const backoff = exponentialBackoff(RETRY_MS, LONGEST_RETRY_MS);
+    const backoff = exponentialBackoff(RETRY_MS, MAX_RETRY_MS);
     /** The nodes behind each load balancer. */
     const hosts = new Map<string, string>();
     const balanced = (): string =>
@@ -49,23 +49,24 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
 
     const ensure = async (
       service: Service,
-      tell: (reason: string, message: string, type?: "Warning") => void,
+      recordEvent: (reason: string, message: string, type?: "Warning") => void,
     ): Promise<void> => {
-      tell("EnsuringLoadBalancer", "Ensuring load balancer");
+      recordEvent("EnsuringLoadBalancer", "Ensuring load balancer");
       await modifyIfSameUid(client, service, (now) =>
         hasCleanup(now)
           ? undefined
           : { ...now, metadata: { ...now.metadata, finalizers: [...(now.metadata.finalizers ?? []), CLEANUP] } },
       );
-      const behind = balanced();
-      if (behind === "") tell("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
-      hosts.set(keyOf(service), behind);
+      const backendNodes = balanced();
+      if (backendNodes === "")
+        recordEvent("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
+      hosts.set(keyOf(service), backendNodes);
       const region = nodes.list()[0]?.metadata.labels?.[REGION];
       const isTaken = (ip: string): boolean => services.byIndex(BY_ADDRESS, ip).length > 0;
       const present = addressesOf(service);
       const found = present.length > 0 ? present : balancerAddresses(environment, service, { region, isTaken });
       if (typeof found === "string") throw new Error(`failed to ensure load balancer: ${found}`);
-      tell("EnsuredLoadBalancer", "Ensured load balancer");
+      recordEvent("EnsuredLoadBalancer", "Ensured load balancer");
       if (present.length === 0)
         await modifyIfSameUid(
           client,
@@ -75,14 +76,14 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         );
     };
 
-    const remove = async (service: Service, tell: (reason: string, message: string) => void): Promise<void> => {
-      tell("DeletingLoadBalancer", "Deleting load balancer");
+    const remove = async (service: Service, recordEvent: (reason: string, message: string) => void): Promise<void> => {
+      recordEvent("DeletingLoadBalancer", "Deleting load balancer");
       hosts.delete(keyOf(service));
       await modifyIfSameUid(client, service, ({ metadata, ...now }) => ({
         ...now,
         metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP) },
       }));
-      tell("DeletedLoadBalancer", "Deleted load balancer");
+      recordEvent("DeletedLoadBalancer", "Deleted load balancer");
       if (addressesOf(service).length > 0 && !service.metadata.deletionTimestamp)
         await modifyIfSameUid(
           client,
@@ -99,13 +100,13 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         const service = services.get(namespace, name);
         const step = service && neededStep(service);
         if (!step) return undefined;
-        const tell = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
+        const recordEvent = (reason: string, message: string, type: "Normal" | "Warning" = "Normal"): void =>
           recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
         try {
-          await (step === "ensure" ? ensure : remove)(service, tell).catch(ignoreErrors(isNotFound));
+          await (step === "ensure" ? ensure : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
         } catch (error) {
           notes.state(key, [refusedBalancer(service, errorMessage(error))]);
-          tell("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
+          recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
           return { requeueAfterMs: backoff.next(key), periodic: "periodic" };
         }
         backoff.forget(key);
@@ -114,7 +115,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       },
     });
     /** Source: nodeSyncService. */
-    const nodesMoved = (): void => {
+    const onNodeChange = (): void => {
       if (hosts.size === 0) return;
       const now = balanced();
       for (const [key, before] of hosts) {
@@ -142,11 +143,11 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         delete: (service) => void hosts.delete(keyOf(service)),
       }),
       nodes.handle({
-        add: nodesMoved,
+        add: onNodeChange,
         update: (node, old) => {
-          if (isBalanced(node) !== isBalanced(old)) nodesMoved();
+          if (isBalanced(node) !== isBalanced(old)) onNodeChange();
         },
-        delete: nodesMoved,
+        delete: onNodeChange,
       }),
     ];
     return stoppable(...stops, queue.stop);

@@ -13,16 +13,16 @@ const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
 
 const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
 
-const aboutService = ({ metadata }: Service): NamedObject => ({
+const serviceRef = ({ metadata }: Service): NamedObject => ({
   kind: "Service",
   namespace: metadata.namespace,
   name: metadata.name ?? "",
 });
 
 /** `isCloud`: the environment has a cloud that makes load balancers. */
-export function aboutLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
+export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
-  const about = aboutService(service);
+  const about = serviceRef(service);
   const unblocks = byHand(about);
   const { loadBalancerClass } = service.spec;
   if (loadBalancerClass !== undefined) {
@@ -34,7 +34,7 @@ export function aboutLoadBalancer(service: Service, isCloud: boolean): DecisionS
 }
 
 export const refusedBalancer = (service: Service, because: string): DecisionStatement => ({
-  about: aboutService(service),
+  about: serviceRef(service),
   state: STATE,
   because: verbatim(because),
   rule: "SyncLoadBalancerFailed",
@@ -47,7 +47,7 @@ const backendsOf = ({ spec }: Ingress): IngressBackend[] => [
 ];
 
 /** `hasService`: whether a service of that name is in its namespace. */
-export function aboutIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
+export function explainIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
   const about: NamedObject = {
     kind: "Ingress",

@@ -1,7 +1,7 @@
 import { INGRESSES, SERVICES } from "../../client/api.js";
 import type { Controller } from "../../client/component/types.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
-import { aboutIngress, aboutLoadBalancer } from "./explanations.js";
+import { explainIngress, explainLoadBalancer } from "./explanations.js";
 import { hasBalancers } from "./plan.js";
 
 export { createBalancerController } from "./balancers.js";
@@ -16,8 +16,8 @@ export const createExternalAddresses = (environment: ClusterEnvironment): Contro
     const stop = ctx.journal.source("mockube", ({ kind, namespace = "", name }) => {
       const service = kind === "Service" ? services.get(namespace, name) : undefined;
       const ingress = kind === "Ingress" ? ingresses.get(namespace, name) : undefined;
-      if (service) return aboutLoadBalancer(service, hasBalancers(environment));
-      return ingress ? aboutIngress(ingress, (backend) => services.get(namespace, backend) !== undefined) : [];
+      if (service) return explainLoadBalancer(service, hasBalancers(environment));
+      return ingress ? explainIngress(ingress, (backend) => services.get(namespace, backend) !== undefined) : [];
     });
     return { stop };
   },

@@ -15,7 +15,7 @@ const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const UPKEEP_MS = 60_000;
 /** The queue key for restoring the default objects. Other keys are FlowSchema names, which are never empty. */
-const UPKEEP = "";
+const RESTORE_KEY = "";
 
 /**
  * Sets the Dangling condition of flow schemas, and restores the server's own objects once a minute. Sources: apiserver
@@ -29,7 +29,7 @@ export const flowControlController: Controller = {
     const consumer = ctx.client.as("system:apiserver", CONSUMER).resource(SCHEMAS);
     const producer = ctx.client.as("system:apiserver", PRODUCER);
 
-    async function judge(name: string): Promise<void> {
+    async function syncDangling(name: string): Promise<void> {
       const schema = schemas.get("", name);
       if (!schema) return;
       const condition = danglingCondition(
@@ -65,19 +65,19 @@ export const flowControlController: Controller = {
     const queue = createWorkQueue(ctx, {
       name: "api-priority-and-fairness",
       reconcile: async (key) => {
-        if (key !== UPKEEP) return judge(key);
+        if (key !== RESTORE_KEY) return syncDangling(key);
         await keepUp(producer.resource(LEVELS), "PriorityLevelConfiguration", levels.list());
         await keepUp(producer.resource(SCHEMAS), "FlowSchema", schemas.list());
         return { requeueAfterMs: UPKEEP_MS, periodic: "periodic" };
       },
     });
-    const look = ({ metadata }: ApiObject): void => queue.add(metadata.name ?? "");
+    const enqueue = ({ metadata }: ApiObject): void => queue.add(metadata.name ?? "");
     const ofLevel = ({ metadata }: ApiObject): void => {
       for (const schema of schemas.list())
-        if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) look(schema);
+        if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) enqueue(schema);
     };
-    const stops = [schemas.handle({ add: look, update: look }), levels.handle({ add: ofLevel, delete: ofLevel })];
-    queue.add(UPKEEP);
+    const stops = [schemas.handle({ add: enqueue, update: enqueue }), levels.handle({ add: ofLevel, delete: ofLevel })];
+    queue.add(RESTORE_KEY);
     return stoppable(...stops, queue.stop);
   },
 };

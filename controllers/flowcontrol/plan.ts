@@ -38,13 +38,13 @@ export function planUpkeep(
       out.push({ action: "create", object: { metadata: { name, annotations: { [AUTOUPDATE]: "true" } }, spec } });
       continue;
     }
-    const said = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
-    const keep = Object.hasOwn(mandatory, name) || (said ?? current.metadata.generation === 1);
+    const autoUpdate = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
+    const keep = Object.hasOwn(mandatory, name) || (autoUpdate ?? current.metadata.generation === 1);
     // the administrator decides how much the exempt level lends
     const wanted =
       name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
     const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);
-    if (!stale && said === keep) continue;
+    if (!stale && autoUpdate === keep) continue;
     const annotations = { ...current.metadata.annotations, [AUTOUPDATE]: String(keep) };
     out.push({
       action: "update",

@@ -5,19 +5,19 @@ import { say } from "../../client/component/phrase.js";
 import { FOREGROUND, ORPHAN } from "./plan.js";
 
 /** Finalizers whose controllers provide their own explanation. */
-const TOLD = new Set([
+const EXPLAINED_FINALIZERS = new Set([
   "customresourcecleanup.apiextensions.k8s.io",
   "kubernetes.io/pvc-protection",
   "kubernetes.io/pv-protection",
 ]);
-const FEW = 3;
+const MAX_DEPENDENTS_SHOWN = 3;
 
 /** The command that removes all finalizers of an object. */
 const removal = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
 /** `dependents` are those that block the deletion of their owner. */
-export function aboutDeleted(
+export function explainDeletion(
   about: NamedObject,
   object: ApiObject,
   dependents: readonly NamedObject[],
@@ -27,18 +27,21 @@ export function aboutDeleted(
   const since = about.kind === "Pod" ? undefined : Date.parse(object.metadata.deletionTimestamp);
   const state = say`is not gone`;
   return (object.metadata.finalizers ?? [])
-    .filter((finalizer) => !TOLD.has(finalizer))
+    .filter((finalizer) => !EXPLAINED_FINALIZERS.has(finalizer))
     .map((finalizer): DecisionStatement => {
       if (finalizer === FOREGROUND && dependents.length > 0) {
-        const names = dependents.slice(0, FEW).map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
-        const more = dependents.length > FEW ? say` and ${dependents.length - FEW} more` : "";
+        const names = dependents
+          .slice(0, MAX_DEPENDENTS_SHOWN)
+          .map(({ kind, name }) => `${kind.toLowerCase()} ${name}`);
+        const more =
+          dependents.length > MAX_DEPENDENTS_SHOWN ? say` and ${dependents.length - MAX_DEPENDENTS_SHOWN} more` : "";
         const because = say`${names.join(", ")}${more} ${dependents.length === 1 ? "depends" : "depend"} on it and still ${dependents.length === 1 ? "exists" : "exist"}`;
         return {
           about,
           state,
           because,
           rule: `${FOREGROUND} with blockOwnerDeletion`,
-          waitsFor: dependents.slice(0, FEW),
+          waitsFor: dependents.slice(0, MAX_DEPENDENTS_SHOWN),
           unblocks: say`they are gone`,
           since,
         };

@@ -8,7 +8,7 @@ export interface GraphKey {
 }
 
 /** Formats a queue key. No part can contain "|". */
-export const placeKey = (p: GraphKey): string => `${p.resource}|${p.namespace}|${p.name}`;
+export const formatGraphKey = (p: GraphKey): string => `${p.resource}|${p.namespace}|${p.name}`;
 
 export function parsePlace(key: string): GraphKey {
   const [resource, namespace, name] = key.split("|");
@@ -19,31 +19,32 @@ export function parsePlace(key: string): GraphKey {
 export class Graph {
   private readonly dependents = new Map<string, Map<string, GraphKey>>();
 
-  link(place: GraphKey, owners: readonly OwnerReference[] | undefined): void {
-    const key = placeKey(place);
+  link(graphKey: GraphKey, owners: readonly OwnerReference[] | undefined): void {
+    const key = formatGraphKey(graphKey);
     for (const { uid } of owners ?? []) {
-      let of = this.dependents.get(uid);
-      if (!of) {
-        of = new Map();
-        this.dependents.set(uid, of);
+      let dependents = this.dependents.get(uid);
+      if (!dependents) {
+        dependents = new Map();
+        this.dependents.set(uid, dependents);
       }
-      of.set(key, place);
+      dependents.set(key, graphKey);
     }
   }
 
-  unlink(place: GraphKey, owners: readonly OwnerReference[] | undefined): void {
-    const key = placeKey(place);
+  unlink(graphKey: GraphKey, owners: readonly OwnerReference[] | undefined): void {
+    const key = formatGraphKey(graphKey);
     for (const { uid } of owners ?? []) {
-      const of = this.dependents.get(uid);
-      of?.delete(key);
-      if (of?.size === 0) this.dependents.delete(uid);
+      const dependents = this.dependents.get(uid);
+      dependents?.delete(key);
+      if (dependents?.size === 0) this.dependents.delete(uid);
     }
   }
 
   /** Every object that names an owner. */
   all(): GraphKey[] {
     const places = new Map<string, GraphKey>();
-    for (const of of this.dependents.values()) for (const [key, place] of of) places.set(key, place);
+    for (const dependents of this.dependents.values())
+      for (const [key, graphKey] of dependents) places.set(key, graphKey);
     return [...places.values()];
   }
 

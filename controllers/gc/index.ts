@@ -16,8 +16,8 @@ import {
   syncWatchedResources,
   type WatchedResource,
 } from "../runtime/served-resources.js";
-import { aboutDeleted } from "./explanations.js";
-import { Graph, type GraphKey, parsePlace, placeKey } from "./graph.js";
+import { explainDeletion } from "./explanations.js";
+import { formatGraphKey, Graph, type GraphKey, parsePlace } from "./graph.js";
 import {
   blocks,
   decide,
@@ -68,20 +68,20 @@ class GarbageCollector implements RunningController {
       reconcile: (key) => this.reconcile(parsePlace(key)),
     });
     this.unasked = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
-    this.follow();
+    this.syncMonitors();
     this.unsubscribe = resources.onChange?.(() => {
       for (const key of this.unmapped) this.queue.add(key);
       this.unmapped.clear();
-      const added = new Set(this.follow().map((f) => `${f.resource.group}/${f.resource.kind}`));
+      const added = new Set(this.syncMonitors().map((f) => `${f.resource.group}/${f.resource.kind}`));
       if (added.size === 0) return;
       // Owners of the newly served kinds can now be resolved.
-      for (const place of this.graph.all())
+      for (const graphKey of this.graph.all())
         if (
-          this.object(place)?.metadata.ownerReferences?.some((ref) =>
+          this.object(graphKey)?.metadata.ownerReferences?.some((ref) =>
             added.has(`${groupOf(ref.apiVersion)}/${ref.kind}`),
           )
         )
-          this.enqueue(place);
+          this.enqueue(graphKey);
     });
   }
 
@@ -93,7 +93,7 @@ class GarbageCollector implements RunningController {
   }
 
   /** Starts to watch new resources, and returns them. */
-  private follow(): ResourceMonitor[] {
+  private syncMonitors(): ResourceMonitor[] {
     const wanted = this.resources.list().filter((r) => !ignored(r));
     const added = syncWatchedResources(this.followed, wanted).map((resource): ResourceMonitor => {
       const f: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
@@ -126,29 +126,29 @@ class GarbageCollector implements RunningController {
     const f = [...this.followed.values()].find(({ resource }) => resource.kind === about.kind);
     const object = f?.informer.get(about.namespace ?? "", about.name);
     if (!object?.metadata.deletionTimestamp) return [];
-    const blocking = this.graph.dependentsOf(object.metadata.uid).filter((place) => {
-      const dependent = this.object(place);
+    const blocking = this.graph.dependentsOf(object.metadata.uid).filter((graphKey) => {
+      const dependent = this.object(graphKey);
       return dependent !== undefined && blocks(dependent, object);
     });
     const named = blocking.map(
-      (place): NamedObject => ({
-        kind: this.followed.get(place.resource)?.resource.kind ?? place.resource,
-        ...(place.namespace ? { namespace: place.namespace } : {}),
-        name: place.name,
+      (graphKey): NamedObject => ({
+        kind: this.followed.get(graphKey.resource)?.resource.kind ?? graphKey.resource,
+        ...(graphKey.namespace ? { namespace: graphKey.namespace } : {}),
+        name: graphKey.name,
       }),
     );
-    return aboutDeleted(about, object, named);
+    return explainDeletion(about, object, named);
   }
 
-  private place(resource: string, o: ApiObject): GraphKey {
+  private graphKey(resource: string, o: ApiObject): GraphKey {
     return { resource, namespace: o.metadata.namespace ?? "", name: o.metadata.name ?? "" };
   }
 
-  private enqueue(place: GraphKey): void {
-    this.queue.add(placeKey(place));
+  private enqueue(graphKey: GraphKey): void {
+    this.queue.add(formatGraphKey(graphKey));
   }
 
-  private ownerOf(ref: OwnerReference, namespace: string): { owner: OwnerState; place?: GraphKey } {
+  private ownerOf(ref: OwnerReference, namespace: string): { owner: OwnerState; graphKey?: GraphKey } {
     const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
     if (!f) return { owner: { is: "unknown" } };
     // A cluster-scoped object cannot have a namespaced owner; upstream leaves the object alone
@@ -159,23 +159,23 @@ class GarbageCollector implements RunningController {
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
     return {
       owner: { is: "there", object: object },
-      place: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name },
+      graphKey: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name },
     };
   }
 
   private added(resource: string, o: ApiObject): void {
-    const place = this.place(resource, o);
+    const graphKey = this.graphKey(resource, o);
     const refs = o.metadata.ownerReferences;
     if (refs?.length) {
-      this.graph.link(place, refs);
+      this.graph.link(graphKey, refs);
       const suspect = refs.some((ref) => {
-        const { owner } = this.ownerOf(ref, place.namespace);
+        const { owner } = this.ownerOf(ref, graphKey.namespace);
         return owner.is === "absent" || (owner.is === "there" && deletingDependents(owner.object));
       });
-      if (suspect) this.enqueue(place);
-      if (!place.namespace) this.reportForeignOwners(place, o, refs);
+      if (suspect) this.enqueue(graphKey);
+      if (!graphKey.namespace) this.reportForeignOwners(graphKey, o, refs);
     }
-    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(place);
+    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(graphKey);
   }
 
   private collects(o: ApiObject): boolean {
@@ -184,44 +184,44 @@ class GarbageCollector implements RunningController {
 
   private updated(resource: string, o: ApiObject, old: ApiObject): void {
     if (!sameReferences(o.metadata.ownerReferences, old.metadata.ownerReferences)) {
-      const place = this.place(resource, o);
-      this.graph.unlink(place, old.metadata.ownerReferences);
-      this.graph.link(place, o.metadata.ownerReferences);
-      if (!place.namespace) this.reportForeignOwners(place, o, o.metadata.ownerReferences);
+      const graphKey = this.graphKey(resource, o);
+      this.graph.unlink(graphKey, old.metadata.ownerReferences);
+      this.graph.link(graphKey, o.metadata.ownerReferences);
+      if (!graphKey.namespace) this.reportForeignOwners(graphKey, o, o.metadata.ownerReferences);
       // A former owner may have been waiting for this object, and the new owners may not exist.
-      this.wakeOwners(old);
-      this.enqueue(place);
+      this.enqueueOwners(old);
+      this.enqueue(graphKey);
     }
-    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(this.place(resource, o));
+    if (o.metadata.deletionTimestamp && this.collects(o)) this.enqueue(this.graphKey(resource, o));
   }
 
   private deleted(resource: string, o: ApiObject): void {
-    const place = this.place(resource, o);
-    this.graph.unlink(place, o.metadata.ownerReferences);
-    this.unmapped.delete(placeKey(place));
+    const graphKey = this.graphKey(resource, o);
+    this.graph.unlink(graphKey, o.metadata.ownerReferences);
+    this.unmapped.delete(formatGraphKey(graphKey));
     for (const dependent of this.graph.dependentsOf(o.metadata.uid)) this.enqueue(dependent);
-    this.wakeOwners(o);
+    this.enqueueOwners(o);
   }
 
-  private wakeOwners(o: ApiObject): void {
+  private enqueueOwners(o: ApiObject): void {
     for (const ref of o.metadata.ownerReferences ?? []) {
-      const { owner, place } = this.ownerOf(ref, o.metadata.namespace ?? "");
-      if (place && owner.is === "there" && deletingDependents(owner.object)) this.enqueue(place);
+      const { owner, graphKey } = this.ownerOf(ref, o.metadata.namespace ?? "");
+      if (graphKey && owner.is === "there" && deletingDependents(owner.object)) this.enqueue(graphKey);
     }
   }
 
-  private object(place: GraphKey): ApiObject | undefined {
-    return this.followed.get(place.resource)?.informer.get(place.namespace, place.name);
+  private object(graphKey: GraphKey): ApiObject | undefined {
+    return this.followed.get(graphKey.resource)?.informer.get(graphKey.namespace, graphKey.name);
   }
 
-  private async reconcile(place: GraphKey): Promise<ReconcileResult> {
-    const object = this.object(place);
+  private async reconcile(graphKey: GraphKey): Promise<ReconcileResult> {
+    const object = this.object(graphKey);
     if (!object) return;
     const owners = (object.metadata.ownerReferences ?? []).map((ref): [OwnerReference, OwnerState] => {
       if (this.resources.serves?.(ref.apiVersion, ref.kind) !== false)
-        return [ref, this.ownerOf(ref, place.namespace).owner];
+        return [ref, this.ownerOf(ref, graphKey.namespace).owner];
       // Upstream looks an owner up in the version of the reference (operations.go apiResource).
-      this.unmapped.add(placeKey(place));
+      this.unmapped.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
     const places = this.graph.dependentsOf(object.metadata.uid);
@@ -229,15 +229,15 @@ class GarbageCollector implements RunningController {
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
     this.reportForeignOwners(
-      place,
+      graphKey,
       object,
       owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
     );
-    await this.act(place, object, decision, places).catch(ignoreErrors(isNotFound));
+    await this.act(graphKey, object, decision, places).catch(ignoreErrors(isNotFound));
   }
 
   private async act(
-    place: GraphKey,
+    graphKey: GraphKey,
     object: ApiObject,
     decision: GarbageDecision,
     dependents: readonly GraphKey[],
@@ -245,38 +245,40 @@ class GarbageCollector implements RunningController {
     switch (decision.do) {
       case "orphan dependents":
         await Promise.all(dependents.map((d) => this.dropReferences(d, [object.metadata.uid ?? ""])));
-        return this.dropFinalizer(place, object, ORPHAN);
+        return this.dropFinalizer(graphKey, object, ORPHAN);
       case "wait for dependents":
         for (const d of dependents) this.enqueue(d);
         return;
       case "drop finalizer":
-        return this.dropFinalizer(place, object, FOREGROUND);
+        return this.dropFinalizer(graphKey, object, FOREGROUND);
       case "drop references":
-        return this.dropReferences(place, decision.uids, object.metadata.uid);
+        return this.dropReferences(graphKey, decision.uids, object.metadata.uid);
       case "delete":
-        if (decision.unblock) await this.unblock(place);
-        return this.delete(place, object, decision.policy);
+        if (decision.unblock) await this.unblock(graphKey);
+        return this.delete(graphKey, object, decision.policy);
       default:
     }
   }
 
-  private resource(place: GraphKey) {
-    return this.client.resource((this.followed.get(place.resource) as ResourceMonitor).resource);
+  private resource(graphKey: GraphKey) {
+    return this.client.resource((this.followed.get(graphKey.resource) as ResourceMonitor).resource);
   }
 
   /** Changes metadata of the object, if it still has this UID. */
   private async change(
-    place: GraphKey,
+    graphKey: GraphKey,
     uid: string | undefined,
     change: (o: ApiObject) => ApiObject | undefined,
   ): Promise<void> {
-    await this.resource(place)
-      .modify(place.namespace, place.name, (o) => (uid === undefined || o.metadata.uid === uid ? change(o) : undefined))
+    await this.resource(graphKey)
+      .modify(graphKey.namespace, graphKey.name, (o) =>
+        uid === undefined || o.metadata.uid === uid ? change(o) : undefined,
+      )
       .catch(ignoreErrors(isNotFound));
   }
 
-  private dropReferences(place: GraphKey, uids: readonly string[], uid?: string): Promise<void> {
-    return this.change(place, uid, (o) => {
+  private dropReferences(graphKey: GraphKey, uids: readonly string[], uid?: string): Promise<void> {
+    return this.change(graphKey, uid, (o) => {
       const kept = (o.metadata.ownerReferences ?? []).filter((r) => !uids.includes(r.uid));
       if (kept.length === (o.metadata.ownerReferences ?? []).length) return undefined;
       const { ownerReferences: _, ...metadata } = o.metadata;
@@ -284,8 +286,8 @@ class GarbageCollector implements RunningController {
     });
   }
 
-  private dropFinalizer(place: GraphKey, object: ApiObject, finalizer: string): Promise<void> {
-    return this.change(place, object.metadata.uid, (o) => {
+  private dropFinalizer(graphKey: GraphKey, object: ApiObject, finalizer: string): Promise<void> {
+    return this.change(graphKey, object.metadata.uid, (o) => {
       const kept = (o.metadata.finalizers ?? []).filter((f) => f !== finalizer);
       if (kept.length === (o.metadata.finalizers ?? []).length) return undefined;
       const { finalizers: _, ...metadata } = o.metadata;
@@ -293,8 +295,8 @@ class GarbageCollector implements RunningController {
     });
   }
 
-  private unblock(place: GraphKey): Promise<void> {
-    return this.change(place, undefined, (o) => {
+  private unblock(graphKey: GraphKey): Promise<void> {
+    return this.change(graphKey, undefined, (o) => {
       const refs = o.metadata.ownerReferences ?? [];
       if (!refs.some((r) => r.blockOwnerDeletion)) return undefined;
       return {
@@ -312,23 +314,23 @@ class GarbageCollector implements RunningController {
    * deletion is retried (operations.go deleteObject).
    */
   private async delete(
-    place: GraphKey,
+    graphKey: GraphKey,
     object: ApiObject,
     propagationPolicy: "Background" | "Foreground" | "Orphan",
   ): Promise<void> {
     const { uid, resourceVersion } = object.metadata;
-    const resource = this.resource(place);
+    const resource = this.resource(graphKey);
     try {
-      await resource.delete(place.namespace, place.name, {
+      await resource.delete(graphKey.namespace, graphKey.name, {
         propagationPolicy,
         preconditions: { uid, ...(resourceVersion ? { resourceVersion } : {}) },
       });
     } catch (error) {
       if (!isConflict(error)) throw error;
-      const now = this.object(place);
+      const now = this.object(graphKey);
       if (now?.metadata.uid !== uid) return;
       if (!sameReferences(now?.metadata.ownerReferences, object.metadata.ownerReferences)) throw error;
-      await resource.delete(place.namespace, place.name, { propagationPolicy, preconditions: { uid } });
+      await resource.delete(graphKey.namespace, graphKey.name, { propagationPolicy, preconditions: { uid } });
     }
   }
 
@@ -336,17 +338,22 @@ class GarbageCollector implements RunningController {
    * Records an Event about an owner that exists, but not in the dependent's namespace. Source: graph_builder.go
    * reportInvalidNamespaceOwnerRef.
    */
-  private reportForeignOwners(place: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {
+  private reportForeignOwners(graphKey: GraphKey, object: ApiObject, refs: readonly OwnerReference[] = []): void {
     for (const ref of refs) {
       const f = this.byKind.get(`${groupOf(ref.apiVersion)}/${ref.kind}`);
       if (
         !f?.resource.namespaced ||
-        !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== place.namespace)
+        !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== graphKey.namespace)
       )
         continue;
-      const { group, version, kind } = (this.followed.get(place.resource) as ResourceMonitor).resource;
+      const { group, version, kind } = (this.followed.get(graphKey.resource) as ResourceMonitor).resource;
       const about = object.kind ? object : { apiVersion: group ? `${group}/${version}` : version, kind, ...object };
-      this.recorder.event(about, "Warning", "OwnerRefInvalidNamespace", invalidNamespaceMessage(ref, place.namespace));
+      this.recorder.event(
+        about,
+        "Warning",
+        "OwnerRefInvalidNamespace",
+        invalidNamespaceMessage(ref, graphKey.namespace),
+      );
     }
   }
 }

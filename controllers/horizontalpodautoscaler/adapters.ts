@@ -16,7 +16,7 @@ import { API_SERVICES } from "../../client/api.js";
 import type { Client } from "../../client/client.js";
 import { errorMessage } from "../../client/errors.js";
 import type { ServedResources } from "../runtime/served-resources.js";
-import type { AdapterResponse, AdapterResponses, MetricReading } from "./adapted.js";
+import type { AdapterResponse, AdapterResponses, MetricReading } from "./custom-metrics.js";
 
 const CUSTOM = "custom.metrics.k8s.io";
 const EXTERNAL = "external.metrics.k8s.io";
@@ -49,7 +49,7 @@ const readingOf = ({ describedObject, timestamp = "", windowSeconds, window, val
  * Parses a response. The custom metrics client requires it to have a `kind`; the external metrics client does not.
  * Source: apimachinery pkg/runtime/serializer/json Decode.
  */
-function valuesIn(text: string, isSaid: boolean): readonly MetricReading[] {
+function valuesIn(text: string, requiresKind: boolean): readonly MetricReading[] {
   const {
     kind,
     apiVersion,
@@ -59,8 +59,8 @@ function valuesIn(text: string, isSaid: boolean): readonly MetricReading[] {
     readonly apiVersion?: string;
     readonly items?: readonly MetricValue[];
   };
-  if (isSaid && !kind) throw new Error(`Object 'Kind' is missing in '${text}'`);
-  if (isSaid && !apiVersion) throw new Error(`Object 'apiVersion' is missing in '${text}'`);
+  if (requiresKind && !kind) throw new Error(`Object 'Kind' is missing in '${text}'`);
+  if (requiresKind && !apiVersion) throw new Error(`Object 'apiVersion' is missing in '${text}'`);
   return items.map(readingOf);
 }
 
@@ -90,7 +90,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   /** `pods`, `ingresses.networking.k8s.io` */
   const resourceOf = ({ apiVersion = "", kind }: CrossVersionObjectReference): string => {
     const group = groupOf(apiVersion);
-    const found = served.list().find((one) => one.group === group && one.kind === kind);
+    const found = served.list().find((resource) => resource.group === group && resource.kind === kind);
     const named = group === "" ? kind : `${kind}.${group}`;
     if (!found)
       throw new Error(

@@ -110,11 +110,14 @@ function propose(
   };
   if (usage !== 1) assume(missing, usage < 1 ? target.assumed : () => 0);
   if (withUnready) assume(unready, () => 0);
-  const again = target.ratio(all).usage;
+  const adjustedUsage = target.ratio(all).usage;
   // the assumed values must not reverse the scaling direction
-  if (isWithin(tolerances, again) || (usage < 1 && again > 1) || (usage > 1 && again < 1)) return stay;
-  const wanted = Math.ceil(again * all.size);
-  return (again < 1 && wanted > replicas) || (again > 1 && wanted < replicas) ? stay : { replicas: wanted, ...status };
+  if (isWithin(tolerances, adjustedUsage) || (usage < 1 && adjustedUsage > 1) || (usage > 1 && adjustedUsage < 1))
+    return stay;
+  const wanted = Math.ceil(adjustedUsage * all.size);
+  return (adjustedUsage < 1 && wanted > replicas) || (adjustedUsage > 1 && wanted < replicas)
+    ? stay
+    : { replicas: wanted, ...status };
 }
 
 const NO_PODS = "no pods returned by selector while calculating replica count";

@@ -3,7 +3,7 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { say, verbatim } from "../../client/component/phrase.js";
 import type { Autoscaler } from "./plan.js";
 
-export function aboutAutoscaler({ metadata, spec, status }: Autoscaler): DecisionStatement[] {
+export function explainAutoscaler({ metadata, spec, status }: Autoscaler): DecisionStatement[] {
   if (metadata.deletionTimestamp) return [];
   const about: NamedObject = {
     kind: "HorizontalPodAutoscaler",

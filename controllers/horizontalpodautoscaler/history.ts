@@ -58,7 +58,7 @@ const HELD_DOWN: ScalingReason = {
   reason: "ScaleUpStabilized",
   message: "recent recommendations were lower than current one, applying the lowest recent recommendation",
 };
-const WITHIN: ScalingReason = {
+const WITHIN_RANGE: ScalingReason = {
   reason: "DesiredWithinRange",
   message: "the desired count is within the acceptable range",
 };
@@ -90,9 +90,9 @@ export const beginHistory = (replicas: number, now: number): ScaleHistory => ({
  * Records an entry, overwriting the last one older than `since`. As upstream, other old entries remain, and a longer
  * period may still count them.
  */
-function noted(all: readonly ScaleRecord[], since: number, one: ScaleRecord): readonly ScaleRecord[] {
+function withRecord(all: readonly ScaleRecord[], since: number, record: ScaleRecord): readonly ScaleRecord[] {
   const old = all.findLastIndex(({ at }) => at < since);
-  return old < 0 ? [...all, one] : all.with(old, one);
+  return old < 0 ? [...all, record] : all.with(old, record);
 }
 
 const replicasOf = ({ replicas }: ScaleRecord): number => replicas;
@@ -104,18 +104,18 @@ interface Steady {
 }
 
 /** The highest recommendation in the stabilization window. */
-function steady({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): Steady {
+function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): Steady {
   const since = now - STABILIZATION * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
   return {
     replicas,
-    recommendations: noted(recommendations, since, { replicas: desired, at: now }),
+    recommendations: withRecord(recommendations, since, { replicas: desired, at: now }),
     held: replicas === desired ? undefined : HELD_UP,
   };
 }
 
 /** Stabilizes with a window for each direction: the size changes only if all recommendations in the window agree. */
-function steadyBy(
+function stabilizeWithBehavior(
   { recommendations }: ScaleHistory,
   { now, current, desired }: ScalingRequest,
   up: HPAScalingRules,
@@ -130,7 +130,7 @@ function steadyBy(
     Math.max(desired, ...within(downSince)),
   );
   const held = desired >= current ? HELD_DOWN : HELD_UP;
-  const recommended = noted(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
+  const recommended = withRecord(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
   return { replicas, recommendations: recommended, held: replicas === desired ? undefined : held };
 }
 
@@ -138,7 +138,7 @@ const changed = (changes: readonly ScaleRecord[], seconds: number, now: number):
   changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
 
 /** How far the policies of one direction allow the target to scale; `sign` 1: up, -1: down. */
-function reach(
+function policyLimit(
   { grown, shrunk }: ScaleHistory,
   { current, now }: ScalingRequest,
   { selectPolicy, policies = [] }: HPAScalingRules,
@@ -157,7 +157,7 @@ function reach(
 }
 
 const limited = (replicas: number, finding: ScalingReason) => ({ replicas, limit: { ...finding, isLimited: true } });
-const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN, isLimited: false } });
+const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN_RANGE, isLimited: false } });
 
 function bounded(desired: number, { current, min, max }: ScalingRequest) {
   const fastest = Math.max(GROWTH.factor * current, GROWTH.least);
@@ -175,10 +175,10 @@ function boundedBy(
 ) {
   const { current, min, max } = wanted;
   if (desired > current) {
-    const fastest = reach(history, wanted, up, 1);
+    const fastest = policyLimit(history, wanted, up, 1);
     if (desired > Math.min(max, fastest)) return max > fastest ? limited(fastest, TOO_FAST_UP) : limited(max, TOO_MANY);
   } else if (desired < current) {
-    const fastest = reach(history, wanted, down, -1);
+    const fastest = policyLimit(history, wanted, down, -1);
     if (desired < Math.max(min, fastest))
       return min < fastest ? limited(fastest, TOO_FAST_DOWN) : limited(min, TOO_FEW);
   }
@@ -194,7 +194,7 @@ export function allow(history: ScaleHistory, wanted: ScalingRequest): Allowed {
     replicas: settled,
     recommendations,
     held,
-  } = behavior ? steadyBy(history, wanted, up, down) : steady(history, wanted);
+  } = behavior ? stabilizeWithBehavior(history, wanted, up, down) : stabilize(history, wanted);
   const { replicas, limit } = behavior ? boundedBy(history, settled, wanted, up, down) : bounded(settled, wanted);
   const { selectPolicy } = settled > wanted.current ? up : down;
   const isTooFast =
@@ -219,7 +219,7 @@ export function remember(
   if (!behavior) return history;
   const keep = (changes: readonly ScaleRecord[], rules: HPAScalingRules | undefined): readonly ScaleRecord[] => {
     const longest = Math.max(0, ...(rules?.policies ?? []).map(({ periodSeconds }) => periodSeconds));
-    return noted(changes, now - longest * 1000, { replicas: Math.abs(to - from), at: now });
+    return withRecord(changes, now - longest * 1000, { replicas: Math.abs(to - from), at: now });
   };
   return to > from
     ? { ...history, grown: keep(history.grown, behavior.scaleUp) }

@@ -5,7 +5,7 @@ import type { Controller } from "../../client/component/types.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { type AskServer, createAdapters } from "./adapters.js";
-import { aboutAutoscaler } from "./explanations.js";
+import { explainAutoscaler } from "./explanations.js";
 import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
 
@@ -40,10 +40,10 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
     const offServices = ctx.informers
       .informer(SERVICES)
       .handle({ update: ({ metadata }) => expect(ofNamespace(metadata.namespace)) });
-    const mute = ctx.journal.source(
+    const stopExplaining = ctx.journal.source(
       "horizontal-pod-autoscaler",
-      explainKind("HorizontalPodAutoscaler", autoscalers, aboutAutoscaler),
+      explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),
     );
-    return stoppable(mute, off, offPods, offServices, queue.stop);
+    return stoppable(stopExplaining, off, offPods, offServices, queue.stop);
   },
 });

@@ -8,8 +8,8 @@ import type { PodMetrics } from "../../api/kinds/schema/api/metrics.v1beta1.js";
 import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
-import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./adapted.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
+import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./custom-metrics.js";
 import { requestsOf, samplesOf } from "./samples.js";
 
 /** A metric that is not available: reason and text of its Event and condition, and the text for the summary. */

@@ -201,8 +201,8 @@ function unselected(
 }
 
 function tolerancesOf({ spec }: Autoscaler): Tolerances {
-  const of = (own: string | undefined): number => (own === undefined ? TOLERANCE : scaledValue(own, -9) / 1e9);
-  return { up: of(spec.behavior?.scaleUp?.tolerance), down: of(spec.behavior?.scaleDown?.tolerance) };
+  const toleranceOf = (own: string | undefined): number => (own === undefined ? TOLERANCE : scaledValue(own, -9) / 1e9);
+  return { up: toleranceOf(spec.behavior?.scaleUp?.tolerance), down: toleranceOf(spec.behavior?.scaleDown?.tolerance) };
 }
 
 /** The highest proposal wins. An unavailable metric only prevents scaling down. */
@@ -225,27 +225,27 @@ function planMetrics(
     now,
   };
   const found = (hpa.spec.metrics ?? []).map((spec) => metricProposal(spec, known));
-  const failures = found.filter((one): one is MetricFailure => "error" in one);
-  const proposals = found.filter((one): one is MetricProposal => "status" in one);
-  const most = proposals.reduce<MetricProposal | undefined>(
+  const failures = found.filter((result): result is MetricFailure => "error" in result);
+  const proposals = found.filter((result): result is MetricProposal => "status" in result);
+  const highest = proposals.reduce<MetricProposal | undefined>(
     (a, b) => (!a || a.replicas === 0 || b.replicas > a.replicas ? b : a),
     undefined,
   );
-  const statuses = found.map((one) => ("status" in one ? one.status : { type: "" }));
+  const statuses = found.map((result) => ("status" in result ? result.status : { type: "" }));
   const events = failures.map(({ reason, message }) => warning(reason, message));
   const waits = pods.some((pod) => isSettling(pod, now));
   const [first] = failures;
-  if (!most || (first && most.replicas < current)) {
+  if (!highest || (first && highest.replicas < current)) {
     const message = `the HPA was unable to compute the replica count: ${first?.message}`;
     const conditions = first ? setCondition(able, ["ScalingActive", "False", first.reason, message], now) : able;
     const error = `invalid metrics (${failures.length} invalid out of ${found.length}), first error is: ${first?.error}`;
     return { ...failed(hpa, statusOf(hpa, current, 0, conditions, statuses), events, error), waits };
   }
-  const active = `the HPA was able to successfully calculate a replica count from ${most.name}`;
+  const active = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
   const allowed = allow(before, {
     now,
     current,
-    desired: most.replicas,
+    desired: highest.replicas,
     min: hpa.spec.minReplicas ?? 1,
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
@@ -259,7 +259,11 @@ function planMetrics(
     now,
   );
   const reason =
-    most.replicas > current ? `${most.name} above target` : most.replicas < current ? "All metrics below target" : "";
+    highest.replicas > current
+      ? `${highest.name} above target`
+      : highest.replicas < current
+        ? "All metrics below target"
+        : "";
   return {
     status: statusOf(hpa, current, current, conditions, statuses),
     events,
@@ -278,7 +282,7 @@ export function planAfterRescale(
 ): AutoscalerPlan {
   const { replicas = 0, reason = "" } = before.rescale ?? {};
   const { conditions = [], currentReplicas = 0, currentMetrics } = before.status;
-  const told = (type: AutoscalerEvent["type"], name: string, message: string): readonly AutoscalerEvent[] => [
+  const withEvent = (type: AutoscalerEvent["type"], name: string, message: string): readonly AutoscalerEvent[] => [
     ...before.events,
     { type, reason: name, message },
   ];
@@ -288,7 +292,7 @@ export function planAfterRescale(
     return {
       ...before,
       status: statusOf(hpa, currentReplicas, hpa.status?.desiredReplicas ?? 0, unable, currentMetrics),
-      events: told("Warning", "FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${error}`),
+      events: withEvent("Warning", "FailedRescale", `New size: ${replicas}; reason: ${reason}; error: ${error}`),
     };
   }
   const message = `the HPA controller was able to update the target scale to ${replicas}`;
@@ -298,7 +302,7 @@ export function planAfterRescale(
   );
   return {
     status: { ...statusOf(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
-    events: told("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
+    events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
     history: before.history && remember(before.history, hpa.spec.behavior, currentReplicas, replicas, now),
   };
 }

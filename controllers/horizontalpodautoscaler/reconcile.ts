@@ -13,8 +13,8 @@ import type { Client, Informer, ScaleObject } from "../../client/client.js";
 import type { Clock, EventRecorder, ReconcileResult } from "../../client/component/types.js";
 import { errorMessage, isConflict, isNotFound } from "../../client/errors.js";
 import type { ServedResource, ServedResources } from "../runtime/served-resources.js";
-import { notServed } from "./adapted.js";
 import type { Adapters } from "./adapters.js";
+import { notServed } from "./custom-metrics.js";
 import type { ScaleHistory } from "./history.js";
 import {
   type Autoscaler,
@@ -100,11 +100,11 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     const others = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
     if (others.length < 2) return undefined;
     const taken = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
-    const rivals = others
+    const overlapping = others
       .filter(([, other]) => taken.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
-    if (rivals.length < 2) return undefined;
-    const shown = rivals.map((key) => `{${splitKey(key).name} ${namespace}}`).join(" ");
+    if (overlapping.length < 2) return undefined;
+    const shown = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`).join(" ");
     return {
       reason: "AmbiguousSelector",
       message: `pods by selector ${text} are controlled by multiple HPAs: [${shown}]`,

@@ -40,18 +40,23 @@ export function samplesOf(metrics: readonly PodMetrics[], resource: string, cont
 function requestOf(pod: Pod, resource: string, container: string): number {
   const { name = "" } = pod.metadata;
   const own = Object.keys(pod.spec?.resources?.requests ?? {});
-  if (container === "" && own.some((one) => one === "cpu" || one === "memory" || one.startsWith("hugepages-"))) {
+  if (
+    container === "" &&
+    own.some(
+      (resourceName) => resourceName === "cpu" || resourceName === "memory" || resourceName.startsWith("hugepages-"),
+    )
+  ) {
     const request = amountOf(podRequirements(pod, "requests"), resource);
     if (request === undefined) throw new Error(`missing pod-level request for ${resource} in Pod ${name}`);
     return quantityMilliValue(request);
   }
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
-  const asked = container ? all.filter((one) => one.name === container) : all;
+  const asked = container ? all.filter((candidate) => candidate.name === container) : all;
   if (container && asked.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
-  return asked.reduce((sum, one) => {
-    const request = amountOf(one.resources?.requests, resource);
+  return asked.reduce((sum, candidate) => {
+    const request = amountOf(candidate.resources?.requests, resource);
     if (request === undefined)
-      throw new Error(`missing request for ${resource} in container ${one.name} of Pod ${name}`);
+      throw new Error(`missing request for ${resource} in container ${candidate.name} of Pod ${name}`);
     return sum + quantityMilliValue(request);
   }, 0);
 }

@@ -56,20 +56,20 @@ export const ipAddressRepairController: Controller = {
       },
     });
     // the allocator writes Service and IPAddress together, so most changes need no repair
-    const lookService = (service: Service): void => {
+    const enqueueService = (service: Service): void => {
       if (planService(service, facts).length > 0) serviceQueue.add(keyOf(service));
     };
-    const lookAddress = (object: IPAddress): void => {
+    const enqueueAddress = (object: IPAddress): void => {
       if (planAddress(object, facts, ctx.clock.now())) addressQueue.add(keyOf(object));
     };
     const stops = [
-      services.handle({ canWait: true, add: lookService, update: lookService }),
-      addresses.handle({ canWait: true, add: lookAddress, update: lookAddress }),
+      services.handle({ canWait: true, add: enqueueService, update: enqueueService }),
+      addresses.handle({ canWait: true, add: enqueueAddress, update: enqueueAddress }),
     ];
     let timer: Timer;
     const resync = (): void => {
-      for (const service of services.list()) lookService(service);
-      for (const object of addresses.list()) lookAddress(object);
+      for (const service of services.list()) enqueueService(service);
+      for (const object of addresses.list()) enqueueAddress(object);
       timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");
     };
     timer = ctx.clock.setTimeout(resync, RESYNC_MS, "periodic");

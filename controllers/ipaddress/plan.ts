@@ -66,8 +66,8 @@ function fixOne(service: Service, address: string, facts: AddressFacts): Address
   };
   if (parent.group || parent.resource !== "services") return wrong;
   const labelled = hasAllocatorLabels(object, address);
-  const mine = (parent.namespace ?? "") === namespace && parent.name === name;
-  if (mine) return labelled ? undefined : { address, write: "recreate" };
+  const isOwned = (parent.namespace ?? "") === namespace && parent.name === name;
+  if (isOwned) return labelled ? undefined : { address, write: "recreate" };
   const other = facts.service(parent.namespace ?? "", parent.name ?? "");
   if (!other) return wrong;
   const twice = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;

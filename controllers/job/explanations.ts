@@ -66,15 +66,15 @@ export function explainRunningJob(
   }
   if (seen.active.length === 0) return [];
   const names = formatNameList(seen.active.map((pod) => pod.metadata.name));
-  const one = seen.active.length === 1;
+  const isSingle = seen.active.length === 1;
   return [
     {
       about,
       state,
-      because: say`${names} ${one ? "has" : "have"} not finished`,
+      because: say`${names} ${isSingle ? "has" : "have"} not finished`,
       rule: `parallelism ${spec.parallelism ?? 1}`,
       waitsFor: seen.active.slice(0, 3).map(podRef),
-      unblocks: one ? say`it succeeds` : say`they succeed`,
+      unblocks: isSingle ? say`it succeeds` : say`they succeed`,
     },
   ];
 }

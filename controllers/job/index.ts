@@ -30,7 +30,7 @@ export const jobController: Controller = {
       sizeOf: sizeBy(jobs, ({ status }) => (status?.active ?? 0) + (status?.succeeded ?? 0)),
       reconcile: createReconcile(deps),
     });
-    const look = (job: Job): void => queue.add(keyOf(job));
+    const enqueue = (job: Job): void => queue.add(keyOf(job));
     const jobOf = (pod: Pod): Job | undefined => resolveControllerRef(jobs, "Job", pod);
 
     /** Removes the Job's finalizer from pods whose Job is gone or finished. Source: syncOrphanPod. */
@@ -56,7 +56,7 @@ export const jobController: Controller = {
       const job = jobOf(pod);
       if (!job || isJobFinished(job.status?.conditions)) {
         if (isTracked(pod)) orphanQueue.add(keyOf(pod));
-      } else look(job);
+      } else enqueue(job);
     };
     const changed = (pod: Pod): void => {
       if (pod.metadata.deletionTimestamp) {
@@ -64,22 +64,22 @@ export const jobController: Controller = {
         return;
       }
       const job = jobOf(pod);
-      if (job) look(job);
+      if (job) enqueue(job);
       if (controllerOf(pod)) return;
       if (isTracked(pod)) orphanQueue.add(keyOf(pod));
       if (!pod.metadata.labels) return;
-      for (const other of jobs.list(pod.metadata.namespace)) if (selects(other, pod.metadata.labels)) look(other);
+      for (const other of jobs.list(pod.metadata.namespace)) if (selects(other, pod.metadata.labels)) enqueue(other);
     };
 
     const remove = [
       jobs.handle({
-        add: look,
+        add: enqueue,
         update(job) {
           if (isJobFinished(job.status?.conditions)) releaseAll(job);
-          look(job);
+          enqueue(job);
         },
         delete(job) {
-          look(job);
+          enqueue(job);
           releaseAll(job);
         },
       }),
@@ -88,7 +88,7 @@ export const jobController: Controller = {
         add: changed,
         update(pod, old) {
           const before = controllerOf(old)?.uid === controllerOf(pod)?.uid ? undefined : jobOf(old);
-          if (before) look(before);
+          if (before) enqueue(before);
           changed(pod);
         },
         delete: deleted,

@@ -13,8 +13,8 @@ import { isPodReady } from "../../client/helpers/pod-util.js";
 import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/adoption.js";
 import { createPodControl } from "../runtime/pod-control.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
+import { JOB, podOf } from "./new-pod.js";
 import type { JobPlan } from "./plan.js";
-import { JOB, podOf } from "./pod-of.js";
 import { FINALIZER, isTracked } from "./pods.js";
 import type { Survey } from "./survey.js";
 

@@ -117,7 +117,7 @@ export interface JobPlan {
   readonly waitMs?: number;
 }
 
-const NOTHING: JobPlan = { delete: [], create: 0 };
+const EMPTY_PLAN: JobPlan = { delete: [], create: 0 };
 
 /** The pods to delete: those without a valid index first, then duplicates of an index. */
 function surplus(job: Job, active: readonly Pod[], atLeast: number): Pod[] {
@@ -164,16 +164,16 @@ export function plan(job: Job, seen: Survey, now: number): JobPlan {
   const condemned = surplus(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
   if (condemned.length > 0) return { delete: condemned, create: 0 };
   const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? seen.terminating : 0), BURST);
-  if (missing <= 0) return NOTHING;
+  if (missing <= 0) return EMPTY_PLAN;
   const perIndex = seen.indexes?.failed !== undefined;
   const wait = perIndex ? 0 : remainingTime(seen.record, now);
-  if (wait > 0) return { ...NOTHING, waitMs: wait };
+  if (wait > 0) return { ...EMPTY_PLAN, waitMs: wait };
   if (!isIndexed(job)) return { delete: [], create: missing };
   const indexes = pendingIndexes(job, seen, missing);
   if (!perIndex) return { delete: [], create: indexes.length, indexes };
   const waits = indexes.map((index) => remainingTimeOfIndex(seen.indexes?.awaited.get(index), now));
   const due = indexes.filter((_, i) => waits[i] === 0);
   return due.length === 0 && waits.length > 0
-    ? { ...NOTHING, waitMs: Math.min(...waits) }
+    ? { ...EMPTY_PLAN, waitMs: Math.min(...waits) }
     : { delete: [], create: due.length, indexes: due };
 }

@@ -12,7 +12,7 @@ import type { Survey } from "./survey.js";
 import { count, finish, type Tracking, trackedUids } from "./track.js";
 
 /** The status as it is stored, without counters that are zero. */
-function tidy(status: JobStatus): JobStatus {
+function omitZeroValues(status: JobStatus): JobStatus {
   const { active, succeeded, failed, ...rest } = status;
   return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
 }
@@ -39,13 +39,13 @@ export function createStatusTracker(
       (current) => {
         if (current.metadata.uid !== uid || current.metadata.resourceVersion !== resourceVersion)
           throw new Error("the job has been modified");
-        return { ...current, status: tidy(status) };
+        return { ...current, status: omitZeroValues(status) };
       },
       { subresource: "status" },
     );
   };
 
-  const tellFinish = (job: Job, { type, reason = "", message = "" }: JobCondition): void => {
+  const recordFinish = (job: Job, { type, reason = "", message = "" }: JobCondition): void => {
     if (type !== "Complete") tell(job, "Warning", reason, message);
     else {
       if (job.spec.completions !== undefined && (job.status?.succeeded ?? 0) > job.spec.completions)
@@ -56,9 +56,9 @@ export function createStatusTracker(
 
   return async (job, seen, { status, release, final, more }, onSaved) => {
     let current = job;
-    let written = tidy(job.status ?? {});
+    let written = omitZeroValues(job.status ?? {});
     const save = async (next: JobStatus): Promise<void> => {
-      const tidied = tidy(next);
+      const tidied = omitZeroValues(next);
       if (canonicalJson(tidied) === canonicalJson(written)) return;
       current = await write(current, tidied);
       written = tidied;
@@ -78,6 +78,6 @@ export function createStatusTracker(
     }
     const finished = final && !more ? finish(counted, final, status.terminating ?? 0) : undefined;
     await save(finished ?? counted);
-    if (finished && final) tellFinish(current, final);
+    if (finished && final) recordFinish(current, final);
   };
 }

@@ -153,8 +153,8 @@ function conclude(
   if (!finished) return [status, undefined];
   const { type, reason = "", message = "" } = finished;
   if (type === "Failed") return [status, finished];
-  const told = status.conditions?.some((c) => c.type === type && c.status === "True");
-  const next = told ? status : { ...status, conditions: [...(status.conditions ?? []), finished] };
+  const hasCondition = status.conditions?.some((c) => c.type === type && c.status === "True");
+  const next = hasCondition ? status : { ...status, conditions: [...(status.conditions ?? []), finished] };
   return [next, condition(type === "FailureTarget" ? "Failed" : "Complete", "True", reason, message, now)];
 }
 

@@ -18,7 +18,7 @@ import {
   type WatchedResource,
 } from "../runtime/served-resources.js";
 import { createResourcesDeleter } from "./deleter.js";
-import { type Content, FINALIZER_ESTIMATE, NOTHING, podEstimate } from "./plan.js";
+import { type Content, FINALIZER_ESTIMATE, NO_CONTENT, podEstimate } from "./plan.js";
 
 const USER = "system:serviceaccount:kube-system:namespace-controller";
 
@@ -50,7 +50,7 @@ function start(
   const client: Client = ctx.client.as(USER, "kube-controller-manager");
   const namespaces: Informer<Namespace> = ctx.informers.informer(NAMESPACES);
   const terminating = new Set<string>();
-  const followed = new Map<string, WatchedResource>();
+  const watched = new Map<string, WatchedResource>();
   const deleter = createResourcesDeleter(ctx, client);
 
   const queue = createWorkQueue(ctx, {
@@ -59,19 +59,22 @@ function start(
     reconcile: (name) => reconcile(name),
   });
 
-  const follow = (): void => {
+  const syncWatches = (): void => {
     const wanted = resources.list().filter((r) => r.namespaced);
-    for (const resource of syncWatchedResources(followed, wanted)) {
+    for (const resource of syncWatchedResources(watched, wanted)) {
       const informer = ctx.informers.informer(resource);
       // Objects that were created just before the deletion count too.
-      const look = (o: ApiObject): void => {
+      const enqueueNamespaceOf = (o: ApiObject): void => {
         const namespace = o.metadata.namespace ?? "";
         if (terminating.has(namespace)) queue.add(namespace);
       };
       // existing objects matter only while a namespace is being deleted
-      followed.set(groupResourceKey(resource), {
+      watched.set(groupResourceKey(resource), {
         resource,
-        stop: informer.handle({ add: look, delete: look }, terminating.size > 0 ? undefined : []),
+        stop: informer.handle(
+          { add: enqueueNamespaceOf, delete: enqueueNamespaceOf },
+          terminating.size > 0 ? undefined : [],
+        ),
       });
     }
   };
@@ -107,7 +110,7 @@ function start(
         // OrderedNamespaceDeletion: other objects stay while a pod may still need them, and the conditions do not count
         // them yet.
         if (content.remaining.size > 0) {
-          await deleter.report(namespace, { ...NOTHING, errors: content.errors });
+          await deleter.report(namespace, { ...NO_CONTENT, errors: content.errors });
           return { requeueAfterMs: (Math.floor((estimate || FINALIZER_ESTIMATE) / 2) + 1) * 1000 };
         }
       }
@@ -115,12 +118,12 @@ function start(
         all.filter((r) => !isPods(r)),
         name,
       );
-      const beside = await others?.(name);
-      const content = beside
+      const aggregated = await others?.(name);
+      const content = aggregated
         ? {
             ...own,
-            remaining: new Map([...own.remaining, ...beside.remaining]),
-            errors: [...own.errors, ...beside.errors],
+            remaining: new Map([...own.remaining, ...aggregated.remaining]),
+            errors: [...own.errors, ...aggregated.errors],
           }
         : own;
       await deleter.report(namespace, content);
@@ -137,9 +140,9 @@ function start(
     if (!namespace.metadata.deletionTimestamp) return;
     queue.addAfter(namespace.metadata.name ?? "", delayMs);
   };
-  follow();
+  syncWatches();
   const stops = [
-    resources.onChange?.(follow) ?? (() => {}),
+    resources.onChange?.(syncWatches) ?? (() => {}),
     namespaces.handle({
       add: seen,
       update: (namespace, old) => {
@@ -157,7 +160,7 @@ function start(
     }),
   ];
   const unfollow = (): void => {
-    for (const { stop } of followed.values()) stop();
+    for (const { stop } of watched.values()) stop();
   };
   return stoppable(...stops, unfollow, queue.stop);
 }

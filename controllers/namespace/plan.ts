@@ -9,13 +9,13 @@ export interface Content {
   readonly finalizers: ReadonlyMap<string, number>;
 }
 
-export const NOTHING: Content = { errors: [], remaining: new Map(), finalizers: new Map() };
+export const NO_CONTENT: Content = { errors: [], remaining: new Map(), finalizers: new Map() };
 
 /**
  * The conditions when nothing is wrong, in upstream's order. Source:
  * pkg/controller/namespace/deletion/status_condition_utils.go.
  */
-const FINE: readonly (readonly [type: string, reason: string, message: string])[] = [
+const OK_CONDITIONS: readonly (readonly [type: string, reason: string, message: string])[] = [
   ["NamespaceDeletionDiscoveryFailure", "ResourcesDiscovered", "All resources successfully discovered"],
   ["NamespaceDeletionGroupVersionParsingFailure", "ParsedGroupVersions", "All legacy kube types successfully parsed"],
   [
@@ -34,7 +34,7 @@ const listed = (counts: ReadonlyMap<string, number>, text: (name: string, count:
     .sort()
     .join(", ");
 
-function troubles(content: Content): Map<string, { reason: string; message: string }> {
+function findProblems(content: Content): Map<string, { reason: string; message: string }> {
   const found = new Map<string, { reason: string; message: string }>();
   if (content.remaining.size > 0) {
     found.set("NamespaceContentRemaining", {
@@ -65,16 +65,16 @@ export function conditionsAfter(
   content: Content,
   now: string,
 ): NamespaceCondition[] | undefined {
-  const found = troubles(content);
+  const found = findProblems(content);
   const next = [...old];
   let changed = false;
-  for (const [type, reason, message] of FINE) {
-    const trouble = found.get(type);
+  for (const [type, reason, message] of OK_CONDITIONS) {
+    const problem = found.get(type);
     const wanted: NamespaceCondition = {
       type,
-      status: trouble ? "True" : "False",
+      status: problem ? "True" : "False",
       lastTransitionTime: now,
-      ...(trouble ?? { reason, message }),
+      ...(problem ?? { reason, message }),
     };
     const i = next.findIndex((c) => c.type === type);
     if (i < 0) next.push(wanted);

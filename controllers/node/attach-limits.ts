@@ -70,7 +70,7 @@ export function ebsLimit(machine: string): number {
   const [family = "", size = ""] = machine.split(".");
   const [, sizes] = Object.entries(AWS).find(([families]) => families.split(" ").includes(family)) ?? [];
   const [most = "27", ...others] = sizes?.split(" ") ?? [];
-  const other = others.find((one) => one.startsWith(`${size}=`));
+  const other = others.find((entry) => entry.startsWith(`${size}=`));
   return Math.max(1, Number(other?.slice(size.length + 1) ?? most) - 1);
 }
 
@@ -110,10 +110,10 @@ const GCP: Readonly<Record<string, readonly (readonly [processors: number, disks
     [96, 31],
   ],
 };
-const SMALL = ["f1-micro", "g1-small", "e2-micro", "e2-small", "e2-medium"];
+const SHARED_CORE_MACHINES = ["f1-micro", "g1-small", "e2-micro", "e2-small", "e2-medium"];
 
 export function persistentDiskLimit(machine: string): number {
-  if (SMALL.includes(machine)) return 15;
+  if (SHARED_CORE_MACHINES.includes(machine)) return 15;
   if (machine.startsWith("x4-")) return 39;
   const [series = "", , size = ""] = machine.split("-");
   const steps = /^\d+$/.test(size) ? GCP[series] : undefined;

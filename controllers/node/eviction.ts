@@ -40,7 +40,7 @@ export const taintEvictionController: Controller = {
     const work = new Map<string, TimedEviction>();
 
     /** The pod is named without its UID: emitPodDeletionEvent. */
-    const tell = (key: string, what: string): void => {
+    const recordEvent = (key: string, what: string): void => {
       const { namespace, name } = splitKey(key);
       recorder.event(
         { apiVersion: "v1", kind: "Pod", metadata: { namespace, name } },
@@ -50,7 +50,7 @@ export const taintEvictionController: Controller = {
       );
     };
     const cancel = (key: string): void => {
-      if (work.delete(key)) tell(key, "Cancelling deletion of");
+      if (work.delete(key)) recordEvent(key, "Cancelling deletion of");
     };
     const queue = createWorkQueue(ctx, {
       name: NAME,
@@ -70,11 +70,11 @@ export const taintEvictionController: Controller = {
         }
         const planned = work.get(key);
         if (stay === 0 && planned && planned.due > now) cancel(key);
-        const mine: TimedEviction = work.get(key) ?? { uid: pod.metadata.uid, due: now + stay };
-        work.set(key, mine);
-        if (mine.due > now) return { requeueAfterMs: mine.due - now };
-        if (!mine.told) tell(key, "Marking for deletion");
-        mine.told = true;
+        const eviction: TimedEviction = work.get(key) ?? { uid: pod.metadata.uid, due: now + stay };
+        work.set(key, eviction);
+        if (eviction.due > now) return { requeueAfterMs: eviction.due - now };
+        if (!eviction.told) recordEvent(key, "Marking for deletion");
+        eviction.told = true;
         await addConditionAndDeletePod(
           client,
           pod,

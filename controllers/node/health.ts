@@ -41,11 +41,11 @@ export function observe(
   const renewed =
     renewTime !== undefined &&
     (saved?.renewTime === undefined || (parseTime(renewTime) ?? 0) > (parseTime(saved.renewTime) ?? 0));
-  const news =
+  const hasNewHeartbeat =
     lease === true || renewed || (ready && (!saved?.reported || saved.heartbeat !== ready.lastHeartbeatTime));
   const before = saved?.probe ?? (ready ? now : (parseTime(node.metadata.creationTimestamp) ?? now));
   return {
-    probe: news ? now : before,
+    probe: hasNewHeartbeat ? now : before,
     reported: ready !== undefined,
     heartbeat: ready?.lastHeartbeatTime,
     renewTime: renewed ? renewTime : saved?.renewTime,
@@ -57,7 +57,7 @@ export const isSilent = ({ probe, reported }: NodeHealth, now: number): boolean 
   now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
 
 /** The control plane sets NetworkUnavailable, not the node. */
-const SAID_BY_NODES = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
+const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /**
  * The conditions of a node that does not report; undefined when its Ready condition is Unknown already. `now` is RFC 3339.
@@ -66,7 +66,7 @@ export function silentConditions(node: Node, now: string): NodeCondition[] | und
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];
   const unknown = (c: NodeCondition): NodeCondition =>
-    SAID_BY_NODES.includes(c.type) && c.status !== "Unknown"
+    KUBELET_CONDITIONS.includes(c.type) && c.status !== "Unknown"
       ? {
           ...c,
           status: "Unknown",
@@ -85,6 +85,6 @@ export function silentConditions(node: Node, now: string): NodeCondition[] | und
   });
   return [
     ...conditions.map(unknown),
-    ...SAID_BY_NODES.filter((type) => !conditions.some((c) => c.type === type)).map(never),
+    ...KUBELET_CONDITIONS.filter((type) => !conditions.some((c) => c.type === type)).map(never),
   ];
 }

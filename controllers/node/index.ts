@@ -22,7 +22,7 @@ export const nodeLifecycleController: Controller = {
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const recorder = ctx.recorder("node-controller");
     const known = new Set<string>();
-    const tell = (node: Node, reason: string, text: string): void => {
+    const recordEvent = (node: Node, reason: string, text: string): void => {
       const { name, uid } = node.metadata;
       recorder.event(
         { apiVersion: "v1", kind: "Node", metadata: { name, uid } },
@@ -39,7 +39,9 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         const wait =
-          missingEviction(node) && taintsFor(node, now, false) === undefined ? monitor.leave(node) : undefined;
+          missingEviction(node) && taintsFor(node, now, false) === undefined
+            ? monitor.takeEvictionToken(node)
+            : undefined;
         const evict = wait === 0;
         if (evict || taintsFor(node, now, false)) {
           await client
@@ -56,21 +58,22 @@ export const nodeLifecycleController: Controller = {
       },
     });
     const monitor = runMonitor(ctx, queue.add);
-    const look = (node: Node): void => {
+    const enqueue = (node: Node): void => {
       if (missingEviction(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
     };
     let wereKnown = ctx.isResumed;
     const stop = nodes.handle({
       add: (node) => {
         const name = node.metadata.name ?? "";
-        if (!wereKnown && !known.has(name)) tell(node, "RegisteredNode", `Registered Node ${name} in Controller`);
+        if (!wereKnown && !known.has(name))
+          recordEvent(node, "RegisteredNode", `Registered Node ${name} in Controller`);
         known.add(name);
-        look(node);
+        enqueue(node);
       },
-      update: look,
+      update: enqueue,
       delete: (node) => {
         const name = node.metadata.name ?? "";
-        if (known.delete(name)) tell(node, "RemovingNode", `Removing Node ${name} from Controller`);
+        if (known.delete(name)) recordEvent(node, "RemovingNode", `Removing Node ${name} from Controller`);
       },
     });
     wereKnown = false;

@@ -20,14 +20,14 @@ const PERIOD_MS = 5_000;
 /** Checks the health of all nodes. */
 interface Monitor extends RunningController {
   /** Milliseconds until pods may be evicted from the node. Returning 0 consumes a rate limiter token. */
-  leave(node: Node): number;
+  takeEvictionToken(node: Node): number;
 }
 
 /**
  * Marks unresponsive nodes and their pods as not ready, and rate-limits evictions. Calls back with each node whose
  * taints need an update. Source: pkg/controller/nodelifecycle monitorNodeHealth.
  */
-export function runMonitor(ctx: ControllerContext, look: (node: string) => void): Monitor {
+export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => void): Monitor {
   const client = controllerClient(ctx.client, "node-controller");
   const nodes: Informer<Node> = ctx.informers.informer(NODES);
   const pods: Informer<Pod> = ctx.informers.informer(PODS);
@@ -101,13 +101,13 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     if (ready?.status === "True") unmarked.delete(name);
     if (isSilent(health, now) && silentConditions(node, "")) await declareSilent(node);
     else if (unmarked.has(name)) await markPods(name);
-    if (missingEviction(node)) look(name);
+    if (missingEviction(node)) enqueue(name);
   };
 
   const takeStock = (): void => {
     const now = ctx.clock.now();
     const all = nodes.list();
-    const change = zones.look(all, now);
+    const change = zones.update(all, now);
     if (change === "stop") for (const node of all) if ((node.spec?.taints ?? []).some(evicts)) void spare(node);
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, probe: now });
   };
@@ -159,9 +159,9 @@ export function runMonitor(ctx: ControllerContext, look: (node: string) => void)
     },
   });
   return {
-    leave(node) {
+    takeEvictionToken(node) {
       takeStock();
-      return zones.leave(node, ctx.clock.now());
+      return zones.takeEvictionToken(node, ctx.clock.now());
     },
     stop() {
       stop();

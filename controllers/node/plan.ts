@@ -19,7 +19,7 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
 const OWN_NO_SCHEDULE = new Set([UNSCHEDULABLE, ...Object.values(BY_CONDITION).flatMap((m) => Object.values(m))]);
 const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
-const mine = (t: Taint): boolean => (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || evicts(t);
+const isManaged = (t: Taint): boolean => (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || evicts(t);
 const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
 const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
 const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
@@ -53,7 +53,7 @@ export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | un
   // A node that has not reported yet keeps the taint from admission.
   const silent = !readyCondition(node);
   if (node.spec?.unschedulable) wanted.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
-  const kept = taints.filter((t) => !mine(t) || wanted.some((w) => same(w, t)) || (silent && t.key === NOT_READY));
+  const kept = taints.filter((t) => !isManaged(t) || wanted.some((w) => same(w, t)) || (silent && t.key === NOT_READY));
   const added = wanted.filter((w) => !taints.some((t) => same(w, t)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }

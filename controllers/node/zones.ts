@@ -65,7 +65,7 @@ export class Zones {
    * Updates the zone states. Returns `stop` if no node is ready, which suggests a control plane fault and pauses
    * evictions, and `resume` once a node is ready again.
    */
-  look(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
+  update(nodes: readonly Node[], now: number): "stop" | "resume" | undefined {
     const counts = new Map<string, { ready: number; unready: number }>();
     const present = new Set<string>();
     for (const node of nodes) {
@@ -95,7 +95,7 @@ export class Zones {
   }
 
   /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */
-  leave(node: Node, now: number): number {
+  takeEvictionToken(node: Node, now: number): number {
     const zone = this.zones.get(zoneOf(node));
     return zone ? take(zone.bucket, now) : Number.POSITIVE_INFINITY;
   }

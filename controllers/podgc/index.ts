@@ -11,12 +11,12 @@ import { timestamp } from "../../client/helpers/time.js";
 import { describeError } from "../../client/user-error.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { type Collected, isOnItsWayOut, planCollection } from "./plan.js";
+import { type Collected, isTerminatedOrTerminating, planCollection } from "./plan.js";
 
 const PERIOD_MS = 20_000;
 /** --terminated-pod-gc-threshold */
 const THRESHOLD = 12_500;
-const LEAVING = "podgc/leaving";
+const FINISHING_INDEX = "podgc/leaving";
 
 export const podGCController: Controller = {
   name: "pod-garbage-collector",
@@ -26,7 +26,7 @@ export const podGCController: Controller = {
     const client = controllerClient(ctx.client, "pod-garbage-collector").resource(PODS);
     const quarantine = new Map<string, number>();
     const podsOn = indexByNode(pods);
-    pods.addIndex(LEAVING, (pod) => (isOnItsWayOut(pod) ? [""] : []));
+    pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
     /** Nodes that have pods but may not exist. */
     const missed = new Set<string>();
     const check = ({ spec: { nodeName } }: Pod): void => {
@@ -44,7 +44,7 @@ export const podGCController: Controller = {
     /** Upstream scans all pods, which would block a large cluster for a second each time. */
     const candidates = (): Pod[] => {
       for (const node of missed) if (nodes.get("", node) || podsOn(node).length === 0) missed.delete(node);
-      const found = new Set([...pods.byIndex(LEAVING, ""), ...[...missed].flatMap((node) => podsOn(node))]);
+      const found = new Set([...pods.byIndex(FINISHING_INDEX, ""), ...[...missed].flatMap((node) => podsOn(node))]);
       return [...found].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
     };
 

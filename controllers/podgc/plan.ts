@@ -12,14 +12,14 @@ const QUARANTINE_MS = 40_000;
 const OUT_OF_SERVICE = "node.kubernetes.io/out-of-service";
 
 /** Whether a pod has terminated. An unrecognized phase counts as terminated. Source: isPodTerminated. */
-const isOver = (pod: Pod): boolean => !["Pending", "Running", "Unknown"].includes(pod.status?.phase ?? "");
+const isTerminated = (pod: Pod): boolean => !["Pending", "Running", "Unknown"].includes(pod.status?.phase ?? "");
 const isEvicted = (pod: Pod): boolean => pod.status?.phase === "Failed" && pod.status.reason === "Evicted";
 
 /** Whether a pod can be collected although its node exists. */
-export const isOnItsWayOut = (pod: Pod): boolean => isOver(pod) || isTerminating(pod);
+export const isTerminatedOrTerminating = (pod: Pod): boolean => isTerminated(pod) || isTerminating(pod);
 
 /** Evicted ones first, then the older ones. Source: byEvictionAndCreationTimestamp. */
-function firstToGo(a: Pod, b: Pod): number {
+function byDeletionOrder(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1;
   const age = (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0);
   if (age !== 0) return age;
@@ -57,8 +57,9 @@ export function planCollection({ pods, nodeOf, quarantine, threshold, now }: Pod
     if (!found.has(pod)) found.set(pod, { pod, orphan });
   };
   if (threshold > 0) {
-    const over = pods.filter(isOver);
-    if (over.length > threshold) for (const pod of over.sort(firstToGo).slice(0, over.length - threshold)) collect(pod);
+    const terminated = pods.filter(isTerminated);
+    if (terminated.length > threshold)
+      for (const pod of terminated.sort(byDeletionOrder).slice(0, terminated.length - threshold)) collect(pod);
   }
   for (const pod of pods) {
     const node = pod.spec.nodeName;

@@ -15,7 +15,7 @@ export interface Flavour {
   /** The selector of a ReplicationController is a plain map. All other fields are as in a ReplicaSet. */
   selectorOf(set: ReplicaSet): LabelSelector | undefined;
   /** Whether the status counts terminating pods. */
-  readonly tellsTerminating: boolean;
+  readonly countsTerminating: boolean;
 }
 
 export const REPLICA_SET: Flavour = {
@@ -23,7 +23,7 @@ export const REPLICA_SET: Flavour = {
   resource: REPLICA_SETS,
   component: "replicaset-controller",
   selectorOf: (set) => set.spec.selector,
-  tellsTerminating: true,
+  countsTerminating: true,
 };
 
 export const REPLICATION_CONTROLLER: Flavour = {
@@ -31,5 +31,5 @@ export const REPLICATION_CONTROLLER: Flavour = {
   resource: REPLICATION_CONTROLLERS,
   component: "replication-controller",
   selectorOf: (set) => ({ matchLabels: set.spec.selector as Record<string, string> | undefined }),
-  tellsTerminating: false,
+  countsTerminating: false,
 };

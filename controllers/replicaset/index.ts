@@ -28,9 +28,9 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
     sizeOf: sizeBy(sets, (set) => set.status?.replicas),
     reconcile,
   });
-  const look = (set: ReplicaSet): void => queue.add(keyOf(set));
+  const enqueue = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
-    sets.handle({ canWait: true, add: look, update: look }),
+    sets.handle({ canWait: true, add: enqueue, update: enqueue }),
     pods.handle(enqueueOwnersHandler({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
     queue.stop,
   );

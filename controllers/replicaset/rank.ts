@@ -37,11 +37,11 @@ export function rankForDeletion(pods: readonly Pod[], related: readonly Pod[], n
     const node = pod.spec.nodeName ?? "";
     if (isPodActive(pod)) onNode.set(node, (onNode.get(node) ?? 0) + 1);
   }
-  const crowd = (pod: Pod): number => onNode.get(pod.spec.nodeName ?? "") ?? 0;
+  const colocatedPods = (pod: Pod): number => onNode.get(pod.spec.nodeName ?? "") ?? 0;
   const compare = (a: Pod, b: Pod): number =>
     byProgress(a, b) ||
     deletionCost(a) - deletionCost(b) ||
-    crowd(b) - crowd(a) ||
+    colocatedPods(b) - colocatedPods(a) ||
     (isPodReady(a) ? byAge(a, b, podReadyTime(a), podReadyTime(b), now) : 0) ||
     byRestarts(a, b) ||
     byAge(a, b, parseTime(a.metadata.creationTimestamp), parseTime(b.metadata.creationTimestamp), now);

@@ -72,7 +72,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
       resource: podClient,
       fresh: () => setClient.get(namespace, name),
     });
-    const terminating = deps.flavour.tellsTerminating
+    const terminating = deps.flavour.countsTerminating
       ? own.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
       : undefined;
     const failure = await act(

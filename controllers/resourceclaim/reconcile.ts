@@ -59,7 +59,7 @@ export class ResourceClaims {
       }
     }
     if (made.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName)))
-      await this.tell(namespace, name, made);
+      await this.updatePodStatus(namespace, name, made);
     if (pod.spec.nodeName) await this.reserve(namespace, pod);
   }
 
@@ -94,7 +94,11 @@ export class ResourceClaims {
     }
   }
 
-  private async tell(namespace: string, name: string, resourceClaimStatuses: readonly object[]): Promise<void> {
+  private async updatePodStatus(
+    namespace: string,
+    name: string,
+    resourceClaimStatuses: readonly object[],
+  ): Promise<void> {
     const patch = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, status: { resourceClaimStatuses } };
     await this.podClient.patch(namespace, name, "application/apply-patch+yaml", patch, {
       subresource: "status",

@@ -41,7 +41,7 @@ import { blocksReplacements, isComplete, plan } from "./plan.js";
 /** --resource-quota-sync-period: pods that are stuck while terminating stop counting without an event. */
 const FULL_RESYNC_MS = 5 * 60_000;
 /** Changes within this period are batched into one recount. */
-const PATIENCE_MS = 50;
+const BATCH_DELAY_MS = 50;
 
 /** `served`: the resources that can be counted. */
 export function createResourceQuotaController(served: ServedResources): Controller {
@@ -63,7 +63,7 @@ class Quotas implements RunningController {
   private readonly released = new Map<string, ResourceList>();
   private readonly handlers: (() => void)[] = [];
   /** Resources that a quota limits, whose objects are watched. */
-  private readonly followed = new Map<string, WatchedResource>();
+  private readonly watched = new Map<string, WatchedResource>();
   private resync: Timer | undefined;
 
   constructor(
@@ -75,7 +75,7 @@ class Quotas implements RunningController {
     this.queue = createWorkQueue(ctx, {
       name: "resourcequota",
       workers: 5,
-      batchDelayMs: PATIENCE_MS,
+      batchDelayMs: BATCH_DELAY_MS,
       canDelay: (key) => {
         const { namespace, name } = splitKey(key);
         const quota = this.quotas.get(namespace, name);
@@ -97,7 +97,7 @@ class Quotas implements RunningController {
         // The controller's own writes, and those of admission, cause no new count.
         update: (quota, old) => {
           if (!equalLists(quota.spec?.hard, old.spec?.hard)) this.queue.add(keyOf(quota));
-          this.hurryIfFull(quota);
+          this.recountIfFull(quota);
         },
       }),
     );
@@ -107,21 +107,21 @@ class Quotas implements RunningController {
 
   stop(): void {
     for (const off of this.handlers) off();
-    for (const { stop } of this.followed.values()) stop();
+    for (const { stop } of this.watched.values()) stop();
     this.ctx.clock.clearTimeout(this.resync);
     this.queue.stop();
     this.priorityQueue.stop();
   }
 
   /** Counts at once if the usual delay could make admission refuse objects that replace deleted ones. */
-  private hurryIfFull(quota: ResourceQuota): void {
+  private recountIfFull(quota: ResourceQuota): void {
     const released = this.released.get(keyOf(quota));
     if (released && blocksReplacements(quota, released)) this.priorityQueue.add(keyOf(quota));
   }
 
   /** Existing quotas may limit a new kind. */
   private kindsChanged(): void {
-    syncWatchedResources(this.followed, this.served.list());
+    syncWatchedResources(this.watched, this.served.list());
     for (const quota of this.quotas.list()) this.queue.add(keyOf(quota));
   }
 
@@ -169,7 +169,7 @@ class Quotas implements RunningController {
     const facts = this.facts();
     const hard = Object.keys(quota.spec?.hard ?? {});
     const concerned = this.counted().filter(({ evaluator }) => evaluator.matching(hard, facts).length > 0);
-    for (const one of concerned) this.follow(one);
+    for (const counted of concerned) this.watchResource(counted);
     const measured = concerned.map(({ resource, evaluator }) => ({
       evaluator,
       objects: () => this.ctx.informers.informer(resource).list(namespace),
@@ -189,10 +189,10 @@ class Quotas implements RunningController {
   };
 
   /** Watches objects, and counts again when one is deleted or its usage shrinks. */
-  private follow({ resource, evaluator }: CountedResource): void {
+  private watchResource({ resource, evaluator }: CountedResource): void {
     const { group, resource: name } = resource;
     const id = `${group}/${name}`;
-    if (this.followed.has(id)) return;
+    if (this.watched.has(id)) return;
     const replenish = (old: ApiObject, object?: ApiObject): void => {
       const facts = this.facts();
       let freed: ResourceList | undefined;
@@ -203,7 +203,7 @@ class Quotas implements RunningController {
         freed ??= subtractLists(evaluator.usage(old, facts), object && evaluator.usage(object, facts));
         this.released.set(key, addLists(this.released.get(key), maskList(freed, limited)));
         this.queue.add(key);
-        this.hurryIfFull(quota);
+        this.recountIfFull(quota);
       }
     };
     const stop = this.ctx.informers.informer(resource).handle({
@@ -212,6 +212,6 @@ class Quotas implements RunningController {
       },
       delete: (object) => replenish(object),
     });
-    this.followed.set(id, { resource, stop });
+    this.watched.set(id, { resource, stop });
   }
 }

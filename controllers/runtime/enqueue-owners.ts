@@ -39,7 +39,7 @@ export function enqueueOwnersHandler<T extends ApiObject>({
     const owner = resolveControllerRef(owners, kind, dependent);
     if (owner) wake(keyOf(owner));
   };
-  const look = (dependent: ApiObject): void => {
+  const enqueueOwners = (dependent: ApiObject): void => {
     const { namespace, labels = {} } = dependent.metadata;
     if (controllerOf(dependent)) wakeController(dependent);
     else if (Object.keys(labels).length > 0)
@@ -47,11 +47,11 @@ export function enqueueOwnersHandler<T extends ApiObject>({
         if (matchesLabelSelector(selectorOf(owner), labels)) wake(keyOf(owner));
   };
   return {
-    add: look,
+    add: enqueueOwners,
     update(dependent, old) {
       const [now, before] = [controllerOf(dependent), controllerOf(old)];
       if (before && before.uid !== now?.uid) wakeController(old);
-      if (now || before || dependent.metadata.labels !== old.metadata.labels) look(dependent);
+      if (now || before || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
     },
     delete: wakeController,
   };

@@ -12,12 +12,12 @@ export const MAX_NAMES_SHOWN = 3;
 export function adviceForRejectedWrite(error: unknown): Phrase {
   const message = errorMessage(error);
   const [, quota] = /exceeded quota: ([^,]+),/.exec(message) ?? [];
-  const way = quota
+  const advice = quota
     ? say`quota ${quota} has room for it`
     : / not found$/.test(message)
       ? say`the missing object is created`
       : say`the API accepts it`;
-  return say`${way}; it is retried with backoff`;
+  return say`${advice}; it is retried with backoff`;
 }
 
 export const podRef = (pod: Pod): NamedObject => ({
@@ -39,11 +39,11 @@ export function explainUnavailablePods(
 ): Pick<DecisionStatement, "because" | "waitsFor" | "unblocks" | "next"> {
   const unready = pods.filter((pod) => !isPodReady(pod));
   const which = unready.length > 0 ? unready : pods;
-  const are = which.length === 1 ? "is" : "are";
+  const verb = which.length === 1 ? "is" : "are";
   const waitsFor = which.slice(0, MAX_NAMES_SHOWN).map(podRef);
   if (unready.length > 0)
     return {
-      because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${are} not Ready`,
+      because: say`${formatNameList(which.map((pod) => pod.metadata.name))} ${verb} not Ready`,
       waitsFor,
       unblocks: which.length === 1 ? say`it is Ready` : say`they are Ready`,
     };
@@ -63,7 +63,7 @@ export function explainUnavailablePods(
 export function explainBlockedDeletion(
   about: NamedObject,
   left: readonly NamedObject[],
-  name: (one: NamedObject) => string,
+  name: (object: NamedObject) => string,
   verb: readonly [one: Phrase, several: Phrase],
   rule: Phrase,
 ): DecisionStatement {

@@ -6,7 +6,7 @@
 import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
 import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
-import { type Changed, tellOf } from "./hints.js";
+import { type Changed, changeHandlers } from "./hints.js";
 import type { LimitFacts } from "./limits.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
@@ -35,7 +35,7 @@ export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
  * (isSchedulableAfterCSIDriverChange).
  */
 export const watchCsi = (informers: Informers, changed: Changed): (() => void)[] => [
-  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(tellOf("Capacity", changed), CHANGES_ONLY),
-  informers.informer(CSI_NODES).handle(tellOf("CSINode", changed), CHANGES_ONLY),
-  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(tellOf("Attachment", changed), CHANGES_ONLY),
+  informers.informer<CSIStorageCapacity>(CAPACITIES).handle(changeHandlers("Capacity", changed), CHANGES_ONLY),
+  informers.informer(CSI_NODES).handle(changeHandlers("CSINode", changed), CHANGES_ONLY),
+  informers.informer<VolumeAttachment>(ATTACHMENTS).handle(changeHandlers("Attachment", changed), CHANGES_ONLY),
 ];

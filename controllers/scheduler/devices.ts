@@ -123,7 +123,7 @@ export function claimToFree(
   return undefined;
 }
 
-const MOST_ALTERNATIVES = 8;
+const MAX_SUBREQUESTS = 8;
 
 /** Earlier alternatives of `firstAvailable` count more. Source: computeScore. */
 export function scoreDevices(choices: readonly ClaimChoice[]): number {
@@ -132,7 +132,7 @@ export function scoreDevices(choices: readonly ClaimChoice[]): number {
     const chosen = new Set(allocation?.devices?.results?.map(({ request }) => request));
     for (const { name, firstAvailable = [] } of claim.spec.devices?.requests ?? [])
       for (const [i, alternative] of firstAvailable.entries())
-        if (chosen.has(`${name}/${alternative.name}`)) score += MOST_ALTERNATIVES - i;
+        if (chosen.has(`${name}/${alternative.name}`)) score += MAX_SUBREQUESTS - i;
   }
   return score;
 }

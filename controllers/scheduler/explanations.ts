@@ -49,7 +49,7 @@ export function unschedulable(
   plugins: ReadonlySet<SchedulerPlugin>,
   claims: readonly string[],
 ): DecisionStatement {
-  const ways = [...plugins].flatMap((plugin) => UNBLOCKS[plugin] ?? []);
+  const remedies = [...plugins].flatMap((plugin) => UNBLOCKS[plugin] ?? []);
   return {
     about: podRef(pod),
     state: STATE,
@@ -61,7 +61,7 @@ export function unschedulable(
     ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions")
       ? { waitsFor: claimRefs(claims) }
       : {}),
-    unblocks: ways.length > 0 ? ways.reduce((all, way) => say`${all}, or ${way}`) : say`a Node is created`,
+    unblocks: remedies.length > 0 ? remedies.reduce((all, way) => say`${all}, or ${way}`) : say`a Node is created`,
   };
 }
 
@@ -73,7 +73,7 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
   const found = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
   const [about] = claimRefs([keyOf(claim)]);
-  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
+  const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement => ({
     about,
     state: say`is not bound`,
     because,
@@ -83,29 +83,29 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
   const byHand = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
   const selected = annotation(claim, SELECTED_NODE);
   if (selected !== undefined)
-    return held(
+    return blocked(
       say`its volume is being created for ${selected}, where the pod does not fit any more`,
       "selected-node",
       say`the pod fits there`,
     );
   if (!found?.provisioner || found.provisioner === NO_PROVISIONER)
-    return held(
+    return blocked(
       say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
       byHand,
     );
   if (found.allowedTopologies?.length)
-    return held(
+    return blocked(
       say`class ${className} provisions volumes for other nodes only`,
       "allowedTopologies",
       say`a node with that topology exists`,
     );
-  const most = Math.max(
+  const largest = Math.max(
     0,
     ...capacities(className).map((capacity) => amount(capacity.maximumVolumeSize ?? capacity.capacity ?? 0)),
   );
-  return held(
-    say`${found.provisioner} has no room for ${size} on any of the nodes (${most} bytes at most)`,
+  return blocked(
+    say`${found.provisioner} has no room for ${size} on any of the nodes (${largest} bytes at most)`,
     "CSIStorageCapacity",
     say`it has more room`,
   );
@@ -186,24 +186,24 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
  */
 export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
-  const held = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
+  const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
     { about: podRef(pod), state: STATE, because, rule, unblocks },
   ];
   const wanted = pod.spec.schedulerName ?? ours;
   if (wanted !== ours)
-    return held(
+    return blocked(
       say`no scheduler named ${wanted} is running`,
       "schedulerName",
       say`that scheduler, or a client, binds it to a node`,
     );
   const gates = (pod.spec.schedulingGates ?? []).map((gate) => gate.name);
   if (gates.length > 0)
-    return held(
+    return blocked(
       say`it has scheduling gates: ${gates.join(", ")}`,
       "schedulingGates",
       say`a controller or a client removes them from its spec`,
     );
   return waitsForDevices
-    ? held(say`its resource claims do not exist yet`, "DynamicResources", say`they are created`)
+    ? blocked(say`its resource claims do not exist yet`, "DynamicResources", say`they are created`)
     : [];
 }

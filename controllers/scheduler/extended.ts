@@ -107,28 +107,28 @@ function requestsFor(
   });
   const isShort = ({ container, index }: ContainerPlace): boolean =>
     index < first && container.restartPolicy !== "Always";
-  const asking = places.filter((place) => countOf(place, resource) > 0);
-  const lasting = asking
+  const requesting = places.filter((place) => countOf(place, resource) > 0);
+  const longRunning = requesting
     .filter((place) => !isShort(place))
     .map((place) => ({ place, request: requestFor(place, resource, className, countOf(place, resource)) }));
   const reused: ContainerExtendedResourceRequest[] = [];
-  const beyond: { readonly place: ContainerPlace; readonly request: DeviceRequest }[] = [];
-  for (const place of asking.filter(isShort)) {
+  const additional: { readonly place: ContainerPlace; readonly request: DeviceRequest }[] = [];
+  for (const place of requesting.filter(isShort)) {
     let missing = countOf(place, resource);
-    for (const { place: later, request } of lasting) {
+    for (const { place: later, request } of longRunning) {
       if (missing <= 0 || later.index < place.index) continue;
       reused.push(mapping(place, request.name));
       missing -= request.exactly?.count ?? 0;
     }
-    if (missing > 0) beyond.push({ place, request: requestFor(place, resource, className, missing) });
+    if (missing > 0) additional.push({ place, request: requestFor(place, resource, className, missing) });
   }
-  const [largest] = [...beyond].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
+  const [largest] = [...additional].sort((a, b) => (b.request.exactly?.count ?? 0) - (a.request.exactly?.count ?? 0));
   return {
-    requests: [...(largest ? [largest.request] : []), ...lasting.map(({ request }) => request)],
+    requests: [...(largest ? [largest.request] : []), ...longRunning.map(({ request }) => request)],
     mappings: [
-      ...lasting.map(({ place, request }) => mapping(place, request.name)),
+      ...longRunning.map(({ place, request }) => mapping(place, request.name)),
       ...reused,
-      ...beyond.map(({ place }) => mapping(place, largest.request.name)),
+      ...additional.map(({ place }) => mapping(place, largest.request.name)),
     ],
   };
 }

@@ -31,9 +31,9 @@ import {
   ownDisks,
   type PodClaims,
   podClaims,
-  remembered,
   type VolumeChoice,
   type VolumeFacts,
+  withCache,
   zonesConflict,
 } from "./volumes.js";
 
@@ -124,7 +124,7 @@ export function preFilter(
     info,
     named,
     claims,
-    volumes: isAttached ? remembered(facts.volumes) : facts.volumes,
+    volumes: isAttached ? withCache(facts.volumes) : facts.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
     attaches: isAttached,
     hasDisks: ownDisks(pod).length > 0,
@@ -183,7 +183,7 @@ export interface SchedulingChoice extends VolumeChoice {
 type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
 /** The choices for the pod's claims when the node fits, or the first reason against it. */
-function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
+function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { info, claims, volumes } = state;
   const { pod } = info;
   if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
@@ -197,8 +197,8 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
   if (info.ports.some((port) => portTaken(port, node.ports)))
     return rejection("NodePorts", "node(s) didn't have free ports for the requested pod ports", false);
   if (node.hasRoomFor !== info.requests) {
-    const short = fitResources(state, node);
-    if (short) return short;
+    const insufficient = fitResources(state, node);
+    if (insufficient) return insufficient;
     // extended resources can come from devices, which change without the node
     if (!state.extended) node.hasRoomFor = info.requests;
   }
@@ -256,21 +256,24 @@ function judge(state: CycleState, node: NodeInfo, facts: SchedulerFacts): Filter
 export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { cluster, nominations } = facts;
   const { info } = state;
-  if (nominations.isEmpty) return judge(state, node, facts);
+  if (nominations.isEmpty) return runFilters(state, node, facts);
   const awaited = nominations
     .on(node.name)
     .filter((other) => other.key !== info.key && other.priority >= info.priority);
   if (awaited.length > 0) {
     for (const other of awaited) cluster.setPod(other, node.name);
     try {
-      const beside = preFilter(info, facts);
-      const verdict = "reason" in beside ? rejection(beside.plugin, beside.reason, true) : judge(beside, node, facts);
+      const withNominated = preFilter(info, facts);
+      const verdict =
+        "reason" in withNominated
+          ? rejection(withNominated.plugin, withNominated.reason, true)
+          : runFilters(withNominated, node, facts);
       if ("reasons" in verdict) return verdict;
     } finally {
       for (const other of awaited) cluster.removePod(other.key);
     }
   }
-  return judge(state, node, facts);
+  return runFilters(state, node, facts);
 }
 
 /** Runs PreFilter and Filter again, after the cluster has changed. */

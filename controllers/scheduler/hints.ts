@@ -59,8 +59,8 @@ type Hint<T> = (news: HintChange<T>) => boolean;
 type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 
 export const same = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
-const came = ({ now, old }: HintChange<object>): boolean => !!now && !old;
-const went = ({ now }: HintChange<object>): boolean => !now;
+const wasAdded = ({ now, old }: HintChange<object>): boolean => !!now && !old;
+const wasDeleted = ({ now }: HintChange<object>): boolean => !now;
 const relabelled = ({ now, old }: HintChange<Node>): boolean =>
   !!now && !same(now.metadata.labels, old?.metadata.labels);
 const moreTolerant = ({ now, old }: HintChange<Pod>): boolean =>
@@ -129,7 +129,7 @@ const migrated = ({ now, old }: HintChange<CSINode>): boolean =>
   !!now && (!old || now.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
 
 /** The limit of a driver has grown; a missing number counts as 0. */
-function takesMore({ now, old }: HintChange<CSINode>): boolean {
+function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
   const before = volumeLimits(old);
   return !!now && (!old || [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0)));
 }
@@ -180,7 +180,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Node: ({ now, old }) => !!now && !now.spec?.unschedulable && (!old || !!old.spec?.unschedulable),
     Self: ({ now }) => (now?.spec.tolerations ?? []).some((toleration) => tolerates(toleration, UNSCHEDULABLE)),
   },
-  NodeName: { Node: came },
+  NodeName: { Node: wasAdded },
   TaintToleration: {
     Node: ({ waiting, now, old }) => !!now && taintsAllow(waiting.pod, now) && !(old && taintsAllow(waiting.pod, old)),
     Self: moreTolerant,
@@ -191,7 +191,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
       fitsNodeAffinity(waiting.pod.spec, factsOf(now)) &&
       !(old && fitsNodeAffinity(waiting.pod.spec, factsOf(old))),
   },
-  NodePorts: { Node: came, Pod: freesPort },
+  NodePorts: { Node: wasAdded, Pod: freesPort },
   NodeResourcesFit: {
     Node: hasGrown,
     Pod: makesRoom,
@@ -199,12 +199,12 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     DeviceClass: ({ now, waiting }) =>
       !!now && resourcesOfClass(now).some((name) => waiting.requests.scalars.has(name)),
   },
-  VolumeRestrictions: { Node: came, Pod: freesVolume, Claim: (news) => came(news) && ownClaim(news) },
+  VolumeRestrictions: { Node: wasAdded, Pod: freesVolume, Claim: (news) => wasAdded(news) && ownClaim(news) },
   NodeVolumeLimits: {
     Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => attaches(old, volume)),
-    Claim: (news) => came(news) && ownClaim(news),
-    CSINode: takesMore,
-    Attachment: went,
+    Claim: (news) => wasAdded(news) && ownClaim(news),
+    CSINode: hasHigherLimit,
+    Attachment: wasDeleted,
   },
   VolumeBinding: {
     Node: relabelled,
@@ -216,7 +216,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   },
   // A class may turn a claim that must be bound first into one that waits for its pod. Nodes change only the number in
   // the message.
-  Claims: { Node: came, Claim: ownClaim, Class: classFits },
+  Claims: { Node: wasAdded, Claim: ownClaim, Class: classFits },
   VolumeZone: {
     Node: relabelled,
     Claim: ownClaim,
@@ -252,7 +252,7 @@ export function shouldRequeuePod<K extends keyof HintResources>(
   plugins: ReadonlySet<SchedulerPlugin>,
   news: HintChange<HintResources[K]>,
 ): boolean {
-  if (plugins.size === 0) return what === "Node" && came(news);
+  if (plugins.size === 0) return what === "Node" && wasAdded(news);
   for (const plugin of plugins) {
     const hint = HINTS[plugin][what];
     if (hint?.(news)) return true;
@@ -268,7 +268,7 @@ export type Changed = <K extends keyof HintResources>(
 ) => void;
 
 /** Handlers of an informer that report every change. */
-export const tellOf = <K extends keyof HintResources>(what: K, changed: Changed) => ({
+export const changeHandlers = <K extends keyof HintResources>(what: K, changed: Changed) => ({
   add: (now: HintResources[K]) => changed(what, now),
   update: (now: HintResources[K], old: HintResources[K]) => changed(what, now, old),
   delete: (old: HintResources[K]) => changed(what, undefined, old),

@@ -18,7 +18,7 @@ import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
 import type { ClaimChoice, DeviceFacts } from "./devices.js";
 import { EXTENDED_CLAIM, resourcesOfClass } from "./extended.js";
-import { type Changed, tellOf } from "./hints.js";
+import { type Changed, changeHandlers } from "./hints.js";
 
 const BY_NODE = "resourceslice/node";
 const BY_POOL = "resourceslice/pool";
@@ -91,8 +91,8 @@ export class DeviceInventory implements DeviceFacts {
           changed("ResourceClaim", undefined, claim);
         },
       }),
-      this.deviceClasses.handle(tellOf("DeviceClass", changed)),
-      this.allSlices.handle(tellOf("ResourceSlice", changed)),
+      this.deviceClasses.handle(changeHandlers("DeviceClass", changed)),
+      this.allSlices.handle(changeHandlers("ResourceSlice", changed)),
     ];
   }
 

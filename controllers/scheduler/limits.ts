@@ -122,18 +122,18 @@ export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeFacts
   const attachments = facts.attachments(node.name);
   // Far below the limits, there is no need to identify the volumes.
   if (node.volumes + attachments.length + wanted.size <= Math.min(...limits.values())) return false;
-  const there: CountedVolumes = new Map();
-  for (const other of node.pods.values()) countPod(other.pod, csiNode, facts, there);
-  for (const name of there.keys()) wanted.delete(name);
+  const attached: CountedVolumes = new Map();
+  for (const other of node.pods.values()) countPod(other.pod, csiNode, facts, attached);
+  for (const name of attached.keys()) wanted.delete(name);
   // A volume without a pod counts until it is detached.
   for (const { spec } of attachments) {
     const csi = spec.source.persistentVolumeName ? facts.volume(spec.source.persistentVolumeName)?.spec.csi : undefined;
-    if (csi && spec.attacher) there.set(handleName(spec.attacher, csi.volumeHandle), spec.attacher);
+    if (csi && spec.attacher) attached.set(handleName(spec.attacher, csi.volumeHandle), spec.attacher);
   }
-  const per = (volumes: CountedVolumes, driver: string): number =>
+  const countForDriver = (volumes: CountedVolumes, driver: string): number =>
     [...volumes.values()].filter((d) => d === driver).length;
   return [...new Set(wanted.values())].some((driver) => {
     const limit = limits.get(driver);
-    return limit !== undefined && per(there, driver) + per(wanted, driver) > limit;
+    return limit !== undefined && countForDriver(attached, driver) + countForDriver(wanted, driver) > limit;
   });
 }

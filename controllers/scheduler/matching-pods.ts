@@ -18,7 +18,7 @@ interface KnownMatcher {
 }
 
 /** How many selectors are remembered. Pods of one workload come one after the other, so a few are enough. */
-const REMEMBERED = 8;
+const CACHE_SIZE = 8;
 
 /** Pods that are being deleted do not count. Source: podtopologyspread countPodsMatchSelector. */
 const counts = ({ namespace, matcher }: KnownMatcher, { pod: { metadata } }: PodInfo): boolean =>
@@ -35,7 +35,7 @@ export class MatchingPods {
     this.known.delete(key);
     this.known.set(key, found);
     for (const oldest of this.known.keys()) {
-      if (this.known.size <= REMEMBERED) break;
+      if (this.known.size <= CACHE_SIZE) break;
       this.known.delete(oldest);
     }
     return found.byNode;
@@ -51,12 +51,12 @@ export class MatchingPods {
   }
 
   /** Call this when a pod is added to or removed from a node. */
-  moved(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
-    for (const one of this.known.values()) {
-      if (!counts(one, info)) continue;
-      const sum = (one.byNode.get(node) ?? 0) + sign;
-      if (sum === 0) one.byNode.delete(node);
-      else one.byNode.set(node, sum);
+  onPodChange(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+    for (const entry of this.known.values()) {
+      if (!counts(entry, info)) continue;
+      const sum = (entry.byNode.get(node) ?? 0) + sign;
+      if (sum === 0) entry.byNode.delete(node);
+      else entry.byNode.set(node, sum);
     }
   }
 }

@@ -65,13 +65,13 @@ function shared(asked: SchedulerResources): SchedulerResources {
 /** `neighbour`: a pod that may be of the same template. */
 export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInfo {
   const affinity = pod.spec.affinity;
-  const like = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;
+  const similar = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;
   return {
     pod,
     key,
     priority: pod.spec.priority ?? 0,
-    requests: like?.requests ?? shared(podRequests(pod)),
-    nonZero: like?.nonZero ?? shared(podRequests(pod, true)),
+    requests: similar?.requests ?? shared(podRequests(pod)),
+    nonZero: similar?.nonZero ?? shared(podRequests(pod, true)),
     ports: orNone(hostPorts(pod)),
     affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
@@ -195,8 +195,8 @@ export class ClusterInfo {
   private count(info: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     node.count(info, sign);
     this.countOwned(info, node, sign);
-    this.matching.moved(info, node, sign);
-    this.preferences.moved(info, node, sign);
+    this.matching.onPodChange(info, node, sign);
+    this.preferences.onPodChange(info, node, sign);
   }
 
   private countOwned({ owner, pod }: PodInfo, node: NodeInfo, sign: 1 | -1): void {

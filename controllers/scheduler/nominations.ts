@@ -4,7 +4,7 @@
  */
 import type { PodInfo } from "./node-info.js";
 
-const NOBODY: readonly PodInfo[] = [];
+const NO_PODS: readonly PodInfo[] = [];
 
 export class Nominations {
   private readonly nodes = new Map<string, string>();
@@ -17,8 +17,8 @@ export class Nominations {
   set(info: PodInfo, node: string): void {
     this.delete(info.key);
     this.nodes.set(info.key, node);
-    const there = this.byNode.get(node) ?? new Map<string, PodInfo>();
-    this.byNode.set(node, there.set(info.key, info));
+    const nominated = this.byNode.get(node) ?? new Map<string, PodInfo>();
+    this.byNode.set(node, nominated.set(info.key, info));
   }
 
   /** Returns whether the pod was nominated. */
@@ -26,9 +26,9 @@ export class Nominations {
     const node = this.nodes.get(key);
     if (node === undefined) return false;
     this.nodes.delete(key);
-    const there = this.byNode.get(node);
-    there?.delete(key);
-    if (there?.size === 0) this.byNode.delete(node);
+    const nominated = this.byNode.get(node);
+    nominated?.delete(key);
+    if (nominated?.size === 0) this.byNode.delete(node);
     return true;
   }
 
@@ -38,7 +38,7 @@ export class Nominations {
   }
   /** The pods that are nominated for a node. */
   on(node: string): readonly PodInfo[] {
-    const there = this.byNode.get(node);
-    return there ? [...there.values()] : NOBODY;
+    const nominated = this.byNode.get(node);
+    return nominated ? [...nominated.values()] : NO_PODS;
   }
 }

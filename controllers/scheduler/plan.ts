@@ -54,7 +54,7 @@ function postFilter(
  * The number of feasible nodes to find: all in a small cluster, a percentage in a large one. Source:
  * numFeasibleNodesToFind.
  */
-function enough(total: number): number {
+function numFeasibleNodesToFind(total: number): number {
   if (total < 100) return total;
   return Math.max(100, Math.floor((total * Math.max(5, 50 - Math.floor(total / 125))) / 100));
 }
@@ -79,12 +79,12 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
   }
   const reserved = nominatedNode(state, facts);
   if (reserved) return { ...reserved, next: start };
-  const { fitting, choices, rejected, looked } = filterAll(state, all, facts, start);
+  const { fitting, choices, rejected, looked: evaluated } = filterAll(state, all, facts, start);
   if (fitting.length) {
     const preferred =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
     const node = chooseNode({ info, nodes: fitting, facts, deviceScore: preferred });
-    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + looked) % total };
+    return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
   const counts = new Map<string, number>();
   const plugins = new Set<SchedulerPlugin>();
@@ -130,11 +130,11 @@ function filterAll(state: CycleState, all: readonly NodeInfo[], facts: Scheduler
   /** Only for nodes on which the pod gets volumes or devices. */
   const choices = new Map<NodeInfo, SchedulingChoice>();
   const rejected = new Map<NodeInfo, Rejection>();
-  const limit = enough(all.length);
-  let looked = 0;
+  const limit = numFeasibleNodesToFind(all.length);
+  let evaluated = 0;
   for (let i = 0; i < all.length && fitting.length < limit; i++) {
     const node = all[(start + i) % all.length];
-    looked++;
+    evaluated++;
     if (state.named && !state.named.has(node.name)) continue;
     const result = filterNode(state, node, facts);
     if ("choice" in result) {
@@ -142,5 +142,5 @@ function filterAll(state: CycleState, all: readonly NodeInfo[], facts: Scheduler
       if (result.choice !== NO_CHOICE) choices.set(node, result.choice);
     } else rejected.set(node, result);
   }
-  return { fitting, choices, rejected, looked };
+  return { fitting, choices, rejected, looked: evaluated };
 }

@@ -37,7 +37,7 @@ export type Preemption =
   /** The message when preemption is not possible. `nomination`: whether the pod keeps its nominated node. */
   | { readonly message: string; readonly nomination: "stays" | "ends" };
 
-const lesser = (info: PodInfo, node: NodeInfo): PodInfo[] =>
+const lowerPriorityPods = (info: PodInfo, node: NodeInfo): PodInfo[] =>
   [...node.pods.values()].filter((other) => other.priority < info.priority);
 
 const isPreempted = (pod: Pod): boolean => {
@@ -56,7 +56,7 @@ function ineligible(
   const node = name === undefined ? undefined : facts.cluster.node(name);
   // when preemption no longer helps on that node, another node is chosen
   if (!node || rejected.get(node)?.unresolvable !== false) return undefined;
-  return lesser(info, node).some((other) => isPreempted(other.pod))
+  return lowerPriorityPods(info, node).some((other) => isPreempted(other.pod))
     ? "not eligible due to a terminating pod on the nominated node."
     : undefined;
 }
@@ -79,11 +79,12 @@ function splitByBudget(
   for (const info of pods) {
     const { namespace, name = "", labels = {} } = info.pod.metadata;
     let violated = false;
-    for (const one of left) {
-      if (one.budget.metadata.namespace !== namespace || one.selector.empty || !one.selector.matches(labels)) continue;
+    for (const entry of left) {
+      if (entry.budget.metadata.namespace !== namespace || entry.selector.empty || !entry.selector.matches(labels))
+        continue;
       // the budget has counted the pod already when it was evicted
-      if (one.budget.status?.disruptedPods?.[name] !== undefined) continue;
-      if (--one.allowed < 0) violated = true;
+      if (entry.budget.status?.disruptedPods?.[name] !== undefined) continue;
+      if (--entry.allowed < 0) violated = true;
     }
     (violated && Object.keys(labels).length > 0 ? violating : others).push(info);
   }
@@ -97,13 +98,13 @@ function victimsOn(
   facts: SchedulerFacts,
 ): PreemptionCandidate | { readonly reasons: readonly string[] } {
   const { cluster } = facts;
-  const potential = lesser(info, node).sort(byImportance);
+  const potential = lowerPriorityPods(info, node).sort(byImportance);
   if (potential.length === 0) return { reasons: ["No preemption victims found for incoming pod"] };
-  const away = new Set(potential);
+  const removed = new Set(potential);
   for (const { key } of potential) cluster.removePod(key);
   const putBack = (other: PodInfo): void => {
     cluster.setPod(other, node.name);
-    away.delete(other);
+    removed.delete(other);
   };
   try {
     const without = filterAnew(info, node, facts);
@@ -115,7 +116,7 @@ function victimsOn(
       putBack(other);
       if (!("reasons" in filterAnew(info, node, facts))) continue;
       cluster.removePod(other.key);
-      away.add(other);
+      removed.add(other);
       victims.push(other);
       if (violating.includes(other)) violations++;
     }
@@ -123,7 +124,7 @@ function victimsOn(
       ? { node, victims: victims.sort(byImportance), violations }
       : { reasons: [`expected at least one victim pod on node "${node.name}"`] };
   } finally {
-    for (const other of [...away]) putBack(other);
+    for (const other of [...removed]) putBack(other);
   }
 }
 
@@ -165,7 +166,7 @@ export function preempt(
   const why = ineligible(info, rejected, facts);
   if (why) return { message: `preemption: ${why}`, nomination: "stays" };
   const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
-  const enough = Math.min(
+  const maxCandidates = Math.min(
     potential.length,
     Math.max(TRIED_LEAST, Math.floor((potential.length * TRIED_PERCENT) / 100)),
   );
@@ -175,7 +176,7 @@ export function preempt(
     const found = victimsOn(info, node, facts);
     if ("reasons" in found) for (const reason of found.reasons) counts.set(reason, (counts.get(reason) ?? 0) + 1);
     else candidates.push(found);
-    if (candidates.length >= enough && candidates.some((candidate) => candidate.violations === 0)) break;
+    if (candidates.length >= maxCandidates && candidates.some((candidate) => candidate.violations === 0)) break;
   }
   if (candidates.length > 0) return cheapest(candidates);
   if (total > potential.length) counts.set("Preemption is not helpful for scheduling", total - potential.length);

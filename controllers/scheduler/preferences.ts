@@ -17,13 +17,13 @@ const REQUIRED_WEIGHT = 1;
 
 export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTerm[] {
   return [
-    ...(affinity?.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({
-      weight: one.weight,
-      term: one.podAffinityTerm,
+    ...(affinity?.podAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => ({
+      weight: term.weight,
+      term: term.podAffinityTerm,
     })),
-    ...(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((one) => ({
-      weight: -one.weight,
-      term: one.podAffinityTerm,
+    ...(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).map((term) => ({
+      weight: -term.weight,
+      term: term.podAffinityTerm,
     })),
   ];
 }
@@ -44,7 +44,7 @@ export class PlacedPreferences {
   }
 
   /** Call this when a pod is added to or removed from a node. */
-  moved({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
+  onPodChange({ pod, affinity }: PodInfo, node: NodeInfo, sign: 1 | -1): void {
     if (!pod.spec.affinity) return;
     for (const { weight, term } of [
       ...preferredTerms(pod),

@@ -95,15 +95,15 @@ export class SchedulingQueue {
     if (this.backoff.has(key)) return;
     const errors = this.errors.get(key) ?? 0;
     this.errors.set(key, errors + 1);
-    const again = (): void => {
+    const requeue = (): void => {
       this.backoff.delete(key);
       this.add(key);
     };
-    this.backoff.set(key, this.clock.setTimeout(again, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
+    this.backoff.set(key, this.clock.setTimeout(requeue, Math.min(BACKOFF_MAX_MS, BACKOFF_MS * 2 ** errors)));
   }
 
   /** Activates the unschedulable pods that a change may help. */
-  moved(mayHelp: (info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
+  activateMatching(mayHelp: (info: PodInfo, plugins: ReadonlySet<SchedulerPlugin>) => boolean): void {
     for (const [key, { info, plugins }] of this.parked) if (mayHelp(info, plugins)) this.add(key);
   }
 

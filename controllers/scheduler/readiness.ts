@@ -18,7 +18,7 @@ export const hasBindingConditions = (claim: ResourceClaim): boolean => waitingRe
 export function claimReadiness(claim: ResourceClaim): boolean | string {
   for (const { driver, pool, device, bindingConditions = [], bindingFailureConditions = [] } of waitingResults(claim)) {
     const found = claim.status?.devices?.find(
-      (one) => one.device === device && one.driver === driver && one.pool === pool,
+      (status) => status.device === device && status.driver === driver && status.pool === pool,
     );
     const met = (found?.conditions ?? []).filter(({ status }) => status === "True");
     const failed = met.find(({ type }) => bindingFailureConditions.includes(type));

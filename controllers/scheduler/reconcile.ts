@@ -103,7 +103,7 @@ export class Scheduler implements RunningController {
 
   /** Retries the unschedulable pods that the change may help. */
   private readonly changed: Changed = (what, now, old) =>
-    this.queue.moved((waiting, plugins) =>
+    this.queue.activateMatching((waiting, plugins) =>
       shouldRequeuePod(what, plugins, { now, old, waiting, namespaceLabels: this.view.facts.namespaceLabels }),
     );
 
@@ -117,7 +117,7 @@ export class Scheduler implements RunningController {
         const { volumes } = this.view.facts;
         const claim = kind === "PersistentVolumeClaim" ? volumes.claim(namespace, name) : undefined;
         const users = (key: string): Pod[] =>
-          pods.list(namespace).filter((one) => !isPodTerminal(one) && claimKeysOf(one).includes(key));
+          pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(key));
         return claim ? explainUnscheduledClaim(claim, users(keyOf(claim)), volumes) : [];
       }),
       ...this.view.watch(this.changed, (claim) => this.binding.claimMoved(claim)),

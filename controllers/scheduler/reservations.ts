@@ -56,7 +56,7 @@ export class DeviceReservations {
         ];
         return { ...now, status: { ...now.status, allocation: stored, reservedFor } };
       });
-      if (mappings) await this.tell(pod, claim, mappings);
+      if (mappings) await this.updatePodStatus(pod, claim, mappings);
     }
     return names;
   }
@@ -71,7 +71,7 @@ export class DeviceReservations {
   }
 
   /** Names the claim for extended resources in the pod's status. */
-  private async tell(
+  private async updatePodStatus(
     pod: Pod,
     claim: ResourceClaim,
     mappings: readonly ContainerExtendedResourceRequest[],

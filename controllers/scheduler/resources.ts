@@ -85,7 +85,7 @@ function effectiveRequests(container: Container, pod: Pod): SchedulerResources {
     ...(pod.status?.containerStatuses ?? []),
     ...(container.restartPolicy === "Always" ? (pod.status?.initContainerStatuses ?? []) : []),
   ];
-  const status = statuses.find((one) => one.name === container.name);
+  const status = statuses.find((candidate) => candidate.name === container.name);
   if (!status?.resources) return wanted;
   const out = isInfeasible(pod) ? noResources() : wanted;
   maxInto(out, fromList(status.resources.requests));
@@ -130,7 +130,7 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
  */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   const { spec } = pod;
-  const of = (container: Container): SchedulerResources => {
+  const requestsOf = (container: Container): SchedulerResources => {
     const out = effectiveRequests(container, pod);
     if (nonZero) {
       if (container.resources?.requests?.cpu === undefined) out.cpu = DEFAULT_CPU;
@@ -139,12 +139,12 @@ export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
     return out;
   };
   const total = noResources();
-  for (const container of spec.containers ?? []) addTo(total, of(container));
+  for (const container of spec.containers ?? []) addTo(total, requestsOf(container));
   // Sidecars run beside all later containers; an ordinary init container runs beside the sidecars before it.
   const sidecars = noResources();
   const init = noResources();
   for (const container of spec.initContainers ?? []) {
-    const need = of(container);
+    const need = requestsOf(container);
     if (container.restartPolicy === "Always") {
       addTo(total, need);
       addTo(sidecars, need);

@@ -53,11 +53,11 @@ function defaultConstraints(
       ({ controller, apiVersion, kind }) => controller && SPREAD_OWNERS.has(`${apiVersion} ${kind}`),
     )
   )
-    return DEFAULTS.map((one) => ({ ...one, includes, pods: cluster.podsOf(owner) }));
+    return DEFAULTS.map((constraint) => ({ ...constraint, includes, pods: cluster.podsOf(owner) }));
   const selector = serviceSelector(pod);
   if (selector.empty) return [];
   const pods = cluster.matchingPods(pod.metadata.namespace ?? "", selector);
-  return DEFAULTS.map((one) => ({ ...one, includes, pods }));
+  return DEFAULTS.map((constraint) => ({ ...constraint, includes, pods }));
 }
 
 const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);

@@ -26,16 +26,16 @@ export function spreadConstraints(pod: Pod, action: "DoNotSchedule" | "ScheduleA
         const labels = pod.metadata.labels ?? {};
         if (Object.hasOwn(labels, key)) same[key] = labels[key];
       }
-      const also = Object.keys(same).length ? selectorFromSet(same) : undefined;
+      const labelKeySelector = Object.keys(same).length ? selectorFromSet(same) : undefined;
       return {
         maxSkew: c.maxSkew,
         topologyKey: c.topologyKey,
         minDomains: c.minDomains ?? 1,
         honorAffinity: (c.nodeAffinityPolicy ?? "Honor") === "Honor",
         honorTaints: c.nodeTaintsPolicy === "Honor",
-        matches: (labels) => selector.matches(labels) && (also?.matches(labels) ?? true),
-        toString: () => `${selector.nothing ? "none" : selector};${also ?? ""}`,
-        empty: !also && selector.empty,
+        matches: (labels) => selector.matches(labels) && (labelKeySelector?.matches(labels) ?? true),
+        toString: () => `${selector.nothing ? "none" : selector};${labelKeySelector ?? ""}`,
+        empty: !labelKeySelector && selector.empty,
       };
     });
 }

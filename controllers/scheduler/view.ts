@@ -26,7 +26,7 @@ import {
 } from "../volume/api.js";
 import { csiFacts, watchCsi } from "./csi.js";
 import type { SchedulerFacts, SchedulingChoice } from "./filters.js";
-import { type Changed, same, tellOf } from "./hints.js";
+import { type Changed, changeHandlers, same } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
@@ -36,7 +36,7 @@ const VOLUMES_BY_USE = "volume.use";
 const useOf = (storageClass: string, claim = ""): string => `${storageClass} ${claim}`;
 
 /** Whether an update of a node may matter: most updates are heartbeats, which help no pod. */
-const isNews = (node: Node, old: Node): boolean =>
+const isRelevantChange = (node: Node, old: Node): boolean =>
   node.spec?.unschedulable !== old.spec?.unschedulable ||
   !same(node.spec?.taints, old.spec?.taints) ||
   !same(node.metadata.labels, old.metadata.labels) ||
@@ -99,7 +99,7 @@ export class SchedulerCache {
    * of a claim or of its volume.
    */
   watch(changed: Changed, claimMoved: (key: string) => void): (() => void)[] {
-    const classes = tellOf("Class", changed);
+    const classes = changeHandlers("Class", changed);
     const onVolume = (what: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (what ?? old)?.spec.claimRef;
       if (ref?.name) claimMoved(`${ref.namespace}/${ref.name}`);
@@ -117,7 +117,7 @@ export class SchedulerCache {
         },
         update: (node, old) => {
           this.cluster.setNode(node);
-          if (isNews(node, old)) changed("Node", node, old);
+          if (isRelevantChange(node, old)) changed("Node", node, old);
         },
         delete: (node) => {
           this.cluster.removeNode(node.metadata.name ?? "");

@@ -38,7 +38,7 @@ export interface VolumeFacts extends CapacityFacts, LimitFacts {
   claimInUse(key: string): boolean;
 }
 
-function once<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
+function memoize<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
   const known = new Map<Key, Value>();
   return (key) => {
     if (!known.has(key)) known.set(key, find(key));
@@ -47,16 +47,16 @@ function once<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
 }
 
 /** Caches the lookups for one scheduling cycle, which repeats them for hundreds of nodes. */
-export function remembered(facts: VolumeFacts): VolumeFacts {
-  const claimsIn = once((namespace: string) => once((name: string) => facts.claim(namespace, name)));
+export function withCache(facts: VolumeFacts): VolumeFacts {
+  const claimsIn = memoize((namespace: string) => memoize((name: string) => facts.claim(namespace, name)));
   return {
     ...facts,
     claim: (namespace, name) => claimsIn(namespace)(name),
-    volume: once(facts.volume),
-    storageClass: once(facts.storageClass),
-    volumesFor: once(facts.volumesFor),
-    driver: once(facts.driver),
-    capacities: once(facts.capacities),
+    volume: memoize(facts.volume),
+    storageClass: memoize(facts.storageClass),
+    volumesFor: memoize(facts.volumesFor),
+    driver: memoize(facts.driver),
+    capacities: memoize(facts.capacities),
   };
 }
 
@@ -228,17 +228,17 @@ export const ownDisks = (pod: Pod): Volume[] =>
 
 /** Whether the pod's own volumes include a disk that it cannot share with another of these pods. */
 export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
-  const mine = ownDisks(pod);
-  if (mine.length === 0) return false;
-  for (const other of others) if (clash(mine, other.pod)) return true;
+  const disks = ownDisks(pod);
+  if (disks.length === 0) return false;
+  for (const other of others) if (clash(disks, other.pod)) return true;
   return false;
 }
 
-function clash(mine: readonly Volume[], other: Pod): boolean {
+function clash(disks: readonly Volume[], other: Pod): boolean {
   const shares = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
     (a ?? []).some((x) => (b ?? []).includes(x));
   for (const b of other.spec.volumes ?? [])
-    for (const a of mine) {
+    for (const a of disks) {
       if (a.gcePersistentDisk && b.gcePersistentDisk && a.gcePersistentDisk.pdName === b.gcePersistentDisk.pdName)
         if (!(a.gcePersistentDisk.readOnly && b.gcePersistentDisk.readOnly)) return true;
       if (

@@ -12,7 +12,7 @@ const DEFAULT_ACCOUNT = "default";
 const isActive = (namespace: Namespace | undefined): boolean =>
   namespace?.status?.phase === "Active" && !namespace.metadata.deletionTimestamp;
 /** Retrying does not help if the namespace is gone or the object exists. */
-const unlessFutile = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
+const ignorePermanentErrors = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
 
 /**
  * A ServiceAccount "default" in every active namespace. Source:
@@ -32,15 +32,15 @@ export const serviceAccountController: Controller = {
       reconcile: async (namespace) => {
         if (!isActive(namespaces.get("", namespace)) || accounts.get(namespace, DEFAULT_ACCOUNT)) return;
         const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: DEFAULT_ACCOUNT, namespace } };
-        await client.create(namespace, account).catch(unlessFutile);
+        await client.create(namespace, account).catch(ignorePermanentErrors);
       },
     });
-    const look = (namespace: Namespace): void => {
+    const enqueue = (namespace: Namespace): void => {
       if (isActive(namespace) && !accounts.get(namespace.metadata.name ?? "", DEFAULT_ACCOUNT))
         queue.add(namespace.metadata.name ?? "");
     };
     const stops = [
-      namespaces.handle({ add: look, update: look }),
+      namespaces.handle({ add: enqueue, update: enqueue }),
       accounts.handle({
         delete: (account) => {
           if (account.metadata.name === DEFAULT_ACCOUNT) queue.add(account.metadata.namespace ?? "");
@@ -79,7 +79,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
             if (!isActive(namespaces.get("", namespace))) return;
             await client
               .create(namespace, { ...wanted, metadata: { ...wanted.metadata, namespace } })
-              .catch(unlessFutile);
+              .catch(ignorePermanentErrors);
             return;
           }
           const corrected = (now: ConfigMap): ConfigMap | undefined => {
@@ -93,10 +93,10 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
               },
             };
           };
-          await client.modify(namespace, ROOT_CA_NAME, corrected).catch(unlessFutile);
+          await client.modify(namespace, ROOT_CA_NAME, corrected).catch(ignorePermanentErrors);
         },
       });
-      const look = (namespace: Namespace): void => {
+      const enqueue = (namespace: Namespace): void => {
         if (isActive(namespace) && !configMaps.get(namespace.metadata.name ?? "", ROOT_CA_NAME))
           queue.add(namespace.metadata.name ?? "");
       };
@@ -104,7 +104,7 @@ export function createRootCAPublisher(options: RootCAOptions): Controller {
         if (map.metadata.name === ROOT_CA_NAME) queue.add(map.metadata.namespace ?? "");
       };
       return stoppable(
-        namespaces.handle({ add: look, update: look }),
+        namespaces.handle({ add: enqueue, update: enqueue }),
         configMaps.handle({ add: changed, update: changed, delete: changed }, [ROOT_CA_NAME]),
         queue.stop,
       );

@@ -63,13 +63,13 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       },
     });
     const keyOf = ({ metadata: { namespace, name } }: ApiObject): string => `${namespace}/${name}`;
-    const look = (secret: Secret): void => {
+    const enqueue = (secret: Secret): void => {
       if (isTokenSecret(secret)) queue.add(keyOf(secret));
     };
     const stops = [
       known.handle({
-        add: look,
-        update: look,
+        add: enqueue,
+        update: enqueue,
         delete(secret) {
           const account =
             isTokenSecret(secret) && knownAccounts.get(secret.metadata.namespace ?? "", accountOf(secret));

@@ -61,10 +61,10 @@ export const serviceCIDRController: Controller = {
     });
     const add = (object: ServiceCIDR): void => queue.add(object.metadata.name ?? "");
     // a deleted address matters only to ServiceCIDRs that are being deleted
-    const leaving = (address: IPAddress): void => {
+    const onAddressDeleted = (address: IPAddress): void => {
       if (!isAllocated(address)) return;
-      const going = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
-      for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", going))) queue.add(name);
+      const terminating = cidrs.list().filter((object) => object.metadata.deletionTimestamp);
+      for (const name of new Set(findServiceCIDRsOf(address.metadata.name ?? "", terminating))) queue.add(name);
     };
     const stops = [
       cidrs.handle({
@@ -74,7 +74,7 @@ export const serviceCIDRController: Controller = {
         },
         update: add,
       }),
-      addresses.handle({ canWait: true, add: leaving, delete: leaving }),
+      addresses.handle({ canWait: true, add: onAddressDeleted, delete: onAddressDeleted }),
     ];
     return stoppable(...stops, queue.stop);
   },

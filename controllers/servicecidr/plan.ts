@@ -33,19 +33,19 @@ const nameOf = (object: ApiObject): string => object.metadata.name ?? "";
 /** Whether each of its networks is inside another ServiceCIDR, so that every address stays covered. */
 function hasParent(object: ServiceCIDR, all: readonly ServiceCIDR[]): boolean {
   return networksOf(object).every((network) => {
-    const around = all.flatMap((other) =>
+    const containing = all.flatMap((other) =>
       networksOf(other).flatMap((n) => (n.prefix <= network.prefix && overlap(n, network) ? [nameOf(other)] : [])),
     );
-    return around.length > 1 || (around.length === 1 && around[0] !== nameOf(object));
+    return containing.length > 1 || (containing.length === 1 && containing[0] !== nameOf(object));
   });
 }
 
-function mayGo(object: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
+function canDelete(object: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
   if (hasParent(object, all)) return true;
   const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
   const only = (address: IPAddress): boolean => {
-    const givers = findServiceCIDRsOf(nameOf(address), all);
-    return givers.length === 1 && givers[0] === nameOf(object);
+    const containing = findServiceCIDRsOf(nameOf(address), all);
+    return containing.length === 1 && containing[0] === nameOf(object);
   };
   return !addresses.some(
     (address) =>
@@ -67,7 +67,7 @@ export function planServiceCIDR(
 ): ServiceCIDRPlan {
   const has = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
-    if (mayGo(object, all, addresses())) return has ? { finalizer: "remove" } : {};
+    if (canDelete(object, all, addresses())) return has ? { finalizer: "remove" } : {};
     return differs(object, IN_USE) ? { ready: IN_USE } : {};
   }
   return { ...(has ? {} : { finalizer: "add" as const }), ...(differs(object, READY) ? { ready: READY } : {}) };

@@ -27,10 +27,10 @@ export const tokenCleanerController: Controller = {
         return undefined;
       },
     });
-    const look = (secret: Secret): void => {
+    const enqueue = (secret: Secret): void => {
       if (isBootstrapSecret(secret)) queue.add(keyOf(secret));
     };
-    const off = secrets.handle({ add: look, update: look });
+    const off = secrets.handle({ add: enqueue, update: enqueue });
     return stoppable(off, queue.stop);
   },
 };

@@ -38,8 +38,8 @@ export const createPolicyStatusController = (kinds: KindCatalogue): Controller =
           .catch(ignoreErrors(isNotFound));
       },
     });
-    const look = (policy: { metadata: { name?: string } }): void => queue.add(policy.metadata.name ?? "");
-    const stop = policies.handle({ add: look, update: look });
+    const enqueue = (policy: { metadata: { name?: string } }): void => queue.add(policy.metadata.name ?? "");
+    const stop = policies.handle({ add: enqueue, update: enqueue });
     return stoppable(stop, queue.stop);
   },
 });

@@ -54,12 +54,12 @@ export function explain(
   decisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain[] {
   const links = decisions(object).map((decision) => linked(decision, decisions));
-  const told = new Set<string>();
+  const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
   for (const link of [...links].sort((a, b) => chain(b).length - chain(a).length)) {
-    if (told.has(idOf(link))) continue;
+    if (seen.has(idOf(link))) continue;
     kept.add(link);
-    for (const below of chain(link)) told.add(idOf(below));
+    for (const below of chain(link)) seen.add(idOf(below));
   }
   return links.filter((link) => kept.has(link));
 }

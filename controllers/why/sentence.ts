@@ -10,11 +10,16 @@ export interface DecisionChain extends ControllerDecision {
 /** Translates a phrase. */
 export type PhraseTeller = (phrase: Phrase) => string;
 
-const WORDS: Readonly<Record<string, string>> = { PersistentVolumeClaim: "claim", PersistentVolume: "volume" };
+const SHORT_KIND_NAMES: Readonly<Record<string, string>> = {
+  PersistentVolumeClaim: "claim",
+  PersistentVolume: "volume",
+};
 
 /** Pods are called by their name alone, other objects with their kind. */
 export const subject = ({ kind, name }: NamedObject): Phrase =>
-  kind === "Pod" ? verbatim(name) : say`${{ english: [WORDS[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
+  kind === "Pod"
+    ? verbatim(name)
+    : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
 /** `20 s`, `4 min 10 s`, `2 h 5 min`; rounded up. */
 export function span(ms: number): Phrase {
@@ -48,7 +53,7 @@ export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.be
  */
 export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): string =>
   chain(link)
-    .map((one, i) => tell(clause(one, now, i === 0, tell)))
+    .map((decision, i) => tell(clause(decision, now, i === 0, tell)))
     .join(". ");
 
 /**
@@ -56,7 +61,7 @@ export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): 
  * omitted.
  */
 export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller): string[] {
-  const ways = chain(link).flatMap(({ unblocks, by, since }) =>
+  const remedies = chain(link).flatMap(({ unblocks, by, since }) =>
     unblocks
       ? [
           since === undefined
@@ -65,7 +70,7 @@ export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller):
         ]
       : [],
   );
-  return [sentence(link, now, tell), ...new Set(ways.map((way) => `  ${tell(way)}`))];
+  return [sentence(link, now, tell), ...new Set(remedies.map((way) => `  ${tell(way)}`))];
 }
 
 /** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */

@@ -13,17 +13,17 @@ export function watchServicesAndPods(
   add: (key: string) => void,
 ): (() => void)[] {
   const servicesOf = indexServices(services);
-  const serviceMoved = (service: Service): void => add(keyOf(service));
-  const podMoved = (pod: Pod): void => {
-    for (const service of servicesOf(pod)) serviceMoved(service);
+  const enqueueService = (service: Service): void => add(keyOf(service));
+  const enqueueServicesOf = (pod: Pod): void => {
+    for (const service of servicesOf(pod)) enqueueService(service);
   };
   const update = (pod: Pod, old: Pod): void => {
     if (!podEndpointsChanged(pod, old)) return;
-    if (labelsChanged(pod, old)) podMoved(old);
-    podMoved(pod);
+    if (labelsChanged(pod, old)) enqueueServicesOf(old);
+    enqueueServicesOf(pod);
   };
   return [
-    services.handle({ canWait: true, add: serviceMoved, update: serviceMoved, delete: serviceMoved }),
-    pods.handle({ add: podMoved, update, delete: podMoved }, CHANGES_ONLY),
+    services.handle({ canWait: true, add: enqueueService, update: enqueueService, delete: enqueueService }),
+    pods.handle({ add: enqueueServicesOf, update, delete: enqueueServicesOf }, CHANGES_ONLY),
   ];
 }

@@ -33,8 +33,8 @@ function addressFields(a: EndpointAddress): string {
   return `{IP:(string)${a.ip} Hostname:(string)${a.hostname ?? ""} NodeName:${pointer("string", a.nodeName)} TargetRef:(*v1.ObjectReference)${target}}`;
 }
 
-const list = <T>(type: string, items: readonly T[] | undefined, one: (item: T) => string): string =>
-  `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(one).join(" ")}]`}`;
+const list = <T>(type: string, items: readonly T[] | undefined, dumpItem: (item: T) => string): string =>
+  `([]${type})${items === undefined || items.length === 0 ? "<nil>" : `[${items.map(dumpItem).join(" ")}]`}`;
 
 /** Empty lists are nil, as in the structs that RepackSubsets sorts. */
 export const dumpSubset = (s: EndpointSubset): string =>

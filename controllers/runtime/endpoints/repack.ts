@@ -22,12 +22,12 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
     const canonical = known.get(id) ?? address;
     known.set(id, canonical);
     const key = port ? dumpSubsetPort(port) : "";
-    let of = ports.get(key);
-    if (!of) {
-      of = { port, addresses: new Map() };
-      ports.set(key, of);
+    let entry = ports.get(key);
+    if (!entry) {
+      entry = { port, addresses: new Map() };
+      ports.set(key, entry);
     }
-    if (of.addresses.get(canonical) !== false) of.addresses.set(canonical, ready);
+    if (entry.addresses.get(canonical) !== false) entry.addresses.set(canonical, ready);
   };
   for (const s of subsets) {
     for (const port of s.ports?.length ? s.ports : [undefined]) {

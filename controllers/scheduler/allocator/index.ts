@@ -21,7 +21,7 @@ export function allocateDevices(
 ): readonly AllocationResult[] | string {
   const pools = gatherPools(node, facts.slices);
   const search = new DeviceSearch(node.name, pools, claims, facts, budget);
-  if (search.run()) return search.claims.map((one) => allocationOf(one, node.name, facts.newId));
+  if (search.run()) return search.claims.map((claim) => allocationOf(claim, node.name, facts.newId));
   return pools.some(({ state }) => state === "invalid")
     ? "invalid resource pools were encountered"
     : "cannot allocate all claims";

@@ -32,7 +32,8 @@ function resultOf({ option, candidate, share }: ChosenDevice, newId: () => strin
 /** The configurations of the classes, each once, and those of the claim that are about the chosen options. */
 function configOf({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
   const options = requests.map(
-    (alternatives) => alternatives.find((option) => chosen.some((one) => one.option === option)) ?? alternatives[0],
+    (alternatives) =>
+      alternatives.find((option) => chosen.some((device) => device.option === option)) ?? alternatives[0],
   );
   const byClass = new Map<RequestOption["deviceClass"], string[]>();
   for (const { deviceClass, name } of options) byClass.set(deviceClass, [...(byClass.get(deviceClass) ?? []), name]);
@@ -66,7 +67,7 @@ function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | 
   const fields: NodeSelectorRequirement[] = [];
   const expressions: NodeSelectorRequirement[] = [];
   const addNew = (to: NodeSelectorRequirement[], from: readonly NodeSelectorRequirement[] = []): void => {
-    for (const one of from) if (!to.some((other) => isSame(one, other))) to.push(one);
+    for (const requirement of from) if (!to.some((other) => isSame(requirement, other))) to.push(requirement);
   };
   for (const { candidate } of chosen) {
     const { device, slice } = candidate;
@@ -91,7 +92,7 @@ function nodesOf(chosen: readonly ChosenDevice[], node: string): NodeSelector | 
 export function allocationOf(search: ClaimSearch, node: string, newId: () => string): AllocationResult {
   const config = configOf(search);
   const nodeSelector = nodesOf(search.chosen, node);
-  const results = search.chosen.map((one) => resultOf(one, newId));
+  const results = search.chosen.map((device) => resultOf(device, newId));
   const devices = { ...(results.length ? { results } : {}), ...(config.length ? { config } : {}) };
   return { devices, ...(nodeSelector ? { nodeSelector } : {}) };
 }

@@ -113,7 +113,7 @@ export class DeviceSearch {
       );
     }
     const devices = this.candidates.filter(
-      (one) => this.selects(claim, option, one) && this.consumes(option, one) !== undefined,
+      (candidate) => this.selects(claim, option, candidate) && this.consumes(option, candidate) !== undefined,
     );
     this.all.set(option, devices);
     return devices.length;
@@ -246,5 +246,5 @@ const isTainted = ({ device }: DeviceCandidate, { request }: RequestOption): boo
   (device.taints ?? []).some(
     (taint) =>
       (taint.effect === "NoSchedule" || taint.effect === "NoExecute") &&
-      !(request.tolerations ?? []).some((one) => tolerates(one, taint)),
+      !(request.tolerations ?? []).some((toleration) => tolerates(toleration, taint)),
   );

@@ -8,7 +8,6 @@ import {
   REVISION,
   REVISION_HISTORY,
 } from "../../../controllers/deployment/annotations.js";
-import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/numbers.js";
 import {
   isScalingEvent,
   planCleanup,
@@ -19,6 +18,7 @@ import {
   type Scale,
   sortSets,
 } from "../../../controllers/deployment/plan.js";
+import { maxSurge, maxUnavailable, newSetSize } from "../../../controllers/deployment/replica-counts.js";
 import { calculateRolloutStatus, nextProgressCheck } from "../../../controllers/deployment/status.js";
 import { deployment, replicaSet } from "../support/objects.js";
 

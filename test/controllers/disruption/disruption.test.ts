@@ -4,11 +4,11 @@ import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import {
-  asksControllers,
   disrupted,
   expectation,
   getDisruptionTimeout,
   healthy,
+  needsControllerScale,
   statusOf,
 } from "../../../controllers/disruption/plan.js";
 import { formatLabelSelectorAsGo } from "../../../controllers/runtime/format-selector.js";
@@ -59,7 +59,7 @@ describe("PodDisruptionBudget calculation", () => {
     expect(expectation(spec, pods, scale)).toEqual({ expected, desired });
   });
   it("needs the controllers' scale only for percentages and maxUnavailable", () => {
-    expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(asksControllers)).toEqual([
+    expect([{ minAvailable: 1 }, { minAvailable: "1%" }, { maxUnavailable: 1 }, {}].map(needsControllerScale)).toEqual([
       false,
       true,
       true,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { MetricSpec } from "../../../api/kinds/schema/api/autoscaling.v2.js";
-import { notServed } from "../../../controllers/horizontalpodautoscaler/adapted.js";
+import { notServed } from "../../../controllers/horizontalpodautoscaler/custom-metrics.js";
 import { metricProposal } from "../../../controllers/horizontalpodautoscaler/metrics.js";
 import {
   type Autoscaler,

@@ -121,41 +121,43 @@ describe("per-zone eviction rate limiting", () => {
   it("evicts from one node every ten seconds per zone", () => {
     const zones = new Zones();
     const all = [...nodes("a", 2, 2), ...nodes("b", 2, 2)];
-    expect(zones.look(all, T0)).toBeUndefined();
+    expect(zones.update(all, T0)).toBeUndefined();
     const [a1, a2] = all.slice(2, 4);
     const [b1] = all.slice(6);
-    expect([zones.leave(a1, T0), zones.leave(b1, T0), zones.leave(a2, T0)]).toEqual([0, 0, 10_000]);
-    expect(zones.leave(a2, T0 + 9_000)).toBe(1_000);
-    expect(zones.leave(a2, T0 + 10_000)).toBe(0);
+    expect([zones.takeEvictionToken(a1, T0), zones.takeEvictionToken(b1, T0), zones.takeEvictionToken(a2, T0)]).toEqual(
+      [0, 0, 10_000],
+    );
+    expect(zones.takeEvictionToken(a2, T0 + 9_000)).toBe(1_000);
+    expect(zones.takeEvictionToken(a2, T0 + 10_000)).toBe(0);
   });
 
   it("stops evictions in a small partially disrupted zone, and slows them in a large one", () => {
     const zones = new Zones();
     const all = [...nodes("a", 1, 4), ...nodes("b", 20, 40), ...nodes("c", 0, 3)];
-    zones.look(all, T0);
-    expect(zones.leave(all[1], T0)).toBe(Number.POSITIVE_INFINITY);
-    expect(zones.leave(all[30], T0)).toBe(0);
-    expect(zones.leave(all[31], T0)).toBe(100_000);
+    zones.update(all, T0);
+    expect(zones.takeEvictionToken(all[1], T0)).toBe(Number.POSITIVE_INFINITY);
+    expect(zones.takeEvictionToken(all[30], T0)).toBe(0);
+    expect(zones.takeEvictionToken(all[31], T0)).toBe(100_000);
     // a fully disrupted zone keeps the normal rate while another zone has ready nodes
-    expect(zones.leave(all[66], T0)).toBe(0);
+    expect(zones.takeEvictionToken(all[66], T0)).toBe(0);
   });
 
   it("stops evictions when no node is ready, and resumes when one recovers", () => {
     const zones = new Zones();
-    zones.look(nodes("a", 3, 0), T0);
-    expect(zones.look(nodes("a", 0, 3), T0)).toBe("stop");
-    expect(zones.look(nodes("a", 0, 3), T0)).toBeUndefined();
+    zones.update(nodes("a", 3, 0), T0);
+    expect(zones.update(nodes("a", 0, 3), T0)).toBe("stop");
+    expect(zones.update(nodes("a", 0, 3), T0)).toBeUndefined();
     const [, down] = nodes("a", 1, 2);
-    expect(zones.leave(down, T0 + 60_000)).toBe(Number.POSITIVE_INFINITY);
-    expect(zones.look(nodes("a", 1, 2), T0 + 60_000)).toBe("resume");
-    expect(zones.leave(down, T0 + 60_000)).toBe(10_000);
-    expect(zones.look([], T0 + 60_000)).toBeUndefined();
+    expect(zones.takeEvictionToken(down, T0 + 60_000)).toBe(Number.POSITIVE_INFINITY);
+    expect(zones.update(nodes("a", 1, 2), T0 + 60_000)).toBe("resume");
+    expect(zones.takeEvictionToken(down, T0 + 60_000)).toBe(10_000);
+    expect(zones.update([], T0 + 60_000)).toBeUndefined();
   });
 
   it("ignores nodes with the exclude-disruption label", () => {
     const zones = new Zones();
     const out = { "node.kubernetes.io/exclude-disruption": "" };
-    expect(zones.look([...nodes("a", 1, 0), ...nodes("b", 0, 3, out)], T0)).toBeUndefined();
-    expect(zones.leave(nodes("b", 0, 1)[0], T0)).toBe(0);
+    expect(zones.update([...nodes("a", 1, 0), ...nodes("b", 0, 3, out)], T0)).toBeUndefined();
+    expect(zones.takeEvictionToken(nodes("b", 0, 1)[0], T0)).toBe(0);
   });
 });

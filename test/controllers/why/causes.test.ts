@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { inEnglish } from "../../../client/component/phrase.js";
 import type { Cluster } from "../../../cluster/index.js";
-import { aboutRequest } from "../../../controllers/certificates/explanations.js";
+import { explainRequest } from "../../../controllers/certificates/explanations.js";
 import type { Fixture } from "../../support/fixture.js";
 import { claim, pod, Stage, set, still, storageClass } from "./support.js";
 
@@ -246,7 +246,7 @@ describe("mockube why: root causes", () => {
       { conditions: [{ type: "Approved" }] },
     ],
   ])("explains a CSR that is %s", (_title, says, status) => {
-    const [{ about, state, because, rule }] = aboutRequest({
+    const [{ about, state, because, rule }] = explainRequest({
       metadata: { name: "me" },
       spec: { signerName: "example.com/x" },
       status,

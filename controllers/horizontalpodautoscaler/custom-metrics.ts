@@ -39,11 +39,11 @@ function readingsOf(answer: AdapterResponse, api: "custom" | "external"): readon
 const NO_CUSTOM_METRICS = "no custom metrics API (custom.metrics.k8s.io) registered";
 
 /** Adds a prefix to the errors of `work`. */
-function within<T>(words: string, work: () => T): T {
+function withErrorPrefix<T>(prefix: string, work: () => T): T {
   try {
     return work();
   } catch (error) {
-    throw new Error(`${words}${errorMessage(error)}`);
+    throw new Error(`${prefix}${errorMessage(error)}`);
   }
 }
 
@@ -63,9 +63,9 @@ export const ofPods = (
 ): MetricOutcome =>
   attempt("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
     labelSelectorAsSelector(metric.selector);
-    const samples = within(
+    const samples = withErrorPrefix(
       `unable to get metric ${metric.name}: `,
-      () => new Map(readingsOf(answer, "custom").map((one) => [one.name, one])),
+      () => new Map(readingsOf(answer, "custom").map((reading) => [reading.name, reading])),
     );
     const { replicas, average } = byAverage(
       { ...known, resource: "", samples },
@@ -85,14 +85,14 @@ export function ofObject(
 ): MetricOutcome {
   const { type, value, averageValue } = target;
   const isShared = type === "AverageValue" && averageValue !== undefined;
-  const told = `failed to get object metric value: ${isShared ? `failed to get ${metric.name} object metric: ` : ""}`;
-  return attempt("FailedGetObjectMetric", told, () => {
+  const summary = `failed to get object metric value: ${isShared ? `failed to get ${metric.name} object metric: ` : ""}`;
+  return attempt("FailedGetObjectMetric", summary, () => {
     labelSelectorAsSelector(metric.selector);
     if (!isShared && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
     // upstream has the parts in this order
     const place = `unable to get metric ${metric.name}: ${describedObject.kind} on ${known.namespace} ${describedObject.name}/`;
-    const [reading] = within(place, () => readingsOf(answer, "custom"));
+    const [reading] = withErrorPrefix(place, () => readingsOf(answer, "custom"));
     const statusOf = (current: object): MetricProposal["status"] => ({
       type: "Object",
       object: { describedObject, metric, current },
@@ -137,11 +137,11 @@ export function ofExternal(
     if (what === "")
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     labelSelectorAsSelector(selector);
-    const readings = within(
+    const readings = withErrorPrefix(
       `unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
       () => readingsOf(answer ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
     );
-    const sum = readings.reduce((all, one) => all + one.value, 0);
+    const sum = readings.reduce((all, reading) => all + reading.value, 0);
     const called = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
     const statusOf = (current: object): MetricProposal["status"] => ({
       type: "External",
