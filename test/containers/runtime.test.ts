@@ -246,7 +246,7 @@ describe("scripts in volumes", () => {
 
 describe("classifyCommand", () => {
   const { containers } = cluster();
-  it.each<[ProgramActivity, string, string[]?, string[]?]>([
+  const cases: [ProgramActivity, string, string[]?, string[]?][] = [
     ["waits", "docker.io/library/nginx:1.27"],
     ["waits", "registry.k8s.io/pause:3.10"],
     ["waits", "docker.io/library/redis:7", ["docker-entrypoint.sh", "redis-server"]],
@@ -294,7 +294,11 @@ describe("classifyCommand", () => {
     ["none", "docker.io/library/nginx:1.27", ["openssl", "version"]],
     ["none", "docker.io/library/python:3.13", ["gunicorn"]],
     ["waits", "curlimages/curl", undefined, ["sleep", "infinity"]],
-  ])("returns '%s' for %s with command %s and args %s", (nature, image, command, args) => {
-    expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
-  });
+  ];
+  for (const [nature, image, command, args] of cases) {
+    const line = [...(command ?? []), ...(args ?? [])].join(" ").replaceAll("\n", " ");
+    it(`returns '${nature}' for ${image} with ${line || "its default command"}`, () => {
+      expect(containers.classifyCommand(image, command, args, { places: [] })).toBe(nature);
+    });
+  }
 });
