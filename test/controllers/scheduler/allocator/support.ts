@@ -131,7 +131,9 @@ export function formatAllocation(world: DeviceWorld): string {
     const found = allocate(world);
     if (typeof found === "string") return found;
     return found
-      .map(({ devices }) => (devices?.results ?? []).map((one) => `${one.request}=${one.pool}/${one.device}`).join(" "))
+      .map(({ devices }) =>
+        (devices?.results ?? []).map((result) => `${result.request}=${result.pool}/${result.device}`).join(" "),
+      )
       .join("; ");
   } catch (error) {
     return `error: ${(error as Error).message}`;
