@@ -26,6 +26,14 @@ describe("StatefulSet claims", () => {
     expect(cluster.names(CLAIMS)).toEqual(["data-web-0"]);
   });
 
+  it("sets the owner of a new claim even if its pod cannot be created", async () => {
+    const cluster = clusterWith(DELETE);
+    cluster.fail = ({ resource }) => (resource === "pods" ? new Error("exceeded quota") : undefined);
+    await cluster.settle();
+    expect(cluster.names("pods")).toEqual([]);
+    expect(owners(cluster)).toEqual([`StatefulSet ${cluster.get("statefulsets", "web")?.metadata.uid}`]);
+  });
+
   it("sets the owner of a Pending pod's claim without updating the pod", async () => {
     const cluster = clusterWith({ podManagementPolicy: "Parallel" });
     await cluster.settle();

@@ -102,6 +102,22 @@ describe("StatefulSet lifecycle", () => {
     });
   });
 
+  it("updates observedGeneration when no replica count changes", async () => {
+    const cluster = await started();
+    cluster.patch("statefulsets", "web", { spec: { revisionHistoryLimit: 5 } });
+    await cluster.settle();
+    expect(status(cluster)?.observedGeneration).toBe(2);
+  });
+
+  it("schedules no retry after creating pods, or for a set deleted while it is queued", async () => {
+    const cluster = await started();
+    expect(cluster.clock.next()).toBeUndefined();
+    image(cluster, "nginx:2");
+    cluster.remove("statefulsets", "web");
+    await cluster.settle();
+    expect(cluster.clock.next()).toBeUndefined();
+  });
+
   it("corrects a status that a client has overwritten", async () => {
     const cluster = await started();
     cluster.apply("statefulsets", "web", (set) => Object.assign(set.status, { readyReplicas: 9, replicas: 9 }));
@@ -168,6 +184,19 @@ describe("StatefulSet updates", () => {
       [1, "nginx:1"],
       [2, "nginx:2"],
     ]);
+  });
+
+  it("decrements currentReplicas in the same sync that deletes a pod for an update", async () => {
+    const cluster = await started();
+    const counts: unknown[] = [];
+    cluster.context.informers.informer<StatefulSet>({ group: "apps", version: "v1", resource: "statefulsets" }).handle({
+      update: (set) => {
+        if (set.status?.observedGeneration === 2) counts.push(set.status.currentReplicas);
+      },
+    });
+    image(cluster, "nginx:2");
+    await cluster.settle();
+    expect(counts).toEqual([2]);
   });
 
   it("reuses and renumbers a revision on rollback", async () => {

@@ -288,6 +288,20 @@ const CASES: readonly Case[] = [
 describe("StatefulSet planning", () => {
   it.each(CASES)("$name", (c) => expect(formatPlan(run(c))).toBe(c.want));
 
+  it("does not start an update while the scale-down is blocked", () => {
+    expect(formatPlan(run({ spec: { replicas: 1 }, pods: ["0:ready@old", "1:unready", "2:unready"] }))).toBe("");
+  });
+
+  it("ignores a pod whose numeric suffix does not fit an int32", () => {
+    const scaleToZero = (suffix: number) => {
+      const pod = podOf(statefulSet(), "0:ready");
+      pod.metadata.name = `web-${suffix}`;
+      return formatPlan(run({ spec: { replicas: 0 } }, { pods: [pod] }));
+    };
+    expect(scaleToZero(2 ** 31 - 1)).toBe("delete 2147483647 (scale-in)");
+    expect(scaleToZero(2 ** 31)).toBe("");
+  });
+
   it("only updates the status of a terminating set", () => {
     const set = statefulSet();
     set.metadata.deletionTimestamp = READY_SINCE;
@@ -389,6 +403,12 @@ describe("StatefulSet claim planning", () => {
     expect(planned({ replicas: 0, ...policy("Delete", "Retain") }, ["0:ready"], [bySet])).toBe("delete 0 (scale-in)");
   });
 
+  it("does not hand another controller's claim to a condemned pod", () => {
+    expect(planned({ replicas: 0, ...policy("Retain", "Delete") }, ["0:ready"], [ref("Other", "x", "x")])).toBe(
+      "delete 0 (scale-in)",
+    );
+  });
+
   it("does not create a pod while its claim is owned by the previous pod, with whenScaled Delete", () => {
     expect(planned(policy("Retain", "Delete"), [], [ref("Pod", "web-0", "earlier")])).toBe("");
     expect(planned(policy("Retain", "Retain"), [], [ref("Pod", "web-0", "earlier")])).toBe("create 0@new");
@@ -438,5 +458,33 @@ describe("statefulset: status", () => {
       updateRevision: "web-new",
       collisionCount: 0,
     });
+  });
+});
+
+describe("StatefulSet blockers", () => {
+  const named = (name: string) => ({ metadata: { name } });
+
+  it("names the next condemned pod and the terminating pod that it waits for", () => {
+    const { holds } = run({ spec: { replicas: 1 }, pods: ["0:ready", "1:ready", "2:terminating"] });
+    expect(holds).toMatchObject([{ held: "scale-in", pod: named("web-1"), by: named("web-2") }]);
+  });
+
+  it("blames the partition only for pods below it", () => {
+    const { holds } = run({
+      spec: { ...parallel, ...partition(1) },
+      pods: ["0:ready@old", "1:ready@old", "2:unready"],
+    });
+    expect(holds).toMatchObject([
+      { rule: "RollingUpdate", pod: named("web-1") },
+      { rule: "partition", pods: [named("web-0")] },
+    ]);
+  });
+
+  it("lists at most three unavailable pods", () => {
+    const { holds } = run({
+      spec: { ...parallel, replicas: 4 },
+      pods: ["0:unready", "1:unready", "2:unready", "3:unready"],
+    });
+    expect(holds).toMatchObject([{ by: ["web-0", "web-1", "web-2"].map(named) }]);
   });
 });

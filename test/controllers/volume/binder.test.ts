@@ -1,6 +1,6 @@
 import { readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { createVolumeController } from "../../../controllers/volume/index.js";
 import { Cluster, claim, node, pod, storageClass, volume, withClaim } from "./support.js";
@@ -80,6 +80,23 @@ describe("the Recycle policy", () => {
       phase: "Failed",
       message: "No recycler plugin found for the volume!",
     });
+  });
+});
+
+describe("the Delete policy", () => {
+  it.each([
+    ["fails for a PV of an unknown in-tree provisioner", "kubernetes.io/typo", "Failed"],
+    ["leaves a PV to its external provisioner", "example.com/external", "Released"],
+  ])("%s", async (_, provisioner, phase) => {
+    const spec = {
+      persistentVolumeReclaimPolicy: "Delete",
+      claimRef: { namespace: "default", name: "deleted", uid: "old" },
+    };
+    await add(
+      "persistentvolumes",
+      annotated(volume("v", "1Gi", spec), { "pv.kubernetes.io/provisioned-by": provisioner }),
+    );
+    expect(getVolume("v").status.phase).toBe(phase);
   });
 });
 
@@ -208,5 +225,47 @@ describe("a change of a bound volume, without waiting for a resync", () => {
   it("copies new access modes into the claim's status", async () => {
     await edit((spec) => spec.accessModes.push("ReadOnlyMany"));
     expect(getClaim("first").status.accessModes).toEqual(["ReadWriteOnce", "ReadOnlyMany"]);
+  });
+});
+
+describe("syncing a claim", () => {
+  it("adds the migrated-to annotation to a claim of a migrated in-tree provisioner", async () => {
+    const annotations = { "volume.kubernetes.io/storage-provisioner": "kubernetes.io/aws-ebs" };
+    await add("persistentvolumeclaims", annotated(claim("c", "1Gi", { volumeName: "later" }), annotations));
+    expect(getClaim("c").metadata.annotations).toEqual({
+      ...annotations,
+      "pv.kubernetes.io/migrated-to": "ebs.csi.aws.com",
+    });
+  });
+
+  it("creates no host-path directory if a PV with the claim's generated name exists", async () => {
+    await add("persistentvolumeclaims", claim("c"));
+    await add("persistentvolumes", volume(`pvc-${getClaim("c").metadata.uid}`, "1Mi"));
+    await add("storageclasses", storageClass("manual"));
+    expect(getClaim("c").metadata.annotations).toHaveProperty(["volume.kubernetes.io/storage-provisioner"]);
+    expect(await readdir(dir)).toEqual([]);
+  });
+
+  it("records a provisioning error for `mockube why`", async () => {
+    await add("storageclasses", storageClass("manual"));
+    await add("persistentvolumeclaims", claim("c", "1Gi", { volumeMode: "Block" }));
+    const statements = cluster.context.journal.about({
+      kind: "PersistentVolumeClaim",
+      namespace: "default",
+      name: "c",
+    });
+    expect(JSON.stringify(statements)).toContain("does not support block volume provisioning");
+  });
+
+  it("emits no ClaimLost Event if the claim became Lost after it was cached", async () => {
+    const orphan = annotated(claim("c", "1Gi", { volumeName: "deleted" }), {
+      "pv.kubernetes.io/bind-completed": "yes",
+    });
+    const cached = cluster.create("persistentvolumeclaims", orphan);
+    cluster.change("persistentvolumeclaims", "c", (latest) => Object.assign(latest, { status: { phase: "Lost" } }));
+    const claims = cluster.context.informers.informer({ group: "", version: "v1", resource: "persistentvolumeclaims" });
+    vi.spyOn(claims, "get").mockReturnValueOnce(cached);
+    await cluster.settle();
+    expect(cluster.events("c")).toEqual([]);
   });
 });
