@@ -1,5 +1,5 @@
 // Builds dist/ with esbuild: one bundle of the product, the thin entry points in entry/ that load it, the helpers for
-// test runners, the web page, the type declarations, and V8's code cache for the bundle.
+// test runners, the web UI, the type declarations, and V8's code cache for the bundle.
 // usage: node scripts/build.mjs [--outdir FOLDER] [--no-types] [--sourcemap]
 import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -168,7 +168,7 @@ await build({
   plugins: [redirect(/\/cluster\/index\.js$/, { path: "../cluster/index.js", external: true })],
 });
 
-// The web page.
+// The web UI.
 await build({
   outdir: `${outdir}/ui`,
   entryPoints: { page: "ui/main.ts", style: "ui/style.css" },

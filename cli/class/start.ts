@@ -107,7 +107,7 @@ function summary(
   return [
     `mockube is ready (${learners.length} ${learners.length === 1 ? "learner" : "learners"}, ${seconds} s)`,
     line("board", link),
-    line("", "keep it private: it opens every learner's page"),
+    line("", "keep it private: it opens every learner's web UI"),
     line("address", `${url} (learners enter their code here)`),
     line("lab", lab.name),
     line("links", links),

@@ -92,14 +92,17 @@ describe.each<[string, () => ClusterOptions]>([
     expect(await snapshots(wired)).toEqual(["lesson-1", "a"]);
   });
   it("serializes concurrent saves, restores and deletes", async () => {
+    for (const name of ["c", "d"]) await ask(wired, "POST", `/mockube/snapshots?name=${name}`);
+    // these succeed in any order of arrival
     const all = [
-      "POST /mockube/snapshots?name=c",
+      "POST /mockube/snapshots?name=e",
       "POST /mockube/snapshots/restore?name=c",
       "POST /mockube/snapshots/restore?name=c",
-      "DELETE /mockube/snapshots?name=c",
+      "DELETE /mockube/snapshots?name=d",
     ];
     const answers = await Promise.all(all.map((request) => ask(wired, ...(request.split(" ") as [string, string]))));
-    expect(answers.map(({ name }) => name)).toEqual(["c", "c", "c", "c"]);
+    expect(answers.map(({ name }) => name)).toEqual(["e", "c", "c", "d"]);
+    for (const name of ["c", "e"]) await ask(wired, "DELETE", `/mockube/snapshots?name=${name}`);
     await wired.cluster.apply(
       "{ apiVersion: apps/v1, kind: Deployment, metadata: { name: two }, spec: { replicas: 2, selector: { matchLabels: { a: b } }, template: { metadata: { labels: { a: b } }, spec: { containers: [{ name: c, image: nginx }] } } } }",
     );
