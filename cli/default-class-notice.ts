@@ -7,14 +7,14 @@ import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/de
 /** Time for the claim to bind to a volume, or for a class that follows in the same manifest. */
 const GRACE_MS = 1000;
 
-/** Returns a function that ends the watch, after a last look. */
+/** Returns a function that runs a final check and stops the watch. */
 export function watchForMissingDefaultClass(
   informers: Informers,
   command: "up" | "exec",
   warn: (line: string) => void,
 ): () => void {
   const claims = informers.informer<PersistentVolumeClaim>(CLAIMS);
-  /** The claims without a class that were created since the last look. */
+  /** The claims without a class that were created since the last check. */
   const candidates: PersistentVolumeClaim[] = [];
   let timer: NodeJS.Timeout | undefined;
   const report = (): void => {

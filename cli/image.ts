@@ -63,7 +63,7 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     );
 }
 
-/** How often a node's status can change while images are added to it. */
+/** The maximum number of attempts when the status update of a node conflicts. */
 const TRIES = 5;
 
 async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {

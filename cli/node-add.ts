@@ -43,7 +43,7 @@ export const nodeAddCommand = (): Command =>
     )
     .action(addNodes);
 
-/** What new nodes are like, and where they go. */
+/** The labels, taints and resources of new nodes. */
 interface NodeTemplate {
   readonly machine: NodeMachine;
   readonly zones: readonly string[];
@@ -52,10 +52,10 @@ interface NodeTemplate {
 /** Taints that the control plane sets, and those of `kubectl cordon`. */
 const isPassing = (key: string): boolean =>
   key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
-/** Labels that each node has for itself. */
+/** Labels that differ between the nodes of a pool. */
 const OWN = [HOSTNAME, ZONE, BETA_ZONE];
 
-/** What further nodes of a pool are like. */
+/** Derives the template for new nodes from the pool's newest node. */
 function likeNewest(nodes: readonly Node[]): NodeTemplate {
   const { metadata, spec, status } = nodes.reduce((newest, node) =>
     createdAt(node) > createdAt(newest) ? node : newest,
@@ -123,7 +123,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   }
 }
 
-/** Whether pods of a removed node still wait for their end. A new node with its name would go on with them. */
+/** Whether pods of a removed node still exist. A new node with the same name would take them over. */
 async function hasPods(api: ClusterApi, node: string): Promise<boolean> {
   const { items } = await requireSuccess(api.ask("GET", `/api/v1/pods?fieldSelector=spec.nodeName%3D${node}&limit=1`));
   return items.length > 0;

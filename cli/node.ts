@@ -70,7 +70,7 @@ async function change(command: Command, flags: TargetFlags, names: readonly stri
 
 async function removeNodes(names: readonly string[], flags: TargetFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
-  // all nodes are found before the first one goes
+  // look up all nodes before deleting any
   for (const name of names) await find(api, name);
   for (const name of new Set(names)) {
     await requireSuccess(api.ask("DELETE", objectPath(NODES, name)));

@@ -1,15 +1,12 @@
 /**
- * Prints the output of all commands, line by line: names, paths and messages from outside can neither begin a line nor
- * contain codes for the terminal.
+ * Prints command output line by line, so that untrusted names, paths and messages cannot inject newlines or terminal
+ * escape codes.
  */
 import { randomUUID } from "node:crypto";
 import pc from "picocolors";
 import { oneLine, quietJson } from "../api/kinds/text.js";
 
-/**
- * Replaces the beginning of mockube's own terminal codes until a line is written. It is random for each process, so no
- * text from outside can contain it.
- */
+/** A placeholder for the start of mockube's own escape codes. It is random, so untrusted text cannot contain it. */
 const CODE = pc.isColorSupported ? randomUUID() : undefined;
 
 const style =
@@ -23,7 +20,7 @@ export const red = style(31, 39);
 export const green = style(32, 39);
 export const cyan = style(36, 39);
 
-/** A line as it is sent to a terminal, without its end. */
+/** Sanitizes a line for the terminal. */
 export const written = (line: string): string => (CODE ? oneLine(line).replaceAll(CODE, "\x1b[") : oneLine(line));
 
 const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
@@ -31,11 +28,11 @@ const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
 
 /** Prints the result of a command on standard output. */
 export const print = (...lines: readonly string[]): void => write(process.stdout, lines);
-/** Prints messages beside the result on standard error. */
+/** Prints diagnostics on standard error. */
 export const tell = (...lines: readonly string[]): void => write(process.stderr, lines);
 export const warn = (...lines: readonly string[]): void => tell(...lines.map((line) => `mockube: ${line}`));
 
-/** Shows one line in place of the last one on a terminal, and nothing elsewhere. Without a text, the line goes. */
+/** Overwrites the progress line if the output is a terminal. An empty text clears it. */
 export const progress = (text = ""): void =>
   void (process.stderr.isTTY && process.stderr.write(`\r\x1b[K${written(text).slice(0, process.stderr.columns - 1)}`));
 

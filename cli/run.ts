@@ -52,7 +52,7 @@ Examples:
 `,
     )
     .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {
-      // options of the program would count as ours
+      // without --, the program's options would be parsed as ours
       if (!process.argv.includes("--"))
         throw new UserError(`put the command after --: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");

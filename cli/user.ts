@@ -120,7 +120,7 @@ async function merge(files: readonly string[], user: UserCredential, namespace: 
   return `kubectl${file} --context ${context}`;
 }
 
-/** The rights that the user has in addition to those of every user. */
+/** The user's permissions beyond those that every user has. */
 async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = {
     user: name,

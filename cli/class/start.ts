@@ -86,7 +86,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   }
 }
 
-/** Makes sandboxes for the kubectl of this machine; a sentence says why there are none. */
+/** Returns a sandbox factory for the local kubectl, or the reason why sandboxes are unavailable. */
 async function sandboxHere(): Promise<OpenSandbox | string> {
   const kubectl = await findProgram("kubectl");
   return kubectl === undefined ? "kubectl is not installed on this machine" : sandboxFor(kubectl);

@@ -11,7 +11,7 @@ const findOption = (command: Command, flag: string): Option | undefined =>
 const choices = (values: readonly string[] = [], prefix = ""): CompletionCandidate[] =>
   values.map((value) => ({ word: prefix + value }));
 
-/** What the last of `words` can become, from the definitions of the commands. */
+/** The completions for the last of `words`, from the command definitions. */
 export function completeWords(program: Command, words: readonly string[]): CompletionCandidate[] {
   const current = words.at(-1) ?? "";
   return candidatesAfter(program, words.slice(0, -1), current).filter(({ word }) => word.startsWith(current));

@@ -1,7 +1,7 @@
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 
-/** Whether it is a cluster of mockube's. Throws a UserError if no server answers. */
+/** Whether the server is mockube. Throws a UserError if it does not respond. */
 export async function isMockube(api: ClusterApi): Promise<boolean> {
   // other servers do not have this path, and refuse it in different ways
   const answer = await api.ask("GET", "/mockube/clock").catch((error: Error) => {

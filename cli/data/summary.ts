@@ -3,7 +3,7 @@ import type { ExportResult } from "../../cluster/copies/import-export/index.js";
 export const formatCount = (count: number, one: string, many = `${one}s`): string =>
   `${count} ${count === 1 ? one : many}`;
 
-/** What an export has done, one line for each thing. */
+/** Summarizes an export for the terminal. */
 export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {
   return [
     `${formatCount(files, "object")}: ${formatCount(changed, "file")} written, ${removed} removed`,

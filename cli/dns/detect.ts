@@ -22,7 +22,7 @@ export function resolverOf(platform: string, files: MachineFiles): ResolverName 
 /** The first version of systemd that reads delegate files. */
 const DELEGATES = 258;
 
-/** How the resolver of this machine is configured; `fault` says what the user has to do before. */
+/** Detects how this machine's resolver is configured, or what the user must fix first. */
 export function wayOf(resolver: ResolverName, files: MachineFiles): ResolverChoice | { readonly fault: string } {
   if (resolver === "macos") return { way: "macos" };
   if (resolver === "systemd-resolved") return { way: (systemdVersion(files) ?? 0) >= DELEGATES ? "delegate" : "link" };

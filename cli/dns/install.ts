@@ -100,7 +100,7 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, again: s
   return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${written}`)];
 }
 
-/** The places that hold files of mockube's, with these files only. */
+/** The locations that contain files written by mockube, each with only those files. */
 export function oursAmong(machine: ResolverMachine, places: readonly ResolverRemoval[]): readonly ResolverRemoval[] {
   const isThere = (file: string): boolean => isOurs(machine.read(file) ?? "");
   return places

@@ -11,7 +11,7 @@ export interface Responder {
 
 export type CommandLines = readonly (readonly string[])[];
 
-/** Files of mockube's on a machine, and the commands that go with their removal. */
+/** The files that mockube has installed, and the commands to run when removing them. */
 export interface ResolverRemoval {
   readonly resolver: ResolverName;
   readonly files: readonly string[];
@@ -20,7 +20,7 @@ export interface ResolverRemoval {
   readonly removed: CommandLines;
 }
 
-/** What makes a resolver ask the cluster: files, and the commands that make them take effect. */
+/** The files and commands that point a resolver at the cluster. */
 export interface ResolverSetup {
   readonly resolver: ResolverName;
   readonly files: readonly { readonly file: string; readonly text: string }[];
@@ -62,9 +62,9 @@ const WAYS = {
     }),
     commands: RESTART_RESOLVED,
   },
-  // Before systemd 258 only a network link has names of its own: every name may go to the servers of resolved.conf,
-  // whatever its Domains= says (systemd-resolved.service(8), "Protocols and routing"). The service makes such a link at
-  // each start of systemd-resolved.
+  // Before systemd 258, only a network link can be limited to certain domains: the servers in resolved.conf may receive
+  // any query, whatever its Domains= says (systemd-resolved.service(8), "Protocols and routing"). This service creates
+  // such a link whenever systemd-resolved starts.
   link: {
     resolver: "systemd-resolved",
     files: (at) => ({
@@ -135,9 +135,7 @@ export interface ResolverChoice {
   readonly folder?: string;
 }
 
-/**
- * All places that may hold mockube's files if dnsmasq reads this folder; the usual folder may still hold older ones.
- */
+/** All locations that may hold mockube's files, including dnsmasq's default folder, which may have older ones. */
 export function placesOf(domain: string, folder?: string): readonly ResolverRemoval[] {
   const at = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(WAYS).map(({ resolver, files, commands, stop = [], removed = commands }) => {
@@ -145,7 +143,7 @@ export function placesOf(domain: string, folder?: string): readonly ResolverRemo
   });
 }
 
-/** What makes a resolver ask the cluster for the names of its domain, and for no others. */
+/** The setup that sends only queries for the cluster's domain to the cluster. */
 export function setupOf({ way, folder }: ResolverChoice, at: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = WAYS[way];
   const texts = Object.entries(files(at, folder)).map(([file, lines]) => ({

@@ -93,7 +93,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   if ("fault" in chosen) throw new UserError(chosen.fault);
   const setup = setupOf(chosen, at);
   refuseForeign(machine, setup);
-  // one way is enough: files that another way or an older mockube has left are removed
+  // remove files left by another method or an older mockube
   const wanted = new Set(setup.files.map(({ file }) => file));
   const old = oursAmong(machine, placesOf(at.domain, chosen.folder)).filter(
     (place) => place.resolver === resolver && !place.files.some((file) => wanted.has(file)),

@@ -19,7 +19,7 @@ export function readable(markdown: string): readonly string[] {
   return lines.flatMap((line, i) => {
     if (line.startsWith("```")) {
       const code = lines.slice(i + 1, lines.indexOf("```", i + 1));
-      // a here-document or YAML would mean something else further to the right
+      // indenting would change the meaning of a here-document or YAML
       const isExact = code.some((one) => one.startsWith(" ") || one.includes("<<"));
       indent = indent === undefined ? (isExact ? "" : "    ") : undefined;
       return [];
@@ -73,7 +73,7 @@ export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   return readable([phrases.lastTask, ...(left.length > 0 ? [phrases.neverBegun(left.join(", "))] : [])].join("\n"));
 }
 
-/** What a step still lacks, and what the cluster says about it. */
+/** Describes why a step's check failed, with the cluster's explanation. */
 export function failureText(
   { check, found }: CheckFailure,
   words: StepTexts | undefined,

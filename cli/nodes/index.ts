@@ -14,7 +14,7 @@ import { spinner } from "../spinner.js";
 import { taintFlag } from "./taint.js";
 import { connectTo, mustAgreeWith, removeNodes } from "./target.js";
 
-/** Numbers that stay the same for this time are printed. */
+/** Node counts are printed once they have been stable for this long. */
 const LOOK_MS = 3000;
 
 interface NodesFlags extends ImageFlags {
@@ -35,7 +35,7 @@ interface NodesFlags extends ImageFlags {
   readonly logLevel: string;
 }
 
-/** What Node names may be at their beginning; numbers follow. */
+/** Validates the prefix of node names. */
 function prefix(text: string): string {
   if (!/^[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?$/.test(text))
     throw new InvalidArgumentError("must be lower case letters, digits and -, such as test.");
@@ -137,7 +137,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   progress.done(`${told} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   giveBackWhenIdle();
-  // other processes come and go
+  // the counts change as other processes join and leave
   let last = told;
   const looking = setInterval(() => {
     const now = share();

@@ -1,4 +1,4 @@
-/** The cluster that gets simulated nodes, and those that it has. */
+/** The target cluster of `mockube nodes`, and its simulated nodes. */
 import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import path from "node:path";
@@ -9,7 +9,7 @@ import { confirm, isInteractive } from "../confirm.js";
 import { kubeconfigFiles } from "../target.js";
 
 interface NodesTarget extends ClusterApi {
-  /** A name for the cluster that no other one has. */
+  /** A unique ID of the cluster. */
   readonly id: string;
   readonly nodes: readonly Node[];
 }
@@ -27,13 +27,13 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
   if (!files.some((file) => existsSync(file)))
     throw new UserError(`no kubeconfig at ${files.join(" or ")}: specify one with --kubeconfig`);
   const api = await connect(files, false, context);
-  // the usual identity of a cluster, as it has none of its own
+  // clusters have no ID, so by convention a namespace's UID serves as one
   const { metadata } = await requireSuccess(api.ask("GET", "/api/v1/namespaces/kube-system"));
   const { items } = await requireSuccess(api.ask("GET", NODES));
   return { ...api, id: metadata.uid, nodes: items };
 }
 
-/** Asks before a cluster is written to that has nodes on which real pods run. */
+/** Asks for confirmation before writing to a cluster that has real nodes. */
 export async function mustAgreeWith(
   { access, nodes }: NodesTarget,
   hasAgreed: boolean,

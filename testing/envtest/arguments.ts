@@ -12,7 +12,7 @@ export class ArgumentError extends Error {}
 /** Flags whose number may have a fraction. */
 const FRACTIONS = /^goaway-chance$|-throttle-qps$/;
 
-/** What is wrong with a value. The type of a flag follows from its default. */
+/** Validates a flag's value. Its type is inferred from its default. */
 function wrong(name: string, value: string): string | undefined {
   const usual = FLAGS[name];
   if (usual === "true" || usual === "false")

@@ -38,7 +38,7 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
     hear(connection, (line) => {
       if (connections.size > 1)
         return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
-      // the API server before may still be stopping
+      // the previous API server may still be stopping
       last = last.then(() => run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }));
     });
   });

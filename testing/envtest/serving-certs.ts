@@ -12,10 +12,10 @@ import path from "node:path";
 const MADE_BY_ENVTEST = /^envtest-serving-certs-\d+$/;
 const OF_CONTROL_PLANE = /^k8s_test_framework_\d+$/;
 const CHANNEL = "http.server.request.start";
-/** How much later envtest makes the folder: usually, and at most. */
+/** The typical and the maximum delay until envtest creates the folder. */
 const SOON_MS = 50;
 const WINDOW_MS = 300;
-/** Times of files come from a clock that can be late by this much. */
+/** File timestamps can lag the clock by this much. */
 const LAG_MS = 20;
 
 /** Calls `then` once, when a client reads the namespace `default`. */
@@ -31,10 +31,7 @@ export function whenSeen(then: () => void): void {
 /** The longest time from an envtest's first folder until it sees the namespace. */
 const START_MS = 60_000;
 
-/**
- * Whether no other envtest was starting at that time: each makes such folders for its control plane. `own` are the
- * folders of this one.
- */
+/** Whether no other envtest was starting at that time, judging by the control plane folders other than `own`. */
 async function isAlone(
   seen: number,
   own: ReadonlySet<string>,

@@ -9,7 +9,7 @@ import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";
 
-/** Objects of one template. The shares are numbers: 0.3 is 30%. */
+/** The objects of one template. Shares are fractions: 0.3 is 30%. */
 export interface LoadObjects {
   readonly apiVersion: string;
   readonly kind: string;
@@ -162,7 +162,7 @@ function compile(value: unknown, place: string): Filler {
   }
 }
 
-/** `known`: the fields that may be there; absent: any. */
+/** `known` lists the allowed fields. By default, all are allowed. */
 function fieldsOf(value: unknown, place: string, known?: readonly string[]): LoadFields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new Error(`${place}: needs fields, such as ${known?.at(-1) ?? "kind"}`);

@@ -11,7 +11,7 @@ export class Latencies {
     this.count++;
   }
 
-  /** The duration in milliseconds that this share of all does not exceed; undefined if there are none. */
+  /** The quantile in milliseconds, or undefined without samples. */
   quantile(share: number): number | undefined {
     let left = Math.ceil(share * this.count);
     for (const [step, count] of [...this.counts].sort(([a], [b]) => a - b)) {

@@ -1,4 +1,4 @@
-/** Finds and deletes what `mockube load` has made, and nothing else. */
+/** Finds and deletes only the objects that `mockube load` has created. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
@@ -71,10 +71,7 @@ export async function removeOwned(
   return left.length;
 }
 
-/**
- * Pods can be made in a new namespace when a controller has given it a service account. Some clusters have no such
- * controller.
- */
+/** How long to wait for a new namespace's default ServiceAccount, which pods need. Some clusters never create it. */
 const ACCOUNT_MS = 5000;
 
 /** Makes a namespace, and waits until pods can be made in it. Undefined if there is one with this name. */

@@ -20,10 +20,10 @@ export interface LoadStep {
   readonly body?: unknown;
 }
 
-/** An object that exists, or whose place is free. */
+/** A slot for one object, which is empty after a deletion. */
 interface Slot {
   readonly objects: LoadObjects;
-  /** Counts from 1. An object in the place of a deleted one has a new number, and so a new name. */
+  /** Starts at 1. A replacement for a deleted object gets a new index, and so a new name. */
   index: number;
   replicas: number;
   exists: boolean;
@@ -139,7 +139,7 @@ function bodyOf(verb: LoadVerb, slot: Slot, random: Random): unknown {
     slot.replicas = Number(object.spec?.replicas ?? 1);
     return object;
   }
-  // as the load test of ClusterLoader2: from half of the size to one and a half of it
+  // scale to between 50% and 150% of the size, as ClusterLoader2's load test does
   if (verb === "scale")
     return { spec: { replicas: between(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
   if (verb === "update") return objects.patch(index, random);

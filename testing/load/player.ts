@@ -13,7 +13,7 @@ const REQUESTS_PER_TURN = 1000;
 interface Playing {
   readonly server: RestTransport;
   readonly report: LoadReport;
-  /** Ends the run: requests that are sent are still answered. */
+  /** Stops the run. Requests in flight still complete. */
   readonly signal: AbortSignal;
   /** Runs before a request is sent. */
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
@@ -21,7 +21,7 @@ interface Playing {
   readonly created?: (request: LoadRequest, answer: string) => void;
 }
 
-/** Sends each request at its moment, or as soon as there are fewer than 50 without an answer. */
+/** Sends each request at its scheduled time, with at most 50 in flight. */
 export async function play(
   requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>,
   playing: Playing,
@@ -31,7 +31,7 @@ export async function play(
   const open = new Set<Promise<void>>();
   // called when a request has its answer
   let answered = (): void => {};
-  // the last request of each object that waits for an answer
+  // the last in-flight request for each object
   const last = new Map<string, Promise<void>>();
   // objects that this run could not create
   const refused = new Set<string>();
@@ -39,7 +39,7 @@ export async function play(
   for await (const request of requests) {
     if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
     const early = request.at - (performance.now() - began);
-    // timers are no more exact than this
+    // timers have a resolution of 1 ms
     if (early > 1) await sleep(early, undefined, { signal }).catch(() => {});
     if (!signal.aborted && open.size >= AT_ONCE)
       await new Promise<void>((resolve) => {

@@ -6,7 +6,7 @@ import { PodTimes } from "./pod-times.js";
 
 export interface PodWatch {
   readonly times: PodTimes;
-  /** Resolves when the pods run, or do not get any further, or at the signal. */
+  /** Resolves when the pods are running or stuck, or when the signal aborts. */
   settled(signal: AbortSignal): Promise<void>;
   close(): void;
 }

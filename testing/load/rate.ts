@@ -1,6 +1,6 @@
 /** When requests are sent. Pure. */
 
-/** As k6 has it: the rate moves to `target` requests per second, evenly, in this time. */
+/** A linear ramp to `target` requests per second, as in k6. */
 export interface LoadRamp {
   readonly seconds: number;
   readonly target: number;
@@ -9,15 +9,12 @@ export interface LoadRamp {
 export interface LoadRate {
   /** Requests per second at the beginning. */
   readonly rate: number;
-  /** So many requests are sent at once; the rate stays the same. */
+  /** The number of requests sent together. It does not change the average rate. */
   readonly burst: number;
   readonly stages: readonly LoadRamp[];
 }
 
-/**
- * The moment of each request, in milliseconds from the beginning. Behind the last stage, the rate stays; it ends where
- * that is 0.
- */
+/** The time of each request in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
 export function* momentsOf({ rate, burst, stages }: LoadRate): Generator<number, void> {
   let from = rate;
   let began = 0;

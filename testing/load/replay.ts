@@ -1,4 +1,4 @@
-/** Makes requests of the writes in an audit log. */
+/** Converts the writes in an audit log into requests. */
 import type { Event as AuditEvent } from "../../api/kinds/schema/api/audit.v1.js";
 import { jsonText } from "../../api/machinery/exact.js";
 import { UserError } from "../../client/user-error.js";
@@ -14,17 +14,17 @@ const METHODS: Readonly<Record<string, string>> = {
   delete: "DELETE",
   deletecollection: "DELETE",
 };
-/** The target cluster has its own controllers, which write again what these have written. */
+/** Writes of the control plane are skipped, because the target cluster's own controllers repeat them. */
 const CONTROL_PLANE =
   /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
 /** Connections into containers, and tokens, which the log does not show. */
 const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
-/** Questions that are asked as writes. */
+/** Reviews are POST requests that change nothing. */
 const REVIEWS = /reviews$/;
 const WRITE = /"verb":\s*"(?:create|update|patch|delete|deletecollection)"/;
 
 export interface ReplayCounts {
-  /** Writes that the log has everything for. */
+  /** Writes that are logged in full. */
   playable: number;
   /** Writes that cannot be played, because the log does not have their objects. */
   incomplete: number;
@@ -93,7 +93,7 @@ export function isPlayable({ stage, verb, objectRef, responseStatus, requestURI,
 // biome-ignore lint/suspicious/noExplicitAny: objects of any kind
 type ReplayBody = any;
 
-/** Undefined if the event lacks the object that the request brought. */
+/** Undefined if the event lacks the request body. */
 export function replayed(event: AuditEvent, at: number): LoadRequest | undefined {
   const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
   const {
@@ -128,7 +128,7 @@ export function replayed(event: AuditEvent, at: number): LoadRequest | undefined
   };
 }
 
-/** The log does not say which type a patch has, so its form and its parameters tell. */
+/** The log omits the patch type, so it is inferred from the body and query parameters. */
 function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string {
   const patch = requestObject as ReplayBody;
   if (Array.isArray(patch)) return "application/json-patch+json";
@@ -136,12 +136,11 @@ function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string
   return isBuiltIn(objectRef?.apiGroup ? `${objectRef.apiGroup}/v1` : "v1") ? STRATEGIC_PATCH : MERGE_PATCH;
 }
 
-/** The log has them in an internal version, which clients cannot send. The recorded objects had other uids. */
+/** The log has DeleteOptions in an internal version that clients cannot send, with preconditions for other UIDs. */
 const deleteOptions = ({ preconditions: _, ...options }: ReplayBody): ReplayBody => ({ ...options, apiVersion: "v1" });
 
 /**
- * The body without what only fits the recorded cluster. `name`: the one that the recorded cluster chose, as later
- * requests use it.
+ * Removes fields that are specific to the recorded cluster. `name` is the name it generated, which later requests use.
  */
 function portableBody(body: ReplayBody, name?: string): ReplayBody {
   if (Array.isArray(body) || !body.metadata) return body;

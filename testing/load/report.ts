@@ -15,7 +15,7 @@ interface LoadFailure {
   readonly message: string;
 }
 
-/** Warnings that contain the name of an object would otherwise never end. */
+/** Without a limit, warnings that contain object names would grow without bound. */
 const MAX_WARNINGS = 20;
 
 export class LoadReport {

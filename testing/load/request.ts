@@ -1,4 +1,4 @@
-/** Makes a request to the API of each step of a plan. Pure. */
+/** Converts each step of a plan into an API request. */
 import { jsonText } from "../../api/machinery/exact.js";
 import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
@@ -20,8 +20,8 @@ export interface LoadRequest {
   /** Whether the answer with code 201 is a new object. */
   readonly creates: boolean;
   /**
-   * Whether it is only meant for an object that this run has created: one of others may have its name. Absent in a
-   * replay, which sends every request.
+   * Whether to skip the request unless this run created the object, since another client's may have the same name. A
+   * replay sends every request.
    */
   readonly follows?: boolean;
 }
@@ -52,7 +52,7 @@ export function requestOf(
   }
   const text = jsonText(body).text;
   if (verb === "create") return { ...common, method: "POST", path: all, type: "application/json", body: text };
-  // custom kinds know no strategic merge patch
+  // custom resources do not support strategic merge patch
   const type = verb === "scale" || !isBuiltIn(objects.apiVersion) ? MERGE_PATCH : STRATEGIC_PATCH;
   return { ...common, method: "PATCH", path: verb === "scale" ? `${object}/scale` : object, type, body: text };
 }

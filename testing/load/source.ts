@@ -11,7 +11,7 @@ import { type LoadRequest, requestOf } from "./request.js";
 
 export interface LoadSource {
   readonly requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>;
-  /** Those in which pods are watched. */
+  /** The namespaces whose pods are watched. */
   readonly namespaces: ReadonlySet<string>;
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
   readonly created?: (request: LoadRequest, answer: string) => void;
@@ -23,12 +23,12 @@ export interface LoadSource {
 
 export interface LoadTarget {
   readonly api: ClusterApi;
-  /** Whether what the run makes is deleted in the end. */
+  /** Whether the created objects are deleted at the end. */
   readonly isCleaned: boolean;
   readonly signal: AbortSignal;
 }
 
-/** Makes the namespaces of a description. With `--clean`, what an earlier run has left goes first. */
+/** Creates the namespaces of a description. With `--clean`, first deletes what an earlier run left. */
 export async function describedSource(
   description: LoadDescription,
   { api, isCleaned, signal }: LoadTarget,
@@ -105,7 +105,7 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
           if (uid) made.push({ path: object, uid });
         }
       : undefined,
-    // the newest first: what others need goes last
+    // newest first, so that dependencies are deleted last
     owned: async () => made.toReversed(),
     notes() {
       if (counts.incomplete > 0)

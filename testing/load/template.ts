@@ -4,7 +4,7 @@
  */
 import type { Random } from "../../cluster/random.js";
 
-/** A value of a template, ready to be filled again and again. */
+/** A compiled template value. */
 export type Filler = (index: number, random: Random) => unknown;
 
 const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
@@ -37,7 +37,7 @@ function textFiller(text: string): Filler {
   if (whole === text)
     return (index, random) => {
       const value = only?.(index, random);
-      // fields such as replicas take no text
+      // fields such as replicas must be numbers
       return typeof value === "string" && isNumber(value) ? Number(value) : value;
     };
   const parts = text.split(/\{\{.*?\}\}/);

@@ -1,6 +1,6 @@
 /**
- * A shell that sets up namespaces, and then only waits, so that they stay. It waits for the end of a pipe, so it also
- * ends when mockube is killed.
+ * A shell that creates Linux namespaces and keeps them alive. It waits for a pipe to close, so it also exits when
+ * mockube is killed.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -14,7 +14,9 @@ export interface NamespaceHolder {
   close(): Promise<void>;
 }
 
-/** Resolves when the command has printed a line. Errors: what it says when the machine cannot have such namespaces. */
+/**
+ * Resolves when the command has printed a line. Rejects with its output if the machine does not allow these namespaces.
+ */
 export async function hold([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
   // detached, because Ctrl-C in the terminal is for mockube only
   const child = spawn(program, args, {

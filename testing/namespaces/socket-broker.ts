@@ -28,7 +28,7 @@ process.on("message", ({ id, what, port, address }) => {
 });
 process.on("disconnect", () => process.exit());
 `;
-/** How long the process waits for another connection: its start takes longer than to connect. */
+/** How long the process stays alive for further connections, because starting it is slow. */
 const IDLE_MS = 5000;
 
 interface BrokerResponse {
@@ -36,7 +36,7 @@ interface BrokerResponse {
   readonly code?: string;
 }
 
-/** The address is 127.0.0.1 by default. Errors: the system's. */
+/** The default address is 127.0.0.1. Methods reject with system errors. */
 export interface SocketBroker {
   listen(port: number, address?: string): Promise<Server>;
   /** Opens a UDP port. */

@@ -1,4 +1,4 @@
-/** The programs of the machine that make namespaces. They are in each usual Linux: in util-linux and iproute2. */
+/** Finds the host's programs for creating Linux namespaces, from util-linux and iproute2. */
 import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 

@@ -16,7 +16,7 @@ const TTL = 5;
 
 export interface RunNames {
   answer(question: Buffer): Promise<Buffer | undefined>;
-  /** Whether the address is one that the resolver of this machine has named. */
+  /** Whether the address came from the host's resolver. */
   isOutside(address: string): boolean;
 }
 

@@ -69,7 +69,7 @@ async function takenPorts({ ports }: RunContainer, { options, warn }: RunSetting
 }
 
 interface JoinedNamespaces {
-  /** What goes before the command. */
+  /** The command prefix that enters the namespaces. */
   readonly words: readonly string[];
   readonly network?: PodNetwork;
 }
@@ -147,7 +147,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
           : undefined;
       },
       updateFiles(mount, files) {
-        // as in a pod, a part of a volume stays as it was
+        // as in a pod, subPath mounts are not updated
         if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
       },
       updatePorts: async () => joined?.network?.update(),

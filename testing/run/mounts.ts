@@ -1,7 +1,7 @@
 /**
- * Shows volumes at their paths to one process, in a mount namespace of Linux. A user may not make /var/run/secrets, so
- * the process gets a root folder of its own: the folders on the way to each volume are new ones, and all else in them
- * is the machine's.
+ * Mounts volumes at their container paths for one process, in a Linux mount namespace. An unprivileged user cannot
+ * create /var/run/secrets, so the process gets its own root folder, in which the parents of each volume are new and
+ * everything else is mounted from the host.
  */
 import {
   type Dirent,
@@ -144,7 +144,7 @@ export function openMounts(
   ]);
 }
 
-/** What goes before a command, so that it runs in the namespaces: as the same user, and in the same folder. */
+/** The prefix that runs a command in the namespaces, with the same user and working directory. */
 export const wordsToJoin = (
   { nsenter, unshare }: NamespaceTools,
   owner: number,

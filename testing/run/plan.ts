@@ -3,8 +3,8 @@ import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
 /**
- * The container's command line without its program, which the user's command replaces. An image whose entry point only
- * starts others has it in `args`.
+ * The container's arguments without the program, which the user's command replaces. With a wrapper entry point, the
+ * program is in `args`.
  */
 export const argumentsOf = ({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] =>
   command.length > 0 ? [...command.slice(1), ...args] : args.slice(args[0]?.startsWith("/") ? 1 : 0);
@@ -20,13 +20,13 @@ export const withRoot = (text: string, root: string, mounts: readonly string[]):
     mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file,
   );
 
-/** The container's values of these are for the files of its image. */
+/** These keep the host's values, because the container's refer to files in its image. */
 const OF_THE_MACHINE = ["PATH", "HOME", "LD_LIBRARY_PATH"];
 
 export interface ProcessPlace {
-  /** The folder in which each volume lies at its path. */
+  /** The folder below which each volume appears at its mount path. */
   readonly root: string;
-  /** The paths of the volumes that the process finds only there. */
+  /** The paths of the volumes that are only available below `root`. */
   readonly unmounted: readonly string[];
   readonly kubeconfig: string;
   /** The API server, if the process cannot reach the address of its Service. */

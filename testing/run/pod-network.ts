@@ -40,7 +40,7 @@ read -r _
 /** SSH, HTTP and HTTPS. */
 const USUAL_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
-/** Where a DNS message has the number of its answers. Source: RFC 1035, 4.1.1. */
+/** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT = 6;
 /** Probes come every few seconds, and each would start the broker again. */
 const BROKER_IDLE_MS = 60_000;

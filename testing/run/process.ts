@@ -18,7 +18,7 @@ export interface UserProcess {
 /** How long the other processes may take to stop after the first one. */
 const AFTER_WRAPPER_MS = 10_000;
 
-/** The command with the path of its program, so that a wrong name is told before a pod is replaced. */
+/** Resolves the program's path, so that a wrong name is reported before a pod is replaced. */
 export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
   const program = name.includes("/")
@@ -48,7 +48,7 @@ export function startProcess(
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
     } catch {
-      // all have ended
+      // the process group has already exited
     }
   };
   let isSignalled = false;

@@ -35,7 +35,7 @@ interface ProcessRun {
 
 class WorkloadRun {
   private readonly send: (message: FromProcess) => void;
-  /** One message after the other, because a start takes a while. */
+  /** Handles one message at a time, because starting the process is asynchronous. */
   private readonly inTurn = createLimiter();
   private readonly questions = new Map<number, (answer: Buffer | undefined) => void>();
   private readonly settings: RunSettings;
@@ -125,7 +125,7 @@ class WorkloadRun {
   }
 
   /**
-   * The process has a last moment to clean up on this machine: it may have had no warning, as when the cluster stops.
+   * Gives the process a short grace period, because it may not have received a signal yet, as when the cluster stops.
    */
   private kill(run: ProcessRun): void {
     this.terminate(run);

@@ -46,7 +46,7 @@ function pathsIn(folder: string, names: HostNames): (name: string) => string {
   };
 }
 
-/** A part of a volume is linked or mounted, so it may be stored under any name. */
+/** A subPath is linked or mounted, so its name on disk may be escaped. */
 const subPathIn = (volume: string, subPath: string): string =>
   namesBeside(volume).path(volume, path.posix.resolve("/", subPath));
 

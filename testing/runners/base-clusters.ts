@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 
-/** The clusters that tests get copies of: one for all tests with the same options. */
+/** Caches the clusters that tests fork, one for each set of options. */
 export interface BaseClusterCache<Options, C> {
   getOrStart(options: Options): Promise<C>;
   stop(): Promise<void>;

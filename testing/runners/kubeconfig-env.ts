@@ -23,8 +23,8 @@ current-context: none-because-several-tests-run-at-the-same-time
 `);
 
 /**
- * A path that cannot exist. For a missing file, clients would use another cluster; below a device they fail, and show
- * this name.
+ * A path that cannot exist. With an ordinary missing file, clients would fall back to another cluster; with this one
+ * they fail and print the path.
  */
 const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
 
