@@ -22,7 +22,7 @@ ionice ipcmk ipcrm ipcs ischroot isosize killall5 last lastb lastlog ld.so ldatt
 losetup lsattr lsblk lscpu lsfd lsipc lsirq lslocks lslogins lsmem lsns mawk mcookie mesg mke2fs mkfs mkfs.bfs mkfs.cramfs mkfs.ext2 mkfs.ext3 mkfs.ext4 \
 mkfs.minix mkhomedir_helper mklost+found mknod mkswap namei newgrp newusers nisdomainname nologin nsenter numfmt pam-auth-update pam_getenv \
 pam_namespace_helper pam_timestamp_check partx passwd pathchk perl pinky pivot_root pldd pr prlimit ptx pwck pwconv pwhistory_helper pwunconv rbash \
-readprofile remove-shell renice resize2fs resizepart rmt-tar rtcwake run-parts runcon runuser savelog script scriptlive scriptreplay sdiff service setarch \
+readprofile remove-shell renice resize2fs resizepart rgrep rmt-tar rtcwake run-parts runcon runuser savelog script scriptlive scriptreplay sdiff service setarch \
 setpriv setterm sg shadowconfig shred start-stop-daemon stdbuf sulogin sum swaplabel swapoff swapon switch_root tabs taskset tempfile tic toe tput tset \
 tsort tune2fs tzselect uclampset uncompress unix_chkpwd unix_update unshare update-alternatives update-passwd update-rc.d update-shells useradd userdel \
 usermod users utmpdump vdir vigr vipw wall wdctl whereis who wipefs ypdomainname zcmp zdiff zdump zegrep zfgrep zforce zgrep zic zless zmore znew zramctl`;
@@ -31,33 +31,46 @@ sh ash \
 addgroup adduser apk ascii bbconfig c_rehash crond crontab delgroup deluser dmesg flock getconf getfattr iconv ldconfig ldd nsenter openssl rfkill \
 rmmod run-parts scanelf uncompress unlzop update-ca-certificates`;
 
-const NGINX = "envsubst gettext gettext.sh ngettext nginx-debug njs openssl c_rehash update-ca-certificates";
-const MYSQL = `\
-dnf gosu ibd2sdi innochecksum microdnf my_print_defaults myisam_ftdump myisamchk myisamlog myisampack mysql_config mysql_config_editor mysql_install_db \
+/** Packages that the official Dockerfiles install, directly or as dependencies. */
+const CA_CERTIFICATES = "c_rehash openssl update-ca-certificates";
+const GNUPG = "dirmngr gpg gpg-agent gpg-connect-agent gpg2 gpgconf gpgsm gpgtar";
+const PERL = "cpan json_pp perl piconv prove shasum";
+const PROCPS = "free kill pgrep pidwait pkill pmap ps pwdx skill slabtop snice sysctl tload top uptime vmstat w watch";
+const XZ_AND_ZSTD = `\
+lzcat lzma unlzma unxz xz xzcat xzcmp xzdiff xzegrep xzfgrep xzgrep xzless xzmore pzstd unzstd zstd zstdcat zstdgrep zstdless zstdmt`;
+
+const NGINX = `${CA_CERTIFICATES} envsubst gettext gettext.sh ngettext nginx-debug njs perl`;
+const MYSQL = `${CA_CERTIFICATES} ${GNUPG} ${XZ_AND_ZSTD} \
+dnf gawk gosu ibd2sdi innochecksum microdnf my_print_defaults myisam_ftdump myisamchk myisamlog myisampack mysql_config mysql_config_editor mysql_install_db \
 mysql_migrate_keyring mysql_secure_installation mysql_ssl_rsa_setup mysql_tzinfo_to_sql mysql_upgrade mysqlbinlog mysqlcheck mysqld_multi mysqld_safe \
-mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap openssl perror replace resolveip rpm xz yum zstd`;
+mysqldump mysqldumpslow mysqlimport mysqlpump mysqlsh mysqlshow mysqlslap perror replace resolveip rpm yum`;
 
 /**
- * The programs that each image adds to its base system, by catalogue name. The programs of other images are unknown.
+ * The programs that each image adds to its base system, by catalogue name. A list
+ * covers all variants of its image. The programs of other images are unknown.
  */
 const IMAGE_PROGRAMS: Readonly<Record<string, string>> = {
   "e2e-test-images/nginx": NGINX,
   "library/alpine": "",
   "library/debian": "",
-  "library/httpd":
-    "ab apachectl apxs checkgid dbmmanage envvars envvars-std fcgistarter htcacheclean htdbm htdigest htpasswd httxt2dbm logresolve openssl rotatelogs suexec",
-  "library/mariadb": `${MYSQL} galera_new_cluster galera_recovery mariabackup mariadb-backup mariadb-binlog mariadb-check mariadb-dump mariadb-dumpslow \
+  "library/httpd": `${CA_CERTIFICATES} ${PERL} \
+ab apachectl apxs checkgid dbmmanage envvars envvars-std fcgistarter htcacheclean htdbm htdigest htpasswd httxt2dbm logresolve rotatelogs suexec`,
+  "library/mariadb": `${MYSQL} ${PERL} ${PROCPS} \
+aria_chk aria_dump_log aria_ftdump aria_pack aria_read_log fuser ip killall lsof pstree rsync ss tc mariadb-access mariadb-analyze mariadb-conv \
+mariadb-hotcopy mariadb-optimize mariadb-plugin mariadb-repair mariadb-report mariadb-waitpid mariadbcheck mysqlanalyze mysqloptimize mysqlrepair \
+galera_new_cluster galera_recovery mariabackup mariadb-backup mariadb-binlog mariadb-check mariadb-dump mariadb-dumpslow \
 mariadb-import mariadb-install-db mariadb-secure-installation mariadb-show mariadb-slap mariadb-tzinfo-to-sql mariadb-upgrade mariadbd-multi mariadbd-safe \
 mbstream pwgen socat wsrep_sst_mariabackup wsrep_sst_rsync`,
-  "library/mongo":
-    "bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl openssl",
-  "library/mysql": `${MYSQL} python3`,
+  "library/mongo": `${CA_CERTIFICATES} ${PROCPS} \
+bsondump gosu jq mongodump mongoexport mongofiles mongoimport mongorestore mongos mongostat mongotop numactl numastat`,
+  "library/mysql": `${MYSQL} bunzip2 bzcat bzgrep bzip2 python python3 update-ca-trust`,
   "library/nginx": NGINX,
-  "library/postgres": `\
+  "library/postgres": `${GNUPG} ${PERL} ${XZ_AND_ZSTD} \
+less locale-gen make-ssl-cert pg_backupcluster pg_conftool pg_renamecluster pg_restorecluster pg_upgradecluster pg_virtualenv update-locale \
 bash clusterdb createdb createuser docker-enforce-initdb.sh docker-ensure-initdb.sh dropdb dropuser ecpg gosu initdb oid2name openssl pg_amcheck pg_archivecleanup \
 pg_basebackup pg_checksums pg_combinebackup pg_config pg_controldata pg_createcluster pg_createsubscriber pg_ctl pg_ctlcluster pg_dropcluster pg_dump \
 pg_dumpall pg_lsclusters pg_receivewal pg_receivexlog pg_recvlogical pg_resetwal pg_resetxlog pg_restore pg_rewind pg_test_fsync pg_test_timing pg_upgrade \
-pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexdb su-exec vacuumdb vacuumlo xz zstd`,
+pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexdb su-exec vacuumdb vacuumlo`,
   "library/redis": "gosu redis-benchmark redis-check-aof redis-check-rdb redis-sentinel su-exec",
   "library/ubuntu": "",
   "nginx-slim": NGINX,
