@@ -186,6 +186,7 @@ export class Kernel implements ContainerMachine {
       skip: from.skip ?? (() => false),
       supervisor: start.supervisor === null ? undefined : (start.supervisor ?? inherited),
     });
+    if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     this.tasks.set(pid, task);
     this.allocate(0);
     return task;

@@ -16,6 +16,7 @@ const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 export class ProcessTrace implements FileObserver {
   /** A shell has started the process with `&`. */
   isBackground = false;
+  private hasBackgroundAncestor = false;
   private misses: FileAccess[] = [];
   /** An account or variable that the real image may define. */
   private definition: string | undefined;
@@ -31,6 +32,22 @@ export class ProcessTrace implements FileObserver {
 
   private get knowledge() {
     return this.supervisor.options.knowledge;
+  }
+
+  inheritFrom(parent: ProcessTrace): void {
+    this.hasBackgroundAncestor = parent.isBackground || parent.hasBackgroundAncestor;
+  }
+
+  /**
+   * The process polls a file that has not grown. A script that must end and waits for this output, as in
+   * `daemon; tail -F log | grep -m1 up`, would hang if the writer was skipped.
+   */
+  polledFile(path: string): void {
+    const { supervisor, process } = this;
+    const isAwaited = !this.isBackground && !this.hasBackgroundAncestor && supervisor.isCaptured(process);
+    if (!isAwaited || supervisor.options.isServer || supervisor.options.isStrict || !supervisor.has("program")) return;
+    supervisor.addGap({ kind: "result", name: path });
+    supervisor.abandon();
   }
 
   missed(access: FileAccess): void {

@@ -202,6 +202,36 @@ describe("a command whose result does not depend on what is missing", () => {
   });
 });
 
+describe("tail -F in a container that must end", () => {
+  it("is abandoned when a pipeline waits for the log of a skipped daemon", async () => {
+    const { outcome, skipped } = launch(UNKNOWN, sh("tool --daemon; tail -F /tmp/log | grep -m1 up"), {
+      mustEnd: true,
+    });
+    expect([await outcome(), [...skipped][0]]).toEqual([0, "tool"]);
+  });
+
+  it.each([
+    ["nothing was skipped", "tail -F /tmp/log | grep -m1 up", "running"],
+    ["nothing reads its output", "tool; tail -F /tmp/log", "running"],
+    ["it runs in the background", "tool; tail -F /tmp/log | cat & sleep 5; exit 3", 3],
+    ["it runs in a background subshell", "tool; (tail -F /tmp/log | cat) & sleep 5; exit 3", 3],
+  ])("keeps following when %s", async (_, script, expected) => {
+    expect(await launch(UNKNOWN, sh(script), { mustEnd: true }).outcome()).toBe(expected);
+  });
+});
+
+describe("programs that an official image installs from packages", () => {
+  it.each([
+    ["postgres:17", "gpg --version; locale-gen; unxz dump.xz"],
+    ["mariadb:11", "rsync a b; ss -l; ps"],
+    ["mysql:8", "bzip2 dump; zstdcat dump.zst"],
+    ["mongo:7", "ps; update-ca-certificates"],
+    ["httpd:2.4-alpine", "perl script.pl"],
+  ])("do not fail a script in %s: %s", async (image, script) => {
+    expect(await launch(`docker.io/library/${image}`, sh(`set -e; ${script}`), { mustEnd: true }).outcome()).toBe(0);
+  });
+});
+
 it("ends a TLS handshake with a placeholder at once", async () => {
   const { container } = launch(NGINX, ["sleep", "1000"]);
   expect((await execute(container, ["curl", "-ks", `https://${PEER}`])).code).toBe(35);

@@ -120,6 +120,7 @@ async function follow(
   let current = files.at(-1);
   for (;;) {
     await process.sleep(wait);
+    let hasGrown = false;
     for (const file of files) {
       if (isByName) await renew(process, file);
       if (!file.handle) continue;
@@ -131,9 +132,11 @@ async function follow(
       for (let bytes = await input.read(); bytes; bytes = await input.read()) {
         if (current !== file) await process.stdout.write(title(file.path));
         current = file;
+        hasGrown = true;
         await process.stdout.write(bytes);
       }
     }
+    if (!hasGrown) process.trace?.polledFile(files[0].path);
   }
 }
 
