@@ -18,6 +18,7 @@ import { isNotFound } from "../../server/errors.js";
 import type { CheckContext } from "../check/context.js";
 import { type Finding, formatFinding, NOT_RUN, translateFinding } from "../check/finding.js";
 import { hasRules, inspect } from "../check/inspect.js";
+import { findFailingLivenessProbes } from "../check/liveness.js";
 import { type OptionRule, text, validateCallOptions } from "../options/rules.js";
 import { NAMESPACE_RULES } from "./options.js";
 import { resolveTarget } from "./targets.js";
@@ -180,7 +181,10 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
         throw error;
       });
     const moment = now();
-    const raw = found && hasRules(kind) ? inspect(context, { ref: object, object: found }, tell) : [];
+    const checked = found && hasRules(kind) ? { ref: object, object: found } : undefined;
+    const raw = checked
+      ? [...inspect(context, checked, tell), ...(await findFailingLivenessProbes(context, client, at, checked))]
+      : [];
     const findings = raw.map((finding) => translateFinding(finding, tell));
     const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !raw[i].repeatsReasons);

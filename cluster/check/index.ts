@@ -56,7 +56,7 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   if (namespace) await client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
   const subjects = listSubjects(informers, namespace);
-  const found = await findFailingLivenessProbes(plane, namespace);
+  const found = await findFailingLivenessProbes(checkContext, client, namespace);
   for (const [i, subject] of subjects.entries()) {
     found.push(...inspect(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();

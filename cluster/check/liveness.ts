@@ -3,18 +3,30 @@ import { EVENTS, type Event, PODS, type Pod } from "../../client/api.js";
 import { verbatim } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
-import type { ControlPlane } from "../types.js";
+import type { Client } from "../../client/index.js";
+import type { CheckContext } from "./context.js";
 import type { RawFinding } from "./finding.js";
-import { podSpecField, topWorkloadOf } from "./workloads.js";
+import { podSpecField, podsOf, type Subject, topWorkloadOf } from "./workloads.js";
 
-/** One finding for each workload. This is not a rule, because Events are not cached, and `why` must stay cheap. */
+const hasLivenessProbe = ({ spec }: Pod): boolean => spec.containers.some(({ livenessProbe }) => livenessProbe);
+
+/**
+ * Returns one finding for each workload in the namespace, or only for `subject`. This is not a rule, because Events are
+ * not cached and must be listed.
+ */
 export async function findFailingLivenessProbes(
-  { client, clock, informers }: ControlPlane,
+  { informers, now }: CheckContext,
+  client: Client,
   namespace = "",
+  subject?: Subject,
 ): Promise<RawFinding[]> {
+  const probed = subject && podsOf(informers, subject).filter(hasLivenessProbe);
+  if (probed?.length === 0) return [];
+  const uids = probed && new Set(probed.map(({ metadata }) => metadata.uid));
   const { items } = await client.resource<Event>(EVENTS).list(namespace, { fieldSelector: "reason=Unhealthy" });
   const findings = new Map<string | undefined, RawFinding>();
   for (const { involvedObject: involved, message = "", lastTimestamp, count = 1 } of items) {
+    if (uids && !uids.has(involved.uid)) continue;
     const pod = informers.informer<Pod>(PODS).get(involved.namespace ?? "", involved.name ?? "");
     if (!pod || pod.metadata.uid !== involved.uid || !isPodActive(pod)) continue;
     const container = pod.spec.containers.find(({ name }) => involved.fieldPath === `spec.containers{${name}}`);
@@ -23,8 +35,8 @@ export async function findFailingLivenessProbes(
     const isKilled = count >= failureThreshold;
     // the kubelet does not probe a container that it is stopping
     const pauseSeconds = 2 * periodSeconds + (isKilled ? Number(pod.spec.terminationGracePeriodSeconds ?? 0) : 0);
-    if (clock.now() - (parseTime(lastTimestamp) ?? 0) > pauseSeconds * 1000) continue;
-    const { ref, object } = topWorkloadOf(informers, pod);
+    if (now() - (parseTime(lastTimestamp) ?? 0) > pauseSeconds * 1000) continue;
+    const { ref, object } = subject ?? topWorkloadOf(informers, pod);
     if (findings.get(object.metadata.uid)?.severity === "error") continue;
     findings.set(object.metadata.uid, {
       severity: isKilled ? "error" : "warning",

@@ -38,7 +38,7 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
     );
   const pods = subjects.flatMap((subject) => podsOf(informers, subject));
   if (pods.some((pod) => isYoung(pod) || recentlyRestarted(pod, now).length > 0)) return false;
-  return (await findFailingLivenessProbes(plane, namespace)).length === 0;
+  return (await findFailingLivenessProbes(checkContext, plane.client, namespace)).length === 0;
 }
 
 /** Like `cluster.wait`, it advances a manual clock. The timeout is then measured on that clock. */

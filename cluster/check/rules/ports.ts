@@ -1,6 +1,6 @@
 /** Probes and Services that refer to ports which containers do not declare. */
 import { isSidecar } from "../../../api/kinds/core/pod/visit.js";
-import type { ContainerPort, PodSpec, Service, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
+import type { Container, ContainerPort, PodSpec, Service, ServiceSpec } from "../../../api/kinds/schema/api/core.v1.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
 import { containersWithFields } from "../../../client/helpers/config-references.js";
 import type { Rule } from "../context.js";
@@ -30,29 +30,43 @@ function fixPort(ports: readonly ContainerPort[]): Phrase {
   return choices.length > 0 ? say`${declare}, or ${say`use one of: ${formatList(choices)}`}` : declare;
 }
 
+/** The probes of a container that use an undeclared port. */
+function undeclaredProbes(
+  spec: PodSpec,
+  container: Container,
+): { probe: string; handler: string; port: string | number }[] {
+  const { ports = [] } = container;
+  return (["startupProbe", "readinessProbe", "livenessProbe"] as const).flatMap((probe) =>
+    (["httpGet", "tcpSocket", "grpc"] as const).flatMap((handler) => {
+      const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
+      if (port === undefined || declares(ports, port)) return [];
+      // the kubelet resolves a name only among the container's own ports
+      const isNamed = typeof port === "string";
+      if (!isNamed && (host || ports.length === 0 || declares(declaredPorts(spec), port))) return [];
+      return [{ probe, handler, port }];
+    }),
+  );
+}
+
+/** Probes usually share a port, so each port is reported once. */
 export const checkProbePorts: Rule = (_context, subject) => {
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];
-  const findings: RawFinding[] = [];
-  for (const [container, field] of containersWithFields(spec))
-    for (const probe of ["startupProbe", "readinessProbe", "livenessProbe"] as const)
-      for (const handler of ["httpGet", "tcpSocket", "grpc"] as const) {
-        const { port, host }: { port?: string | number; host?: string } = container[probe]?.[handler] ?? {};
-        const { ports = [], name } = container;
-        if (port === undefined || declares(ports, port)) continue;
-        // the kubelet resolves a name only among the container's own ports
-        const isNamed = typeof port === "string";
-        if (!isNamed && (host || ports.length === 0 || declares(declaredPorts(spec), port))) continue;
-        findings.push({
-          severity: "warning",
-          code: "UndeclaredProbePort",
-          object: subject.ref,
-          field: podSpecField(subject.ref, `${field}.${probe}.${handler}.port`),
-          message: say`the ${probe} of container ${name} uses port ${port}, which the container does not declare`,
-          fix: fixPort(ports),
-        });
-      }
-  return findings;
+  return containersWithFields(spec).flatMap(([container, field]) => {
+    const undeclared = undeclaredProbes(spec, container);
+    return [...new Set(undeclared.map(({ port }) => port))].map((port): RawFinding => {
+      const uses = undeclared.filter((use) => use.port === port);
+      const probes = uses.map(({ probe }) => probe).join("/");
+      return {
+        severity: "warning",
+        code: "UndeclaredProbePort",
+        object: subject.ref,
+        field: podSpecField(subject.ref, `${field}.${uses[0].probe}.${uses[0].handler}.port`),
+        message: say`the ${probes} of container ${container.name} uses port ${port}, which the container does not declare`,
+        fix: fixPort(container.ports ?? []),
+      };
+    });
+  });
 };
 
 export const checkTargetPorts: Rule<Service> = ({ informers }, service) => {

@@ -69,7 +69,7 @@ const isMisspelling = (wanted: string, actual: string): boolean =>
 /** CoreDNS has a record for each endpoint with a host name, whether or not the Service is headless. */
 export const checkGoverningService: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
-  if (!isKind(object, "StatefulSet", ref.kind)) return [];
+  if (!isKind(object, "StatefulSet", ref.kind) || object.spec.replicas === 0) return [];
   const name: string = object.spec.serviceName ?? "";
   const pods = [templateOf(subject), ...podsOf(informers, subject)];
   const selectsPods = (service: Service): boolean => {

@@ -84,6 +84,19 @@ describe("check", () => {
     );
   });
 
+  it("shares a failing liveness probe with why, for the affected workload only", async () => {
+    const cluster = await start();
+    const probed = (command: string) => ({
+      ...script("sleep 9999"),
+      livenessProbe: { exec: { command: [command] }, failureThreshold: 10 },
+    });
+    await cluster.apply([deployment(probed("false")), pod("healthy", probed("true"))]);
+    const findings = await problems(cluster, "within=15s&minUptime=15s");
+    expect(findings).toMatchObject([{ code: "LivenessProbeFails" }]);
+    expect((await cluster.why("deployment/shop")).findings).toEqual(findings);
+    expect((await cluster.why("pod/healthy")).findings).toBeUndefined();
+  });
+
   it("judges a CronJob by its latest Job", async () => {
     const cluster = await start();
     const cronJob = (command: string) =>

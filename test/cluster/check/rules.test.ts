@@ -192,6 +192,7 @@ describe("the rules of check", () => {
       [deployment(), service({ targetPort: "web" }, { selector: { app: "prometheus" } })],
     ],
     ["a workload without replicas", [deployment({}, {}, 0), service(), budget({ minAvailable: 1 })]],
+    ["a StatefulSet with neither replicas nor a Service", [{ ...deployment({}, {}, 0), kind: "StatefulSet" }]],
     ["a claim that waits for its first consumer", [claim()]],
     [
       "a completed pod and a Job that takes a while",
@@ -209,6 +210,14 @@ describe("the rules of check", () => {
       budget({ maxUnavailable: 1 }, "b"),
     ]);
     expect((await problems(cluster)).map(({ field }) => field)).toEqual(["spec.selector", "spec.selector"]);
+  });
+
+  it("report an undeclared port once, however many probes use it", async () => {
+    const probe = { tcpSocket: { port: 81 } };
+    const cluster = await forkWith([deployment({ ports, readinessProbe: probe, livenessProbe: probe })]);
+    expect(await problems(cluster)).toMatchObject([
+      { code: "UndeclaredProbePort", message: expect.stringContaining("readinessProbe/livenessProbe") },
+    ]);
   });
 
   it("do not blame a budget for a stuck rollout", async () => {
