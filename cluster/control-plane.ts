@@ -248,6 +248,8 @@ export function createControlPlane(
         programs: options.programs,
         strict: options.strict,
         containerMode: options.containers,
+        isSecretUnknown: (namespace, name) =>
+          options.placeholderSecrets === true && skipHistory.isSecretUnknown(namespace, name),
         onSkip(pod, container, skip) {
           // in strict mode, the command fails instead
           if (!options.strict || skip.source === "opaque") skipHistory.record(pod, container, skip);

@@ -135,6 +135,8 @@ export interface ContainerConfig {
   readonly mounts: readonly Mount[];
   /** Whether a skipped program of another container could have written to the volume at this mount path. */
   isForeign?(mountPath: string): boolean;
+  /** Whether the volume at this mount path has a Secret whose real contents would come from a skipped program. */
+  hasUnknownSecret?(mountPath: string): boolean;
   /** A placeholder runs instead of its command. One that is `resumed` has already written its log. */
   readonly placeholder?: "new" | "resumed" | undefined;
   /**

@@ -72,7 +72,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     },
     start(ctx) {
       const network = createNetwork(options.clusterIPs);
-      const { behaviour, containerMode, onSkip } = options;
+      const { behaviour, containerMode, onSkip, isSecretUnknown } = options;
       const { release = NEWEST, leaseRenewMs = 10_000, reach } = options;
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
@@ -86,7 +86,7 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
         shortestStopMs: options.shortestStopMs ?? 0,
         isRemote: reach !== undefined,
         terminations: options.terminations,
-        ...(options.inside ? { inside: { containerMode, onSkip, ...options.inside } } : {}),
+        ...(options.inside ? { inside: { containerMode, onSkip, isSecretUnknown, ...options.inside } } : {}),
       });
       inside = pods.runner;
       return {

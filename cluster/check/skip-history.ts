@@ -5,12 +5,13 @@
  */
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { type ApiObject, NAMESPACES, PODS, type Pod } from "../../client/api.js";
+import { type ApiObject, NAMESPACES, PODS, type Pod, SECRETS } from "../../client/api.js";
 import { isSameObject, type NamedObject } from "../../client/component/journal.js";
 import type { Controller, Logger } from "../../client/component/types.js";
 import { CHANGES_ONLY, type Informers } from "../../client/index.js";
 import { stoppable } from "../../client/workqueue/work-queue.js";
 import type { SecretCreators } from "../../controllers/placeholder-secrets/index.js";
+import { lacksRealData } from "../../controllers/placeholder-secrets/plan.js";
 import type { Skip } from "../../kubelet/logs/skipped.js";
 import { isPodFolder } from "../../kubelet/programs/folders.js";
 import type { Authorizer } from "../../server/auth/authorizer.js";
@@ -84,6 +85,12 @@ export class SkipHistory implements SecretCreators, Controller {
 
   hasSecretCreator(namespace: string): boolean {
     return this.of(namespace).secretCreators.length > 0;
+  }
+
+  /** Whether a skipped program might have supplied the Secret's real data. */
+  isSecretUnknown(namespace: string, name: string): boolean {
+    const secret = this.deps.informers.informer(SECRETS).get(namespace, name);
+    return secret !== undefined && lacksRealData(secret) && this.hasSecretCreator(namespace);
   }
 
   onSecretCreator(listener: (namespace: string) => void): () => void {

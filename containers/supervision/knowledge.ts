@@ -31,7 +31,7 @@ export class ContainerKnowledge {
 
   constructor(
     private readonly image: Image,
-    private readonly config: Pick<ContainerConfig, "uid" | "mounts" | "isForeign">,
+    private readonly config: Pick<ContainerConfig, "uid" | "mounts" | "isForeign" | "hasUnknownSecret">,
   ) {}
 
   get isUnknownImage(): boolean {
@@ -48,13 +48,14 @@ export class ContainerKnowledge {
     if (this.changed.size < MAX_CHANGED) this.changed.add(path);
   }
 
-  /** Whether the path is in a volume such as a ConfigMap, whose contents are always known. */
+  /** Whether the path is in a volume such as a ConfigMap, and its contents are known. */
   isFromApi({ mount }: FileAccess): boolean {
-    return mount?.source.kind === "files";
+    return mount?.source.kind === "files" && !this.isForeign({ mount });
   }
 
   /** Whether the path is in a volume that a skipped program of another container could have written. */
   isForeign({ mount }: Pick<FileAccess, "mount">): boolean {
+    if (mount?.source.kind === "files") return this.config.hasUnknownSecret?.(mount.path) === true;
     return mount?.source.kind === "folder" && this.config.isForeign?.(mount.path) === true;
   }
 

@@ -1,6 +1,11 @@
+import type { Pod } from "../../client/api.js";
+import { configReferences } from "../../client/helpers/config-references.js";
 import { isOfCommand, type SkippedCommands } from "../logs/skipped.js";
 import type { ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import { normalizePath } from "./launch-config/folders.js";
+
+const volumeAt = (container: ContainerRuntime, path: string): string | undefined =>
+  container.spec.volumeMounts?.find(({ mountPath }) => normalizePath(mountPath) === path)?.name;
 
 /**
  * Whether a container whose command was skipped can write to the volume at this mount path. The real command could have
@@ -12,7 +17,7 @@ export function isForeignVolume(
   path: string,
   skipped: Pick<SkippedCommands, "list">,
 ): boolean {
-  const volume = container.spec.volumeMounts?.find(({ mountPath }) => normalizePath(mountPath) === path)?.name;
+  const volume = volumeAt(container, path);
   return containers.some((other) => {
     if (other === container || !other.spec.volumeMounts?.some(({ name, readOnly }) => name === volume && !readOnly))
       return false;
@@ -20,4 +25,13 @@ export function isForeignVolume(
     other.hasSkipped ??= skipped.list(uid, other.spec.name).some(isOfCommand);
     return other.hasSkipped || other.program?.runsCommand === false;
   });
+}
+
+/** The names of the Secrets in the volume at a mount path. */
+export function secretsMountedAt({ spec }: Pod, container: ContainerRuntime, path: string): string[] {
+  const mounted = volumeAt(container, path);
+  if (mounted === undefined) return [];
+  return configReferences(spec).flatMap(({ kind, name, volume }) =>
+    kind === "Secret" && volume === mounted ? [name] : [],
+  );
 }

@@ -20,6 +20,7 @@ export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launch
   /** A placeholder has taken over from the program. */
   abandoned(runtime: PodRuntime, c: ContainerRuntime): void;
   record(runtime: PodRuntime, c: ContainerRuntime, skip: Skip): void;
+  hasUnknownSecret(runtime: PodRuntime, c: ContainerRuntime, mountPath: string): boolean;
 }
 
 interface ProgramStart {
@@ -164,6 +165,7 @@ export class ContainerProgram {
         mustEnd,
         placeholder: this.isReleased ? "resumed" : this.placeholder?.source === "opaque" ? "new" : undefined,
         isForeign: (mountPath) => isForeignVolume(runtime, c, mountPath, host.logs.skipped),
+        hasUnknownSecret: (mountPath) => host.hasUnknownSecret(runtime, c, mountPath),
         skipped: this.onSkipped("command"),
         abandoned: () => {
           if (!this.runsCommand) return;

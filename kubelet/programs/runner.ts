@@ -20,6 +20,7 @@ import {
 } from "../runtime-manager/runtime.js";
 import { classifyContainer, hasMountBelowReadOnly, runsToCompletion } from "./classify.js";
 import { createContainerAccess, createLazyStarter } from "./container-access.js";
+import { secretsMountedAt } from "./foreign-volumes.js";
 import { runHook } from "./hooks.js";
 import { PodWork, waitAtMost } from "./pod-work.js";
 import { findPortConflicts } from "./port-conflicts.js";
@@ -97,6 +98,12 @@ function createProgramHost(options: RunnerOptions, onChange: RunnerOptions["onCh
       if (isOfCommand(skip)) c.hasSkipped = true;
       logs.skipped.add(runtime.uid, c.spec.name, skip);
       options.onSkip?.(helper.podOf(runtime), c.spec.name, skip);
+    },
+    hasUnknownSecret(runtime, c, mountPath) {
+      const pod = helper.podOf(runtime);
+      return secretsMountedAt(pod, c, mountPath).some((name) =>
+        options.isSecretUnknown?.(pod.metadata.namespace ?? "", name),
+      );
     },
     abandoned(runtime, c) {
       const { ignoresSigterm: _, ports: __, ...prediction } = c.prediction ?? {};

@@ -79,6 +79,8 @@ export type ContainerMode = (typeof CONTAINER_MODES)[number];
 export interface SimulationOptions {
   /** `simulated` by default. A pod's annotation overrides it. */
   readonly containerMode?: ContainerMode | undefined;
+  /** Whether a Secret lacks the data that a skipped program would have stored in it. */
+  readonly isSecretUnknown?: ((namespace: string, name: string) => boolean) | undefined;
   /** Called when something in a container is not really run. */
   readonly onSkip?: ((pod: Pod, container: string, skip: Skip) => void) | undefined;
 }

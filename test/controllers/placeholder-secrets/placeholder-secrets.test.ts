@@ -3,7 +3,17 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Cluster } from "../../../cluster/index.js";
-import { job, manifest, pod, problems, script, secretVariable, start } from "../../cluster/check/support.js";
+import {
+  check,
+  job,
+  type Manifest,
+  manifest,
+  pod,
+  problems,
+  script,
+  secretVariable,
+  start,
+} from "../../cluster/check/support.js";
 
 const RBAC = "rbac.authorization.k8s.io/v1";
 const APP = pod("app", secretVariable("token", "password"));
@@ -124,5 +134,37 @@ describe("placeholder Secrets", () => {
     expect(readdirSync(join(state, "logs"))).not.toContain(uid);
     await cluster.apply([namespace, APP], { namespace: "shop" });
     expect(await secretKeys(cluster, "shop")).toEqual({});
+  });
+});
+
+describe("a missing file in a Secret volume", () => {
+  const EMPTY = manifest("v1", "Secret", "tls");
+  const FILLED = manifest("v1", "Secret", "tls", { stringData: { "tls.crt": "x" } });
+  const READER = job(
+    "reader",
+    { ...script("cat /tls/ca.crt"), volumeMounts: [{ name: "tls", mountPath: "/tls" }] },
+    { volumes: [{ name: "tls", secret: { secretName: "tls" } }] },
+  );
+
+  it.each<[string, { secrets: Manifest[]; verb?: string; placeholderSecrets?: boolean; code: string }]>([
+    ["is reported as unknown in a placeholder", { secrets: [], code: "NotRun" }],
+    ["is reported as unknown in an empty Secret", { secrets: [EMPTY], code: "NotRun" }],
+    ["fails the Job if the Secret has other keys", { secrets: [FILLED], code: "Failed" }],
+    [
+      "fails the Job if no skipped program could create Secrets",
+      {
+        secrets: [EMPTY],
+        verb: "get",
+        code: "Failed",
+      },
+    ],
+    ["fails the Job without the option", { secrets: [EMPTY], placeholderSecrets: false, code: "Failed" }],
+  ])("%s", async (_, { secrets, verb, placeholderSecrets = true, code }) => {
+    const cluster = await start({ placeholderSecrets });
+    await runHook(cluster, { verb });
+    await cluster.apply([...secrets, READER]);
+    const { findings } = await check(cluster);
+    const codes = findings.filter(({ object }) => object.name === "reader").map((finding) => finding.code);
+    expect([...new Set(codes)]).toEqual([code]);
   });
 });
