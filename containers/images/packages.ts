@@ -98,6 +98,7 @@ export const installer: Program = async (process) => {
   try {
     if (/^(?:add|install)$/.test(command)) {
       if (!process.files.may("/usr/bin", "write")) throw new SystemError("EACCES");
+      process.trace?.installedPackages();
       const others = wanted.filter((name) => !install(process, name));
       if (others.length > 0) return await skipped(process, `installing ${others.join(", ")}`);
     } else if (!/^(?:update|upgrade|clean|autoremove)$/.test(command)) return await skipped(process);

@@ -72,7 +72,7 @@ pg_basebackup pg_checksums pg_combinebackup pg_config pg_controldata pg_createcl
 pg_dumpall pg_lsclusters pg_receivewal pg_receivexlog pg_recvlogical pg_resetwal pg_resetxlog pg_restore pg_rewind pg_test_fsync pg_test_timing pg_upgrade \
 pg_verifybackup pg_waldump pg_walsummary pg_xlogdump pgbench postmaster reindexdb su-exec vacuumdb vacuumlo`,
   "library/redis": "gosu redis-benchmark redis-check-aof redis-check-rdb redis-sentinel su-exec",
-  "library/ubuntu": "",
+  "library/ubuntu": PROCPS,
   "nginx-slim": NGINX,
   "nginxinc/nginx-unprivileged": NGINX,
 };

@@ -4,7 +4,7 @@ import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
-import { INCOMPLETE, mayExist, PATH } from "../kernel/find.js";
+import { INCOMPLETE, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
 
 /** Images ship nothing directly in these folders. */
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
@@ -15,6 +15,8 @@ const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 /** mockube's kernel has only the most used of these files. */
 const KERNEL_FILE = /^\/(?:sys|proc)\/\D/;
+/** Programs of built-in images that can install any other program. */
+const INSTALLER = /^(?:cpan|dnf|dpkg|microdnf|python3?|rpm|yum)$/;
 const MAX_CHANGED = 1000;
 
 /**
@@ -27,6 +29,9 @@ export const isInternetHost = (name: string): boolean =>
 export class ContainerKnowledge {
   /** The user's program stands for the image from now on, so a file that it has not written is missing. */
   hasOwnProgram = false;
+  /** apt or apk has installed packages. mockube knows their main programs, but not the others or their dependencies. */
+  hasInstalledPackages = false;
+  private hasSkippedInstaller = false;
   private readonly changed = new Set<string>();
 
   constructor(
@@ -46,6 +51,10 @@ export class ContainerKnowledge {
   /** The container has written or removed a file, so what the image has there no longer matters. */
   noteChange(path: string): void {
     if (this.changed.size < MAX_CHANGED) this.changed.add(path);
+  }
+
+  noteSkippedProgram(name: string): void {
+    this.hasSkippedInstaller ||= INSTALLER.test(posix.basename(name));
   }
 
   /** Whether the path is in a volume such as a ConfigMap, and its contents are known. */
@@ -83,7 +92,10 @@ export class ContainerKnowledge {
     // the runtime adds it to containers with GPUs, and to no others
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
     const folders = (env.get("PATH") ?? PATH).split(":");
-    const isInImage = mayExist(files, name) || !(isComplete || hasUnsimulated || layer.entries.usr);
+    const isInImage =
+      mayExist(files, name) ||
+      this.mayHaveInstalled(files, name) ||
+      !(isComplete || hasUnsimulated || layer.entries.usr);
     if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.mountOf(folder)));
     // it is a script, and its interpreter is missing
     if (files.kind(name)) return isInImage;
@@ -92,6 +104,11 @@ export class ContainerKnowledge {
     // the real image can have mockube's programs in other folders
     const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
     return hasSkipped || isInImage || isElsewhere || this.isUndescribed(name);
+  }
+
+  private mayHaveInstalled(files: ProcessFiles, name: string): boolean {
+    // the programs in PACKAGE_FOLDER belong to known packages, which were not among those installed
+    return this.hasSkippedInstaller || (this.hasInstalledPackages && !files.kind(`${PACKAGE_FOLDER}/${name}`));
   }
 
   private isUndescribed(path: string): boolean {

@@ -93,6 +93,7 @@ export class Supervisor {
     if (gap.kind === "content") this.hasUnknownData ||= isNeeded;
     if (gap.kind !== "program") return;
     this.counts.skippedPrograms++;
+    this.options.knowledge.noteSkippedProgram(gap.name);
     if (isNeeded || this.options.stopsAtProgram || this.counts.skippedPrograms >= MAX_SKIPPED_PROGRAMS) this.abandon();
   }
 

@@ -66,6 +66,10 @@ export class ProcessTrace implements FileObserver {
     else this.response ??= { kind: "result", name: path };
   }
 
+  installedPackages(): void {
+    this.knowledge.hasInstalledPackages = true;
+  }
+
   readUser(): void {
     if (this.knowledge.isUnknownUser) this.response = { kind: "result", name: "the image's user" };
   }

@@ -220,15 +220,23 @@ describe("tail -F in a container that must end", () => {
   });
 });
 
-describe("programs that an official image installs from packages", () => {
+describe("programs that come from packages", () => {
   it.each([
     ["postgres:17", "gpg --version; locale-gen; unxz dump.xz"],
     ["mariadb:11", "rsync a b; ss -l; ps"],
     ["mysql:8", "bzip2 dump; zstdcat dump.zst"],
     ["mongo:7", "ps; update-ca-certificates"],
     ["httpd:2.4-alpine", "perl script.pl"],
+    ["ubuntu", "vmstat"],
+    ["debian", "apt-get install -y ca-certificates; update-ca-certificates"],
+    ["alpine", "apk add bind-tools; nsupdate zone"],
+    ["mysql:8", "microdnf install -y jq; jq --version"],
   ])("do not fail a script in %s: %s", async (image, script) => {
     expect(await launch(`docker.io/library/${image}`, sh(`set -e; ${script}`), { mustEnd: true }).outcome()).toBe(0);
+  });
+
+  it("are not found if their package is known and was not installed", async () => {
+    expect(await launch("docker.io/library/alpine", sh("apk add curl; jq ."), { mustEnd: true }).outcome()).toBe(127);
   });
 });
 
