@@ -91,7 +91,7 @@ export class HostNames {
     try {
       return this.entry(folder, name);
     } catch {
-      // reported when the file is used
+      // the error is reported when the file is used
       return undefined;
     }
   }

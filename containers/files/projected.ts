@@ -30,7 +30,7 @@ function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): bool
   );
 }
 
-/** `..2026_01_02_03_04_05.1234567890` */
+/** Names the timestamped folder, such as `..2026_01_02_03_04_05.1234567890`. */
 function folderName(now: number, version: number): string {
   const time = new Date(now).toISOString().slice(0, 19).replace(/[-T:]/g, "_");
   return `..${time}.${(Math.imul(version, 0x9e3779b1) ^ (now % 1000)) >>> 0}`;

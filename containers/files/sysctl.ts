@@ -44,7 +44,7 @@ interface KernelSettings {
   readonly hostname: string;
   /** The container's own values. */
   readonly settings?: Map<string, string>;
-  /** Whether the container is privileged: only then may it change them. */
+  /** Only a privileged container may change sysctls. */
   readonly isPrivileged?: boolean;
 }
 

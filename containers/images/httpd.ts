@@ -47,7 +47,7 @@ function pageOf(status: number, location = ""): WebResponse {
   };
 }
 
-/** `Thu Jan 01 00:00:00.000000 2026` */
+/** Formats a time as `Thu Jan 01 00:00:00.000000 2026`. */
 function logTime(ms: number): string {
   const [day, date, month, year] = new Date(ms).toUTCString().split(/,? /);
   return `${day} ${month} ${date} ${new Date(ms).toISOString().slice(11, 23)}000 ${year}`;
@@ -200,7 +200,7 @@ function image(tag: string): Image {
   };
 }
 
-/** The image of Kubernetes' tests has the same content. */
+/** Kubernetes' e2e test image of httpd has the same contents. */
 export const HTTPD: ImageCatalogue = {
   "library/httpd": image,
   "e2e-test-images/httpd": (tag) => image(`${tag}-alpine`),

@@ -8,7 +8,7 @@ const SPECIAL = [
   [0o1000, "t", "T"],
 ] as const;
 
-/** `drwxr-xr-x` */
+/** Formats a mode, such as `drwxr-xr-x`. */
 export function modeText({ kind, mode, pipe, isDevice }: Pick<Stat, "kind" | "mode" | "pipe" | "isDevice">): string {
   const text = SPECIAL.map(([bit, withX, without], i) => {
     const bits = mode >> (6 - 3 * i);

@@ -103,6 +103,10 @@ const UNKNOWN_RESULTS: [image: string, command: string[], missing: string][] = [
   ["docker.io/library/postgres:17", sh(`psql -h ${PEER} -c 'select * from orders'`), "psql"],
 ];
 
+const UNKNOWN_CASES = UNKNOWN_RESULTS.map(
+  ([image, command, missing]) => [`"${command.join(" ")}" in ${image}`, image, command, missing] as const,
+);
+
 const REAL_RESULTS: [image: string, script: string, outcome: number | "running"][] = [
   [NGINX, "ngnix", 127],
   [NGINX, "openssl version; ngnix", 127],
@@ -129,12 +133,12 @@ const REAL_RESULTS: [image: string, script: string, outcome: number | "running"]
 ];
 
 describe("a command whose result is unknown", () => {
-  it.each(UNKNOWN_RESULTS)("succeeds in an init container, and is reported: %s %j", async (image, command, missing) => {
+  it.each(UNKNOWN_CASES)("succeeds in an init container, and is reported: %s", async (_, image, command, missing) => {
     const { outcome, skipped } = launch(image, command, { mustEnd: true });
     expect([await outcome(), [...skipped][0]]).toEqual([0, missing]);
   });
 
-  it.each(UNKNOWN_RESULTS)("leaves a server running and answering: %s %j", async (image, command) => {
+  it.each(UNKNOWN_CASES)("leaves a server running and answering: %s", async (_, image, command) => {
     const { outcome, get } = launch(image, command, { isRoutine: true });
     expect(await outcome()).toBe("running");
     expect((await get("/", 9000)).body).toContain("mockube simulates this container");
@@ -147,7 +151,7 @@ describe("a command whose result is unknown", () => {
     expect(await container.exited).toBe(0);
   });
 
-  it.each(UNKNOWN_RESULTS)("passes as a probe, and is reported: %s %j", async (image, command, missing) => {
+  it.each(UNKNOWN_CASES)("passes as a probe, and is reported: %s", async (_, image, command, missing) => {
     const { outcome, container, skipped } = launch(image, ["sleep", "1000"]);
     const probe = container.exec(command, {}, undefined, (name) => skipped.add(name));
     expect([await outcome(probe), [...skipped][0]]).toEqual([0, missing]);

@@ -36,7 +36,7 @@ const formValue = ({ query, body, headers }: WebRequest, name: string): string =
 
 const readInt = (text: string): number | undefined => (/^[-+]?\d+$/.test(text) ? Number(text) : undefined);
 
-/** `2026-01-02 03:04:05.678 +0000 UTC m=+1.234` */
+/** Formats the time as Go does: `2026-01-02 03:04:05.678 +0000 UTC m=+1.234`. */
 function nowText(process: Process, since: number): string {
   const at = new Date(process.now()).toISOString();
   const fraction = at.slice(19, 23).replace(/\.?0+$/, "");

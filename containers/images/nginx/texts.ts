@@ -40,7 +40,7 @@ export function pageOf(status: number, server: string): string {
   return [...lines, `<hr><center>${server}</center>`, "</body>", "</html>", ""].join("\r\n");
 }
 
-/** `2026/01/02 03:04:05` */
+/** Formats a time as `2026/01/02 03:04:05`. */
 export const logTime = (ms: number): string =>
   new Date(ms).toISOString().slice(0, 19).replaceAll("-", "/").replace("T", " ");
 

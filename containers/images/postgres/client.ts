@@ -168,7 +168,7 @@ class Psql {
     for await (const { sql, command, lines } of inputs) {
       if (/^(?:\\q|\\quit|exit|quit)$/.test(command ?? "")) return 0;
       const prefix = file ? `psql:${file}:${lines[1]}: ` : "";
-      // a statement before a command other than \g would wait for its semicolon
+      // only \g sends an unterminated statement; with other commands, psql keeps waiting for the semicolon
       const isSent = sql !== "" && (command === undefined || command === "\\g");
       let code = 0;
       if (isSent) code = await this.query(command ? sql : `${sql};`, prefix);

@@ -126,7 +126,7 @@ export class RedisConfig {
     }
   }
 
-  /** `--maxmemory 2mb --save 60 1` */
+  /** Applies command-line options such as `--maxmemory 2mb --save 60 1`. */
   readOptions(files: ProcessFiles, args: readonly string[]): void {
     const starts = args.flatMap((word, i) => (word.startsWith("--") ? [i] : []));
     for (const [i, start] of starts.entries()) {

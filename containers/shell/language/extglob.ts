@@ -117,7 +117,7 @@ export const patternIn = ({ extras }: Shell, text: string, isTest = false): Glob
 
 export const isGrouped = ({ extras }: Shell, text: string): boolean => extras.has("extglob") && hasGroup(text);
 
-/** For `case` and `[[ ]]`, which `shopt -s nocasematch` changes. */
+/** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */
 export function isLike(shell: Shell, pattern: string, text: string, isTest = false): boolean {
   if (!shell.extras.has("nocasematch")) return matches(patternIn(shell, pattern, isTest), text);
   return matches(patternIn(shell, pattern.toLowerCase(), isTest), text.toLowerCase());

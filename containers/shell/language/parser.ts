@@ -339,7 +339,7 @@ export class ShellParser extends ShellLexer {
     return this.isBash ? braces(word) : [word];
   }
 
-  /** `name=value`, `name+=value`, `name[index]=value`, `name=(…)` */
+  /** Parses `name=value`, `name+=value`, `name[index]=value` or `name=(…)`. */
   private assignment(word: ShellWord): Assignment | undefined {
     const [first, ...rest] = word.parts;
     if (first?.kind !== "text" || first.isQuoted) return undefined;

@@ -371,7 +371,7 @@ export abstract class ShellScanner {
     }
   }
 
-  /** `from:length}` */
+  /** Parses the `offset:length}` of a substring expansion. */
   private slice(): [ShellWord, ShellWord | undefined] {
     const parts = [new PartCollector(true)];
     let open = 0;

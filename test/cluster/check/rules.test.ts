@@ -233,22 +233,58 @@ describe("the data directory rule", () => {
     data: { PGDATA: "/pg/data", "mongod.conf": "storage:\n  # dbPath: /old\n  dbPath: /mongo\n" },
   });
 
-  it.each<[string, string, object, string | undefined]>([
-    ["postgres:16", "/var/lib/postgresql", {}, "/var/lib/postgresql/data"],
-    ["postgres:16", "/var/lib/postgresql/data/", {}, undefined],
-    ["postgres:16", "/var/lib/postgresql", pgdata("/var/lib/postgresql/pgdata"), undefined],
-    ["postgres:16", "/var/lib/postgresql/data", pgdata("/pg"), "/pg"],
-    ["postgres:16", "/pg", pgdata("$(ROOT)/data"), undefined],
-    ["postgres:16", "/pg", { envFrom: [{ configMapRef: { name: "settings" } }] }, undefined],
-    ["postgres:16", "/backup", { command: ["sh", "-c", "pg_dump -U postgres shop"] }, undefined],
-    ["postgres:18", "/var/lib/postgresql", {}, undefined],
-    ["postgres", "/var/lib/postgresql/data", {}, "/var/lib/postgresql"],
-    ["mirror.example.com/library/mysql:8", "/data", {}, "/var/lib/mysql"],
-    ["mariadb:11", "/data", { args: ["--datadir=/data/db"] }, undefined],
-    ["mongo:7", "/mongo", {}, undefined],
-    ["redis:7", "/var/lib/redis", { command: ["sh", "-c", "exec redis-server"] }, "/data"],
-    ["example.com/postgres:16", "/data", {}, undefined],
-  ])("for %s with its claim at %s and %j, suggests %s", async (image, mountPath, rest, suggested) => {
+  it.each<[string, string, string, object, string | undefined]>([
+    [
+      "warns if the image's VOLUME covers the claim",
+      "postgres:16",
+      "/var/lib/postgresql",
+      {},
+      "/var/lib/postgresql/data",
+    ],
+    ["accepts a mount path with a trailing slash", "postgres:16", "/var/lib/postgresql/data/", {}, undefined],
+    [
+      "accepts a PGDATA inside the claim",
+      "postgres:16",
+      "/var/lib/postgresql",
+      pgdata("/var/lib/postgresql/pgdata"),
+      undefined,
+    ],
+    ["warns if PGDATA is outside the claim", "postgres:16", "/var/lib/postgresql/data", pgdata("/pg"), "/pg"],
+    ["accepts a PGDATA that it cannot expand", "postgres:16", "/pg", pgdata("$(ROOT)/data"), undefined],
+    [
+      "reads PGDATA from a ConfigMap",
+      "postgres:16",
+      "/pg",
+      { envFrom: [{ configMapRef: { name: "settings" } }] },
+      undefined,
+    ],
+    [
+      "ignores a container that runs only a client",
+      "postgres:16",
+      "/backup",
+      { command: ["sh", "-c", "pg_dump -U postgres shop"] },
+      undefined,
+    ],
+    ["accepts the layout of PostgreSQL 18", "postgres:18", "/var/lib/postgresql", {}, undefined],
+    [
+      "warns if the latest PostgreSQL uses the old mount path",
+      "postgres",
+      "/var/lib/postgresql/data",
+      {},
+      "/var/lib/postgresql",
+    ],
+    ["recognizes an image on a mirror", "mirror.example.com/library/mysql:8", "/data", {}, "/var/lib/mysql"],
+    ["honours --datadir", "mariadb:11", "/data", { args: ["--datadir=/data/db"] }, undefined],
+    ["reads dbPath from MongoDB's configuration file", "mongo:7", "/mongo", {}, undefined],
+    [
+      "recognizes a server that a shell starts",
+      "redis:7",
+      "/var/lib/redis",
+      { command: ["sh", "-c", "exec redis-server"] },
+      "/data",
+    ],
+    ["ignores an unofficial image", "example.com/postgres:16", "/data", {}, undefined],
+  ])("%s", async (_, image, mountPath, rest, suggested) => {
     const container = { image, volumeMounts: [{ name: "data", mountPath }], ...rest };
     const spec = {
       volumes: [{ name: "settings", configMap: { name: "settings" } }],

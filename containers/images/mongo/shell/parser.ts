@@ -152,7 +152,7 @@ class MongoshParser {
     return left;
   }
 
-  /** `x => x.name` and `(x, i) => { return x; }` */
+  /** Parses an arrow function. */
   private arrow(): ScriptNode | undefined {
     const end = this.is("(")
       ? this.tokens.findIndex(({ kind, text }, i) => i >= this.at && kind === "sign" && text === ")")

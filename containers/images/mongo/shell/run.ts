@@ -14,7 +14,7 @@ import {
   valueToString,
 } from "./values.js";
 
-/** `return` inside a function. */
+/** The result of a `return` statement. */
 interface ReturnedValue {
   readonly value: ScriptValue;
 }

@@ -166,7 +166,7 @@ export class ExpressionParser {
     return { kind: "binary", operator: this.advance().text, left, right: this.piped(this.concatenation()) };
   }
 
-  /** `COMMAND | getline` */
+  /** Parses `COMMAND | getline`. */
   private piped(command: AwkExpression): AwkExpression {
     let result = command;
     while (this.isAt("|") && this.follows(/[ \t]*getline\b/y)) {

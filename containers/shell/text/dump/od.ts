@@ -47,7 +47,7 @@ function readTypes(text: string): OdFormat[] {
   });
 }
 
-/** `0x10`, `010`, `2k` */
+/** Parses an offset such as `0x10`, `010` or `2k`. */
 const offsetOf = (text: string): number =>
   /^0[0-7]+$/.test(text) ? Number.parseInt(text, 8) : text.startsWith("0x") ? Number(text) : count(text);
 

@@ -428,7 +428,7 @@ export class JqEvaluator {
 }
 
 const NULL: LocatedValue = { value: null };
-/** The scope of functions that see no names. */
+/** The empty scope. */
 const NOTHING: JqScope = { name: "", value: null, next: undefined };
 
 /** The value alone, when no path is needed. */

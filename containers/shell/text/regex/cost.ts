@@ -50,7 +50,9 @@ function countMatchAttempts(node: RegexNode, length: number): number {
 
 const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 
-/** The number of unlimited repetitions in a row: they share the text, so not every combination is possible. */
+/**
+ * Counts consecutive unbounded repetitions. They divide the text between them, which limits the combinations to try.
+ */
 const chained = (node: RegexNode): number => {
   if (node.kind === "group") return chained(node.node);
   if (node.kind === "all") return node.nodes.reduce((sum, child) => sum + chained(child), 0);
