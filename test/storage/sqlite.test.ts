@@ -17,6 +17,7 @@ afterEach(() => rmSync(folder, { recursive: true, force: true }));
 describe("toStorageError", () => {
   it.each([
     ["SQLITE_BUSY_RECOVERY", "locked"],
+    ["SQLITE_LOCKED_SHAREDCACHE", "locked"],
     ["SQLITE_NOTADB", "not-ours"],
     ["SQLITE_CORRUPT_INDEX", "corrupt"],
     ["SQLITE_READONLY_DBMOVED", "unwritable"],

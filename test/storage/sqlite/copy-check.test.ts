@@ -3,6 +3,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
 import { type Database, driver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
+import { readSeal } from "../../../storage/sqlite/seal.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, scratch } from "../helpers.js";
 import { openFolding } from "./folding.js";
@@ -111,6 +112,14 @@ describe("a database file copied from a running store without its WAL", () => {
       ),
     ]);
     await put(copy, "/c");
+    await copy.close();
+    expect(open(folder.path("copy.db")).notices).toEqual([]);
+  });
+
+  it("warns only once, even if it is closed without a write", async () => {
+    await put(open(folder.path("a.db")).store, "/a", LARGE);
+    const { store: copy, notices } = open(alone("copy.db"));
+    expect(notices).toHaveLength(1);
     await copy.close();
     expect(open(folder.path("copy.db")).notices).toEqual([]);
   });
@@ -253,5 +262,56 @@ describe("a database of an earlier release, without a seal", () => {
     await store.close();
     copyFileSync(other, left);
     expect(() => open(left)).toThrow(/store\.db is damaged: /);
+  });
+});
+
+describe("a WAL checkpoint", () => {
+  /** A driver that calls `onCheckpoint` before each checkpoint. */
+  const intercepting = (onCheckpoint: (db: Database) => void): SqliteDriver => ({
+    ...driver(),
+    open(name) {
+      const db = driver().open(name);
+      const { pragma } = db;
+      db.pragma = (source, ...options) => {
+        if (source.startsWith("wal_checkpoint")) onCheckpoint(db);
+        return pragma.call(db, source, ...options);
+      };
+      return db;
+    },
+  });
+  const failingCheckpoints = () =>
+    intercepting(() => {
+      throw new Error("database or disk is full");
+    });
+
+  it("skips fsync only while the WAL holds nothing but the seal", async () => {
+    const file = await closedCopy(folder.path("a.db"), "/a");
+    const levels: unknown[] = [];
+    const { store } = open(
+      file,
+      intercepting((db) => levels.push(db.pragma("synchronous", { simple: true }))),
+    );
+    await put(store, "/b", LARGE);
+    expect(levels).toEqual([0, 1]);
+  });
+
+  it("leaves a valid seal if it fails", async () => {
+    const file = await closedCopy(folder.path("a.db"), "/a");
+    const { store } = open(file, failingCheckpoints());
+    await put(store, "/b");
+    await store.close();
+    const db = driver().open(file);
+    const seal = readSeal(db);
+    db.close();
+    expect(seal).toMatchObject({ isWhole: true });
+  });
+
+  it("can fail without losing acknowledged writes in a later crash", async () => {
+    const file = await closedCopy(folder.path("a.db"), "/a");
+    const { store } = open(file, failingCheckpoints());
+    await put(store, "/b");
+    await put(store, "/c");
+    const { store: recovered, notices } = open(killed(file, "killed"));
+    expect([stateOf(recovered), notices]).toEqual([["/a=v@2", "/b=v@3", "/c=v@4"], []]);
   });
 });

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { openStore, StorageError, type Store } from "../../../storage/index.js";
 import { type Database, driver } from "../../../storage/sqlite/driver.js";
 import { openDatabase } from "../../../storage/sqlite/open.js";
@@ -323,6 +323,21 @@ describe("opening a SQLite store", () => {
     expect(db.pragma("synchronous", { simple: true })).toBe(synchronous);
     close();
   });
+  it("keeps fsync on after a checkpoint", () => {
+    const { db, wal, close } = openDatabase(folder.path("fsync.db"), schema, { fsync: true });
+    onTestFinished(close);
+    wal?.beforeWrite();
+    expect(db.pragma("synchronous", { simple: true })).toBe(2);
+  });
+
+  it("stops reading ahead at the end of the file", async () => {
+    const file = folder.path("a.db");
+    await filled(file);
+    onTestFinished(openDatabase(file, schema, { readAheadFrom: 0 }).close);
+    expect(process.getActiveResourcesInfo()).toContain("FSReqCallback");
+    await expect.poll(() => process.getActiveResourcesInfo()).not.toContain("FSReqCallback");
+  });
+
   it("reports a truncated file or a missing table as corrupt", async () => {
     const file = folder.path("a.db");
     await filled(file);

@@ -34,6 +34,15 @@ describe("the database file", () => {
     await again.close();
   });
 
+  it("shrinks even if a small write arrives during compaction", async () => {
+    const file = folder.path("a.db");
+    const store = openStore({ file });
+    await churn(store, 4000);
+    await Promise.all([store.compact(store.revision), put(store, "/late", "x".repeat(2000))]);
+    await store.close();
+    expect(statSync(file).size).toBeLessThan(5 * MB);
+  });
+
   it("is converted at the next start if it was created without auto_vacuum", async () => {
     const file = folder.path("old.db");
     await openStore({ file }).close();
