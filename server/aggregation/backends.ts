@@ -45,7 +45,7 @@ export function createBackendResolver(
     const at = `${host.includes(":") ? `[${host}]` : host}:${port}`;
     return {
       host: at,
-      isFinal: true,
+      rejectsRedirects: true,
       async connect() {
         try {
           const socket = await dial({ ...find(namespace, name, port), name: `${name}.${namespace}.svc`, trust });

@@ -117,7 +117,7 @@ export class Aggregator {
     const query = encodedQuery(request.url);
     const connection = getUpgradeConnection(request.raw);
     // every client asks for the resources of a version before anything else
-    if (pathname.split("/").filter(Boolean).length === 3) way = { ...way, limitMs: DISCOVERY_MS };
+    if (pathname.split("/").filter(Boolean).length === 3) way = { ...way, timeoutMs: DISCOVERY_MS };
     try {
       await (connection
         ? upgrade(call, way, connection, path + query)

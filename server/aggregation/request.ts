@@ -52,7 +52,7 @@ export async function send(
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
     transport.addHeaders?.(headers);
-    const { request, answer } = sendProxyRequest(connection, { method, target, headers, isPacked: true });
+    const { request, answer } = sendProxyRequest(connection, { method, target, headers, addsGzip: true });
     request.end();
     const response = (await answer) as IncomingMessage;
     return {

@@ -20,9 +20,9 @@ const TIMEOUT_STATUS = {
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const given = query.get("timeout");
   const ms = (given && parseDuration(given)) || Number.POSITIVE_INFINITY;
-  if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, over: () => new ApiError(TIMEOUT_STATUS) };
+  if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, timeoutError: () => new ApiError(TIMEOUT_STATUS) };
   return {
     until: performance.now() + MAX_TIMEOUT_MS,
-    over: () => timeout("request did not complete within requested timeout - context deadline exceeded"),
+    timeoutError: () => timeout("request did not complete within requested timeout - context deadline exceeded"),
   };
 }

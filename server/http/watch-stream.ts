@@ -124,7 +124,7 @@ export function streamWatch(
       if (!open) return;
       // a watch that began at a future version gets no bookmark with an earlier one
       const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
-      watcher?.afterwards(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
+      watcher?.afterDelivery(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
       arm();
     };
     arm();

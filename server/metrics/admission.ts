@@ -116,7 +116,7 @@ export class AdmissionMetrics {
 
   /** Counts the result of a call to a webhook. */
   webhook(
-    { name, isOptional }: Pick<WebhookAccessor, "name" | "isOptional">,
+    { name, failsOpen: isOptional }: Pick<WebhookAccessor, "name" | "isOptional">,
     mutating: boolean,
     operation: string,
     outcome: WebhookOutcome,

@@ -72,7 +72,7 @@ export class ServerMetrics {
       const began = performance.now();
       const entered = (user: UserInfo): UserInfo => {
         this.authorization.allowed++;
-        this.requests.follow(asked, began);
+        this.requests.track(asked, began);
         return user;
       };
       const refused = (error: unknown): never => {

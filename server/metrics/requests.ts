@@ -10,9 +10,11 @@ import type { ResourcePath } from "../http/request-info.js";
 import { getUpgradeConnection } from "../http/upgrade.js";
 import { hasSubresource } from "../pipeline/strategy.js";
 
-const DURATIONS = [0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
-const WITHOUT_OTHERS = [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
-const SIZES = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
+const DURATION_BUCKETS = [
+  0.005, 0.025, 0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60,
+];
+const SLI_BUCKETS = [0.05, 0.1, 0.2, 0.4, 0.6, 0.8, 1, 1.25, 1.5, 2, 3, 4, 5, 6, 8, 10, 15, 20, 30, 45, 60];
+const SIZE_BUCKETS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
@@ -31,7 +33,7 @@ interface RequestSeries {
   dropped: number;
   open: number;
   readonly durations: Histogram;
-  readonly withoutOthers: Histogram | undefined;
+  readonly sliDurations: Histogram | undefined;
   readonly sizes: Histogram | undefined;
 }
 
@@ -58,8 +60,8 @@ function canonicalVerb(
 
 /** Source: cleanDryRun. */
 function cleanDryRun(query: URLSearchParams): string {
-  const given = query.getAll("dryRun");
-  return given.length === 0 ? "" : given.every((one) => one === "All") ? "All" : "invalid";
+  const values = query.getAll("dryRun");
+  return values.length === 0 ? "" : values.every((value) => value === "All") ? "All" : "invalid";
 }
 
 export class RequestMetrics {
@@ -72,22 +74,22 @@ export class RequestMetrics {
   constructor(private readonly kinds: KindCatalogue) {}
 
   /**
-   * Follows a request until it is answered. `began`: by `performance.now()`. Requests for unknown resources are not
+   * Follows a request until it is answered. `startTime`: by `performance.now()`. Requests for unknown resources are not
    * counted, as upstream.
    */
-  follow({ request, reply, parsed, query }: ApiRequest, began: number): void {
+  track({ request, reply, parsed, query }: ApiRequest, startTime: number): void {
     const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
     if (!series) return;
     const { verb } = series.labels;
-    const isLong = verb === "WATCH" || verb === "CONNECT";
-    const peak = isLong ? undefined : this.inFlight[verb === "GET" || verb === "LIST" ? "readOnly" : "mutating"];
+    const isLongRunning = verb === "WATCH" || verb === "CONNECT";
+    const peak = isLongRunning ? undefined : this.inFlight[verb === "GET" || verb === "LIST" ? "readOnly" : "mutating"];
     series.open++;
-    peak?.add(1, began);
+    peak?.add(1, startTime);
     const end = (): void => {
       const now = performance.now();
       series.open--;
       peak?.add(-1, now);
-      this.note(series, request, reply, (now - began) / 1000);
+      this.record(series, request, reply, (now - startTime) / 1000);
     };
     (getUpgradeConnection(request.raw)?.socket ?? reply.raw).once("close", end);
   }
@@ -108,8 +110,8 @@ export class RequestMetrics {
     };
   }
 
-  private note(
-    { codes, durations, withoutOthers, sizes }: RequestSeries,
+  private record(
+    { codes, durations, sliDurations, sizes }: RequestSeries,
     { flowControl }: FastifyRequest,
     reply: FastifyReply,
     seconds: number,
@@ -118,15 +120,15 @@ export class RequestMetrics {
     const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
     codes.set(code, (codes.get(code) ?? 0) + 1);
     durations.observe(seconds);
-    withoutOthers?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
+    sliDurations?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
     const size = reply.getHeader("content-length");
     // an answer that is generated while it is sent has no length
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
   private of(kind: Kind): ResourceSeries {
-    const known = this.byKind.get(kind);
-    if (known) return known;
+    const cached = this.byKind.get(kind);
+    if (cached) return cached;
     const { group, version, resource } = kind;
     const key = `${group}/${version}/${resource}`;
     let of = this.resources.get(key);
@@ -149,27 +151,27 @@ export class RequestMetrics {
     const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
-    let one = series.find(
-      (each) =>
-        each.labels.verb === verb &&
-        each.labels.subresource === subresource &&
-        each.labels.scope === scope &&
-        each.dryRun === dryRun,
+    let match = series.find(
+      (item) =>
+        item.labels.verb === verb &&
+        item.labels.subresource === subresource &&
+        item.labels.scope === scope &&
+        item.dryRun === dryRun,
     );
-    if (!one) {
-      one = {
+    if (!match) {
+      match = {
         labels: { verb, group, version, resource, subresource, scope, component: "apiserver" },
         dryRun,
         codes: new Map(),
         dropped: 0,
         open: 0,
-        durations: new Histogram(DURATIONS),
-        withoutOthers: dryRun ? undefined : new Histogram(WITHOUT_OTHERS),
-        sizes: verb === "GET" || verb === "LIST" ? new Histogram(SIZES) : undefined,
+        durations: new Histogram(DURATION_BUCKETS),
+        sliDurations: dryRun ? undefined : new Histogram(SLI_BUCKETS),
+        sizes: verb === "GET" || verb === "LIST" ? new Histogram(SIZE_BUCKETS) : undefined,
       };
-      series.push(one);
+      series.push(match);
     }
-    return one;
+    return match;
   }
 
   families(): readonly MetricFamily[] {
@@ -184,7 +186,7 @@ export class RequestMetrics {
       labels: { ...labels, dry_run: dryRun },
       value,
     }));
-    const withoutOthers = histograms((series) => series.withoutOthers);
+    const sliDurations = histograms((series) => series.sliDurations);
     return [
       {
         name: "apiserver_request_total",
@@ -205,7 +207,7 @@ export class RequestMetrics {
           name: `apiserver_request_${word}_duration_seconds`,
           help: `[ALPHA] ${word === "slo" ? "(Deprecated since 1.27.0) " : ""}Response latency distribution (not counting webhook duration and priority & fairness queue wait times) in seconds for each verb, group, version, resource, subresource, scope and component.`,
           type: "histogram",
-          samples: withoutOthers,
+          samples: sliDurations,
         }),
       ),
       {
@@ -236,7 +238,7 @@ export class RequestMetrics {
         type: "gauge",
         samples: Object.entries(this.inFlight).map(([kind, peak]) => ({
           labels: { request_kind: kind },
-          value: peak.lately,
+          value: peak.recentMax,
         })),
       },
       {
@@ -254,24 +256,24 @@ export class RequestMetrics {
 /** A number that goes up and down, with its maximum in the last second. */
 class Peak {
   private now = 0;
-  private most = 0;
+  private max = 0;
   private since = 0;
 
   /** `time`: by `performance.now()`. */
   add(change: 1 | -1, time: number): void {
-    this.forget(time);
+    this.rollWindow(time);
     this.now += change;
-    this.most = Math.max(this.most, this.now);
+    this.max = Math.max(this.max, this.now);
   }
 
-  get lately(): number {
-    this.forget(performance.now());
-    return this.most;
+  get recentMax(): number {
+    this.rollWindow(performance.now());
+    return this.max;
   }
 
-  private forget(time: number): void {
+  private rollWindow(time: number): void {
     if (time - this.since < 1000) return;
     this.since = time;
-    this.most = this.now;
+    this.max = this.now;
   }
 }

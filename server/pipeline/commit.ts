@@ -13,8 +13,8 @@ import type { DecisionServices, RequestContext, Services } from "./types.js";
  */
 export type CommitDecision =
   | { readonly action: "put"; readonly object: ApiObject }
-  /** `answer`: returned to the client instead of the deleted object. */
-  | { readonly action: "delete"; readonly object: ApiObject; readonly answer?: ApiObject }
+  /** `response`: returned to the client instead of the deleted object. */
+  | { readonly action: "delete"; readonly object: ApiObject; readonly response?: ApiObject }
   | { readonly action: "none"; readonly object: ApiObject };
 
 export interface CommitResult {
@@ -117,10 +117,11 @@ export async function commit<T extends ApiObject>(
   // clients go first: the cluster's own components can have thousands of writes at once
   const outcome = await write(services, currentKey, decideEntry, ctx.trusted === true && ctx.starting !== true);
   const { action, object } = decision as CommitDecision;
-  const answer = decision?.action === "delete" ? decision.answer : undefined;
+  const response = decision?.action === "delete" ? decision.response : undefined;
   const entry = ctx.dryRun && action !== "none" ? undefined : outcome.entry;
   // an object in another version is converted, which may need a webhook
   const read = (): ApiObject => (entry ? decodeEntry(entry, kind) : object);
-  const responseObject = answer ?? (kind.storedAs || isConvertedOutside(kind) ? await retryWhilePending(read) : read());
+  const responseObject =
+    response ?? (kind.storedAs || isConvertedOutside(kind) ? await retryWhilePending(read) : read());
   return { object: responseObject, entry, action, created: outcome.previous === undefined };
 }

@@ -36,11 +36,11 @@ export function admitBody<T extends ApiObject>(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  given: T,
+  input: T,
 ): AdmittedBody<T> {
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
-  const object = copyToEdit({ ...given, kind: type.kind, apiVersion: apiVersionOf(type) });
+  const object = copyToEdit({ ...input, kind: type.kind, apiVersion: apiVersionOf(type) });
   ensureNamespace(object, kind, namespace);
   dedupOwnerReferences(object, ctx, false);
   const body = services.admission.hasWebhooks()
@@ -69,7 +69,7 @@ export async function admitConnection(
 ): Promise<void> {
   const { kind, subresource, namespace, name } = target;
   const type = subresourceBodyType(kind, subresource);
-  await decideWithoutWrite(services, (deciding) => {
+  await decideWithoutWrite(services, (attempt) => {
     const object = { kind: type.kind, apiVersion: apiVersionOf(type), ...options } as ApiObject;
     const attributes: AdmissionAttributes = {
       operation: "CONNECT",
@@ -81,7 +81,7 @@ export async function admitConnection(
       object,
       old: undefined,
     };
-    deciding.admission.admit(attributes, ctx, deciding);
-    deciding.admission.validate(attributes, ctx, deciding);
+    attempt.admission.admit(attributes, ctx, attempt);
+    attempt.admission.validate(attributes, ctx, attempt);
   });
 }

@@ -16,13 +16,13 @@ export function createByUpdate(
 ): CommitDecision {
   setTypeMeta(object, target.kind);
   const attributes = newObjectAttributes(target, object);
-  const isWritten = mutateNewObject(services, ctx, attributes);
+  const isMutated = mutateNewObject(services, ctx, attributes);
   const version = object.metadata.resourceVersion;
-  const fault = version ? validateResourceVersion(version) : undefined;
-  if (fault !== undefined) throw bareError(fault);
+  const error = version ? validateResourceVersion(version) : undefined;
+  if (error !== undefined) throw bareError(error);
   prepareNewObject(services, ctx, target, object, target.name);
   authorizeCreate(services, ctx, target);
-  return validateNewObject(services, ctx, attributes, isWritten);
+  return validateNewObject(services, ctx, attributes, isMutated);
 }
 
 /** A PUT or an apply that creates needs the right to create as well. Source: handlers.withAuthorization. */

@@ -28,7 +28,7 @@ export async function create(
   const { kind } = target;
   const hook = getResourceHook(services, kind);
   if (hook?.create) return hook.create(wipeSystemFields(input, target), target, ctx, services);
-  if (hook?.answer) return createReview(services, ctx, target, input, hook.answer);
+  if (hook?.review) return createReview(services, ctx, target, input, hook.review);
   const { name, generateName } = input.metadata;
   if (!name && generateName && kind.generatesNoSuffix) return createNamed(services, ctx, target, input, generateName);
   if (!name && generateName)

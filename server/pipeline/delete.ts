@@ -36,14 +36,14 @@ interface DeletionOrigin {
   /** Of all that a selection finds: what goes is not named. */
   readonly collection?: true;
   /** Admission has been asked about what it is part of. */
-  readonly unadmitted?: true;
+  readonly skipAdmission?: true;
 }
 
 /** What is to be deleted, and how. */
 interface Deletion {
   readonly target: RequestTarget;
   readonly options: DeleteParameters;
-  readonly of: DeletionOrigin;
+  readonly origin: DeletionOrigin;
 }
 
 /** What became of the object: gone, marked, or already on its way. */
@@ -59,47 +59,48 @@ export async function remove(
   ctx: RequestContext,
   target: RequestTarget,
   options: DeleteParameters,
-  of: DeletionOrigin = {},
+  origin: DeletionOrigin = {},
 ): Promise<VerbResponse> {
-  if (!of.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
+  if (!origin.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
   // deletion looks at metadata only: it works on the stored form, whichever form was asked for
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
   if (!ctx.trusted && isConvertedOutside(target.kind)) await readOne(services, target, () => {});
   const key = storageKey(kind, target.namespace, target.name);
-  const deletion: Deletion = { target, options, of };
-  let fate: DeletionOutcome = "gone";
-  const done = await commit(services, ctx, kind, key, (current, deciding) => {
-    const [verdict, what] = decide(deciding, ctx, deletion, current);
-    fate = what;
-    return verdict;
+  const deletion: Deletion = { target, options, origin };
+  let outcome: DeletionOutcome = "gone";
+  const result = await commit(services, ctx, kind, key, (current, attempt) => {
+    const [decision, what] = decide(attempt, ctx, deletion, current);
+    outcome = what;
+    return decision;
   });
   // a client that says orphanDependents=false is told whether the object is still there (handlers.DeleteResource)
-  const later = options.orphanDependents === false ? 202 : 200;
-  const after = async (object: ApiObject): Promise<void> => {
+  const pendingCode = options.orphanDependents === false ? 202 : 200;
+  const afterDelete = async (object: ApiObject): Promise<void> => {
     if (!ctx.dryRun) await getResourceHook(services, kind)?.afterDelete?.(object, ctx, services);
   };
-  if (fate === "gone") {
-    await after(done.object);
-    return deletionResponse(target.kind, done.object, 200);
+  if (outcome === "gone") {
+    await afterDelete(result.object);
+    return deletionResponse(target.kind, result.object, 200);
   }
-  if (fate === "pending") return deletionResponse(target.kind, done.object, later);
-  const shown = (): Promise<ApiObject> =>
-    decideWithoutWrite(services, (deciding) => toServedVersion(target.kind, done.object, deciding));
-  if (fate === "marked") {
-    const { entry } = done;
+  if (outcome === "pending") return deletionResponse(target.kind, result.object, pendingCode);
+  const servedObject = (): Promise<ApiObject> =>
+    decideWithoutWrite(services, (attempt) => toServedVersion(target.kind, result.object, attempt));
+  if (outcome === "marked") {
+    const { entry } = result;
     return entry
-      ? retryWhilePending(() => entryResponse(later, target.kind, entry))
-      : objectResponse(later, await shown());
+      ? retryWhilePending(() => entryResponse(pendingCode, target.kind, entry))
+      : objectResponse(pendingCode, await servedObject());
   }
-  if (ctx.dryRun) return objectResponse(200, await shown());
-  const last = await commit(services, ctx, kind, key, (current, deciding) => {
-    if (!current || current.metadata.uid !== done.object.metadata.uid) return { action: "none", object: done.object };
+  if (ctx.dryRun) return objectResponse(200, await servedObject());
+  const last = await commit(services, ctx, kind, key, (current, attempt) => {
+    if (!current || current.metadata.uid !== result.object.metadata.uid)
+      return { action: "none", object: result.object };
     // upstream asks again, about the object as it has been marked
-    admit(deciding, ctx, deletion, { ...options, gracePeriodSeconds: 0 }, current);
+    admit(attempt, ctx, deletion, { ...options, gracePeriodSeconds: 0 }, current);
     return { action: "delete", object: current };
   });
-  await after(last.object);
+  await afterDelete(last.object);
   return deletionResponse(target.kind, last.object, 200);
 }
 
@@ -134,10 +135,10 @@ function decide(
     const next = canonicalize(kind, object, current);
     return sameContent(next, current) ? { action: "none", object: current } : { action: "put", object: next };
   };
-  const special = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
-  if (special) {
-    if (special.put !== current) admit(services, ctx, deletion, special.options ?? options, current);
-    return [mark(special.put), "marked"];
+  const override = getResourceHook(services, kind)?.beginDelete?.(current, options, ctx, services);
+  if (override) {
+    if (override.put !== current) admit(services, ctx, deletion, override.options ?? options, current);
+    return [mark(override.put), "marked"];
   }
   checkPreconditions(kind, current, options);
 
@@ -153,31 +154,31 @@ function decide(
   const decided = grace !== undefined && !current.metadata.deletionTimestamp;
   admit(services, ctx, deletion, decided ? { ...options, gracePeriodSeconds: grace } : options, current);
   object.metadata.finalizers = deletionFinalizers(kind, object.metadata, options);
-  const held = (object.metadata.finalizers?.length ?? 0) > 0;
+  const hasFinalizers = (object.metadata.finalizers?.length ?? 0) > 0;
   if (grace === undefined) {
-    if (!held) return [{ action: "delete", object: current }, "gone"];
+    if (!hasFinalizers) return [{ action: "delete", object: current }, "gone"];
     markDeleting(services, object.metadata);
     return [mark(object), "marked"];
   }
-  return [mark(object), held || grace > 0 ? "marked" : "zero-grace"];
+  return [mark(object), hasFinalizers || grace > 0 ? "marked" : "zero-grace"];
 }
 
 /** `options` are shown to admission in place of the client's. */
 function admit(
   services: DecisionServices,
   ctx: RequestContext,
-  { target, of }: Deletion,
+  { target, origin }: Deletion,
   options: DeleteParameters,
   current: ApiObject,
 ): void {
-  if (of.unadmitted) return;
+  if (origin.skipAdmission) return;
   const { kind, namespace } = target;
   const attributes: AdmissionAttributes = {
     operation: "DELETE",
     kind,
     subresource: "",
     namespace,
-    name: of.collection ? "" : target.name,
+    name: origin.collection ? "" : target.name,
     object: undefined,
     // made for those who look: most have nothing to say about deletions
     get old() {
@@ -195,9 +196,9 @@ export function checkPreconditions(
   { preconditions }: DeleteParameters,
 ): void {
   if (!preconditions) return;
-  const check = (what: string, wanted: string | undefined, why: string, is = ""): void => {
+  const check = (what: string, wanted: string | undefined, reason: string, is = ""): void => {
     if (wanted === undefined || wanted === is) return;
-    const text = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${is}). The object might have been ${why}`;
+    const text = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${is}). The object might have been ${reason}`;
     throw conflict({ group, resource: kind }, metadata.name ?? "", text);
   };
   check("UID", preconditions.uid, "deleted and then recreated", metadata.uid);
@@ -220,11 +221,11 @@ function applyGracePeriod(
   const requested =
     options.gracePeriodSeconds !== undefined && options.gracePeriodSeconds < 0 ? 1 : options.gracePeriodSeconds;
   if (meta.deletionTimestamp) {
-    const running = meta.deletionGracePeriodSeconds;
-    if (!running) return undefined;
-    if (requested === undefined || requested >= running) return "pending";
+    const currentGrace = meta.deletionGracePeriodSeconds;
+    if (!currentGrace) return undefined;
+    if (requested === undefined || requested >= currentGrace) return "pending";
     let period = requested;
-    let at = Date.parse(meta.deletionTimestamp) - milliseconds(running) + milliseconds(requested);
+    let at = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace) + milliseconds(requested);
     if (at < services.now()) {
       at = services.now();
       if (period !== 0) period = 1;
@@ -255,15 +256,16 @@ export function deletionFinalizers(
   meta: ObjectMeta,
   options: DeleteParameters,
 ): string[] | undefined {
-  const now = meta.finalizers ?? [];
-  const orphan = shouldSetFinalizer(options, "Orphan", now, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
+  const existing = meta.finalizers ?? [];
+  const orphan =
+    shouldSetFinalizer(options, "Orphan", existing, ORPHAN, FOREGROUND) ?? kind.defaultPropagation === "orphan";
   const foreground =
     options.orphanDependents === undefined &&
-    (shouldSetFinalizer(options, "Foreground", now, FOREGROUND, ORPHAN) ?? false);
-  const rest = now.filter((f) => f !== ORPHAN && f !== FOREGROUND);
+    (shouldSetFinalizer(options, "Foreground", existing, FOREGROUND, ORPHAN) ?? false);
+  const rest = existing.filter((f) => f !== ORPHAN && f !== FOREGROUND);
   if (orphan) rest.push(ORPHAN);
   if (foreground) rest.push(FOREGROUND);
-  const same = rest.length === now.length && rest.every((f) => contains(now, f));
+  const same = rest.length === existing.length && rest.every((f) => contains(existing, f));
   return same ? meta.finalizers : rest;
 }
 
@@ -272,13 +274,13 @@ function shouldSetFinalizer(
   options: DeleteParameters,
   policy: string,
   finalizers: readonly string[],
-  mine: string,
+  finalizer: string,
   other: string,
 ): boolean | undefined {
   if (options.orphanDependents !== undefined) return policy === "Orphan" ? options.orphanDependents : false;
   if (options.propagationPolicy) return options.propagationPolicy === policy;
   for (const f of finalizers) {
-    if (f === mine) return true;
+    if (f === finalizer) return true;
     if (f === other) return false;
   }
   return undefined;

@@ -23,8 +23,8 @@ export async function removeCollection(
   parameters: ListParameters,
 ): Promise<ListPage> {
   warnOfPropagation(kind, ctx, options);
-  const pageOf = (asked: ListParameters): ListPage | Promise<ListPage> =>
-    read(services, kind, (state) => list(state, kind, namespace, asked, selection));
+  const pageOf = (pageParameters: ListParameters): ListPage | Promise<ListPage> =>
+    read(services, kind, (state) => list(state, kind, namespace, pageParameters, selection));
   const first = await pageOf({ ...parameters, limit: parameters.limit || PAGE_SIZE });
   await removeAll(services, ctx, kind, first.entries, options);
   if (parameters.limit > 0) return first;

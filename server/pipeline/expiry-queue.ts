@@ -17,15 +17,15 @@ const BLOCKS_PER_CLEANUP = 2;
 
 /** Consecutive items. Blocks that wait for a long time are compressed. */
 class ExpiryBlock {
-  #waiting: readonly ExpiryItem[] | string;
+  #items: readonly ExpiryItem[] | string;
 
-  constructor(waiting: readonly ExpiryItem[]) {
-    this.#waiting = waiting;
+  constructor(items: readonly ExpiryItem[]) {
+    this.#items = items;
   }
 
-  get waiting(): readonly ExpiryItem[] {
-    if (typeof this.#waiting !== "string") return this.#waiting;
-    const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#waiting, "latin1")).toString()) as [
+  get items(): readonly ExpiryItem[] {
+    if (typeof this.#items !== "string") return this.#items;
+    const [keys, revisions, dues] = JSON.parse(inflateRawSync(Buffer.from(this.#items, "latin1")).toString()) as [
       string[],
       number[],
       (number | null)[],
@@ -35,21 +35,17 @@ class ExpiryBlock {
 
   /** Runs in Node's thread pool. */
   compress(): void {
-    const { waiting } = this;
-    const columns = [
-      waiting.map(({ key }) => key),
-      waiting.map(({ revision }) => revision),
-      waiting.map(({ due }) => due),
-    ];
+    const { items } = this;
+    const columns = [items.map(({ key }) => key), items.map(({ revision }) => revision), items.map(({ due }) => due)];
     deflateRaw(JSON.stringify(columns), { level: 3 }, (error, bytes) => {
       // as a string it is in V8's heap, which does not fragment
-      if (!error) this.#waiting = bytes.toString("latin1");
+      if (!error) this.#items = bytes.toString("latin1");
     });
   }
 }
 
-function compressBlock(waiting: readonly ExpiryItem[]): ExpiryBlock {
-  const block = new ExpiryBlock(waiting);
+function compressBlock(items: readonly ExpiryItem[]): ExpiryBlock {
+  const block = new ExpiryBlock(items);
   block.compress();
   return block;
 }
@@ -64,7 +60,7 @@ export class ExpiryQueue {
   #back: ExpiryItem[] = [];
   #length = 0;
   /** The next block to clean up. */
-  #untidy = 0;
+  #cleanupIndex = 0;
 
   get length(): number {
     return this.#length;
@@ -72,15 +68,15 @@ export class ExpiryQueue {
 
   get first(): ExpiryItem | undefined {
     if (this.#next === this.#front.length) {
-      this.#front = this.#blocks.shift()?.waiting ?? this.#back.splice(0);
+      this.#front = this.#blocks.shift()?.items ?? this.#back.splice(0);
       this.#next = 0;
     }
     return this.#front[this.#next];
   }
 
-  add(one: ExpiryItem): void {
+  add(item: ExpiryItem): void {
     this.#length++;
-    this.#back.push(one);
+    this.#back.push(item);
     if (this.#back.length < BLOCK_SIZE) return;
     this.#blocks.push(compressBlock(this.#back));
     this.#back = [];
@@ -93,19 +89,19 @@ export class ExpiryQueue {
   }
 
   /** Removes some items that are no longer needed. Repeated calls reach all items. */
-  tidy(isLive: (key: string, revision: number) => boolean): void {
-    const live = (some: readonly ExpiryItem[]): ExpiryItem[] => {
-      const kept = some.filter(({ key, revision }) => isLive(key, revision));
-      this.#length -= some.length - kept.length;
+  cleanUp(isLive: (key: string, revision: number) => boolean): void {
+    const live = (items: readonly ExpiryItem[]): ExpiryItem[] => {
+      const kept = items.filter(({ key, revision }) => isLive(key, revision));
+      this.#length -= items.length - kept.length;
       return kept;
     };
-    if (this.#untidy < this.#blocks.length) {
-      const kept = live(this.#blocks.splice(this.#untidy, BLOCKS_PER_CLEANUP).flatMap(({ waiting }) => waiting));
+    if (this.#cleanupIndex < this.#blocks.length) {
+      const kept = live(this.#blocks.splice(this.#cleanupIndex, BLOCKS_PER_CLEANUP).flatMap(({ items }) => items));
       for (let i = 0; i < kept.length; i += BLOCK_SIZE)
-        this.#blocks.splice(this.#untidy++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
+        this.#blocks.splice(this.#cleanupIndex++, 0, compressBlock(kept.slice(i, i + BLOCK_SIZE)));
       return;
     }
-    this.#untidy = 0;
+    this.#cleanupIndex = 0;
     this.#front = live(this.#front.slice(this.#next));
     this.#next = 0;
     this.#back = live(this.#back);

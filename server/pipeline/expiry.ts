@@ -47,26 +47,26 @@ export function startEventExpiry(
   const kind = services.kinds.find("", "v1", "events");
   if (!kind) return { stop() {} };
   const prefix = storagePrefix(kind);
-  const began = clock.now();
+  const startTime = clock.now();
   /** The Events from before the start; undefined until they are in their order. */
-  let earlier: ExpiryQueue | undefined;
+  let existing: ExpiryQueue | undefined;
   // in the order of writes; an Event that was written again is added again
-  const line = new ExpiryQueue();
+  const queue = new ExpiryQueue();
   let timer: unknown;
-  let isDropping = false;
+  let isDeleting = false;
   let stopped = false;
 
   /** Events from before the start are read only when it is their turn, because there may be thousands. */
   const dueOf = ({ key, due }: ExpiryItem): number => {
     if (!Number.isNaN(due)) return due;
     const entry = services.store.get(key);
-    return Math.min(entry ? writtenAt(entry, kind) : began, began) + ttlMs;
+    return Math.min(entry ? writtenAt(entry, kind) : startTime, startTime) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
-  const front = (): ExpiryQueue | undefined => (earlier?.length === 0 ? line : earlier);
+  const currentQueue = (): ExpiryQueue | undefined => (existing?.length === 0 ? queue : existing);
   const arm = (): void => {
-    if (timer !== undefined || isDropping || stopped) return;
-    const first = front()?.first;
+    if (timer !== undefined || isDeleting || stopped) return;
+    const first = currentQueue()?.first;
     if (first) timer = clock.setTimeout(expire, Math.max(0, dueOf(first) - clock.now()), "periodic");
   };
   const failed = (error: unknown): void => {
@@ -75,15 +75,19 @@ export function startEventExpiry(
   const expire = (): void => {
     timer = undefined;
     if (stopped) return;
-    const drops: Promise<void>[] = [];
-    for (let event = front()?.first; event && drops.length < DELETE_BATCH_SIZE; event = front()?.first) {
+    const deletions: Promise<void>[] = [];
+    for (
+      let event = currentQueue()?.first;
+      event && deletions.length < DELETE_BATCH_SIZE;
+      event = currentQueue()?.first
+    ) {
       if (dueOf(event) > clock.now()) break;
-      front()?.shift();
+      currentQueue()?.shift();
       if (isLive(event.key, event.revision))
-        drops.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
+        deletions.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
     }
-    isDropping = drops.length === DELETE_BATCH_SIZE;
-    if (isDropping) Promise.all(drops).then(expire).catch(failed);
+    isDeleting = deletions.length === DELETE_BATCH_SIZE;
+    if (isDeleting) Promise.all(deletions).then(expire).catch(failed);
     else arm();
   };
 
@@ -91,7 +95,7 @@ export function startEventExpiry(
   const filled = new ExpiryQueue();
   const steps = enqueueExisting(services.store, prefix, after, filled);
   const begin = (): void => {
-    earlier = filled;
+    existing = filled;
     arm();
   };
   if (services.store.count(prefix) > sortedAtOnce)
@@ -108,8 +112,8 @@ export function startEventExpiry(
     after,
     onEvents(events) {
       const due = clock.now() + ttlMs;
-      for (const { type, key, revision } of events) if (type === "put") line.add({ key, revision, due });
-      if (line.length > CLEANUP_THRESHOLD + 2 * services.store.count(prefix)) line.tidy(isLive);
+      for (const { type, key, revision } of events) if (type === "put") queue.add({ key, revision, due });
+      if (queue.length > CLEANUP_THRESHOLD + 2 * services.store.count(prefix)) queue.cleanUp(isLive);
       arm();
     },
   });
@@ -128,7 +132,7 @@ function* enqueueExisting(
   store: Services["store"],
   prefix: string,
   upTo: number,
-  line: ExpiryQueue,
+  queue: ExpiryQueue,
 ): Generator<void, void> {
   const byAge = new Map<number, ExpiryItem[]>();
   for (const entries of listPages(store, prefix, SCAN_BATCH_SIZE)) {
@@ -141,7 +145,7 @@ function* enqueueExisting(
     yield;
   }
   for (const [, events] of [...byAge].sort(([a], [b]) => a - b)) {
-    for (const event of events.sort((a, b) => a.revision - b.revision)) line.add(event);
+    for (const event of events.sort((a, b) => a.revision - b.revision)) queue.add(event);
     yield;
   }
 }

@@ -63,8 +63,8 @@ export function list(
     from = prefix + token.start;
     at = token.rv > 0 ? token.rv : undefined;
   }
-  const version = parseResourceVersion(parameters.resourceVersion, (why) =>
-    badRequest(`invalid resource version: ${why}`),
+  const version = parseResourceVersion(parameters.resourceVersion, (reason) =>
+    badRequest(`invalid resource version: ${reason}`),
   );
   if (from === undefined && version > 0) {
     if (version > store.revision) throw tooLargeResourceVersion(BigInt(parameters.resourceVersion), store.revision);
@@ -95,14 +95,14 @@ export function list(
  * registry.Store.ListPredicate.
  */
 function singleKey(kind: Kind, namespace: string, name: string | undefined): string | undefined {
-  const unfit =
+  const isInvalid =
     name === undefined ||
     name === "" ||
     name === "." ||
     name === ".." ||
     /[/%]/.test(name) ||
     (kind.namespaced && namespace === "");
-  return unfit ? undefined : storageKey(kind, namespace, name);
+  return isInvalid ? undefined : storageKey(kind, namespace, name);
 }
 
 function listSingle(
@@ -139,15 +139,15 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
   }
   // a selective page is filled from as many stored keys as it takes; whether more follow is a question of keys, not of
   // matches
-  const picked: KeyValue[] = [];
+  const matching: KeyValue[] = [];
   const result = store.list(prefix, { from: range.from, at: range.at });
   ensureConverted(result.entries, kind);
   for (const [i, entry] of result.entries.entries()) {
     if (!selection.matches(decodeEntry(entry, kind))) continue;
-    picked.push(entry);
-    if (picked.length === range.limit) return finish(kind, prefix, picked, result, i + 1 < result.entries.length);
+    matching.push(entry);
+    if (matching.length === range.limit) return finish(kind, prefix, matching, result, i + 1 < result.entries.length);
   }
-  return finish(kind, prefix, picked, result, false);
+  return finish(kind, prefix, matching, result, false);
 }
 
 function finish(
@@ -176,7 +176,7 @@ function encodeContinue(start: string, rv: number): string {
   return Buffer.from(token).toString("base64url");
 }
 
-const badContinue = (why: string) => badRequest(`invalid continue token: continue key is not valid: ${why}`);
+const badContinue = (reason: string) => badRequest(`invalid continue token: continue key is not valid: ${reason}`);
 
 const TOKEN_FIELDS = [
   ["v", "string"],

@@ -43,16 +43,17 @@ export function createVersionConverter(
   return {
     isForm,
     convert(object, apiVersion) {
-      const form =
+      const version =
         (kind.versions ? kind.versions.find(apiVersion) : kinds.formOf(kind, apiVersion)) ??
         (isForm(apiVersion) ? kind : undefined);
       // upstream's converter of custom objects does not report a removed version as missing, so that an apply fails
       // until the managers of that version are removed
-      if (!form && kind.versions) throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
-      if (!form) return undefined;
-      const type = getMergeType(form.schema);
+      if (!version && kind.versions)
+        throw bareError(`request to convert CR to an invalid group/version: ${apiVersion}`);
+      if (!version) return undefined;
+      const type = getMergeType(version.schema);
       if (kind.schema.builtIn)
-        return { type, object: canonicalize(form, convert(readApplied(kind, object), kind, form)) };
+        return { type, object: canonicalize(version, convert(readApplied(kind, object), kind, version)) };
       // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the
       // schema
       if (object.apiVersion === apiVersion) return { type, object };
@@ -61,7 +62,7 @@ export function createVersionConverter(
         type,
         object:
           "callExternal" in services && isConvertedOutside(kind)
-            ? convertInDecision(services, own, form)
+            ? convertInDecision(services, own, version)
             : { ...own, apiVersion },
       };
     },

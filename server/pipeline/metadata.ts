@@ -14,8 +14,8 @@ const SYSTEM_FIELDS = [
 ] as const;
 
 /** Copies the object of a POST without what only the server may say. Source: rest.WipeObjectMetaSystemFields. */
-export function wipeSystemFields(given: ApiObject, { kind, namespace }: RequestTarget): ApiObject {
-  const object = copyToEdit(given);
+export function wipeSystemFields(input: ApiObject, { kind, namespace }: RequestTarget): ApiObject {
+  const object = copyToEdit(input);
   for (const field of SYSTEM_FIELDS) delete object.metadata[field];
   ensureNamespace(object, kind, namespace);
   return object;
@@ -58,17 +58,17 @@ export function setTypeMeta(object: ApiObject, kind: Kind): void {
 export function dedupOwnerReferences(object: ApiObject, ctx: RequestContext, afterAdmission: boolean): void {
   const refs = object.metadata.ownerReferences;
   if (!refs || refs.length < 2) return;
-  const kept = new Map<string, OwnerReference>();
-  const twice: string[] = [];
+  const unique = new Map<string, OwnerReference>();
+  const duplicates: string[] = [];
   for (const ref of refs) {
     const { apiVersion, kind, name, uid, controller, blockOwnerDeletion } = ref;
     const text = JSON.stringify([apiVersion, kind, name, uid, controller, blockOwnerDeletion]);
-    if (kept.has(text)) twice.push(uid);
-    else kept.set(text, ref);
+    if (unique.has(text)) duplicates.push(uid);
+    else unique.set(text, ref);
   }
-  if (twice.length === 0) return;
-  object.metadata.ownerReferences = [...kept.values()];
-  const uids = twice.join(", ");
+  if (duplicates.length === 0) return;
+  object.metadata.ownerReferences = [...unique.values()];
+  const uids = duplicates.join(", ");
   ctx.warn(
     afterAdmission
       ? `.metadata.ownerReferences contains duplicate entries after mutating admission happens; API server dedups owner references in 1.20+, and may reject such requests as early as 1.24; please fix your requests; duplicate UID(s) observed: ${uids}`

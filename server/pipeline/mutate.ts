@@ -123,7 +123,7 @@ function decide(
 
   if (shouldDeleteDuringUpdate(next, current) && (hook?.canDelete?.(next) ?? true)) {
     // what goes is what was stored; the client is shown what it sent
-    return { action: "delete", object: current, answer: next };
+    return { action: "delete", object: current, response: next };
   }
   if (!sameContent(next, current)) return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
   // a custom object may be stored otherwise than it is read; then it is stored anew

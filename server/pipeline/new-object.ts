@@ -25,10 +25,10 @@ export function initializeNewObject(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
-  given: ApiObject,
+  input: ApiObject,
 ): ApiObject {
   const { kind } = target;
-  const object = wipeSystemFields(given, target);
+  const object = wipeSystemFields(input, target);
   setTypeMeta(object, kind);
   kind.defaults?.(object);
   dedupOwnerReferences(object, ctx, false);

@@ -22,9 +22,9 @@ import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webh
  * shared: never modify it.
  */
 export function decodeEntry<T extends ApiObject>(entry: KeyValue, kind: Kind<T>): T {
-  const own = toServedEntry(entry, kind);
-  own.memo ??= parseEntry(own, kind);
-  return own.memo as T;
+  const served = toServedEntry(entry, kind);
+  served.memo ??= parseEntry(served, kind);
+  return served.memo as T;
 }
 
 function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
@@ -38,13 +38,13 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
 }
 
 /** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
-const similar = new WeakMap<Kind, IncrementalJsonParser>();
+const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
 function parsedText({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
   if (!isOnDisk || typeof content === "string" || !kind.schema.builtIn) return JSON.parse(content.toString());
-  const texts = similar.get(kind) ?? new IncrementalJsonParser();
-  similar.set(kind, texts);
-  return texts.parse(content);
+  const parser = parsers.get(kind) ?? new IncrementalJsonParser();
+  parsers.set(kind, parser);
+  return parser.parse(content);
 }
 
 /** A stored entry in another served version: converted once, encoded when its bytes are needed. */
@@ -83,23 +83,23 @@ const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
 /**
  * The schemas with which custom objects were written, by the stored bytes, because an entry may drop its parsed object.
  */
-const writtenBy = new WeakMap<Buffer, KindSchema>();
+const writeSchemas = new WeakMap<Buffer, KindSchema>();
 
 /** Replaces the converted entry of an older kind, which is not used after its definition has changed. */
-function cacheConverted(stored: KeyValue, form: ParsedEntry): KeyValue {
+function cacheConverted(stored: KeyValue, converted: ParsedEntry): KeyValue {
   convertedEntries.set(stored, [
-    ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== form.kind.schema.name),
-    form,
+    ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== converted.kind.schema.name),
+    converted,
   ]);
-  return form.entry;
+  return converted.entry;
 }
 
 /** Whether the current schema is the one with which a custom object was written. */
 const isAsWritten = (entry: KeyValue, kind: Kind): boolean =>
-  !kind.storedAs && writtenBy.get(entry.bytes) === kind.schema;
+  !kind.storedAs && writeSchemas.get(entry.bytes) === kind.schema;
 
 const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
-  convertedEntries.get(entry)?.find((form) => form.kind === kind)?.entry;
+  convertedEntries.get(entry)?.find((converted) => converted.kind === kind)?.entry;
 
 /**
  * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such
@@ -108,8 +108,8 @@ const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
 export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
   if (isAsWritten(entry, kind)) return entry;
-  const form = findConverted(entry, kind);
-  if (form) return form;
+  const converted = findConverted(entry, kind);
+  if (converted) return converted;
   if (kind.schema.builtIn)
     return cacheConverted(entry, {
       kind,
@@ -178,10 +178,10 @@ const pendingConversions = new WeakMap<KeyValue, Map<Kind, Promise<void>>>();
 
 /** Converts an entry with the kind's webhook, and caches the result. */
 function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
-  const asked = pendingConversions.get(entry) ?? new Map<Kind, Promise<void>>();
-  pendingConversions.set(entry, asked);
-  const done = asked.get(kind) ?? convertUncached(entry, kind).finally(() => asked.delete(kind));
-  asked.set(kind, done);
+  const pending = pendingConversions.get(entry) ?? new Map<Kind, Promise<void>>();
+  pendingConversions.set(entry, pending);
+  const done = pending.get(kind) ?? convertUncached(entry, kind).finally(() => pending.delete(kind));
+  pending.set(kind, done);
   return done;
 }
 
@@ -238,9 +238,9 @@ export function toServedVersion(
  * cached by identity.
  */
 export function copyToEdit<T extends ApiObject>(object: T): T {
-  const given = object.metadata as Readonly<Record<string, unknown>>;
+  const input = object.metadata as Readonly<Record<string, unknown>>;
   const metadata: Record<string, unknown> = {};
-  for (const key in given) define(metadata, key, key === "managedFields" ? given[key] : cloneJson(given[key]));
+  for (const key in input) define(metadata, key, key === "managedFields" ? input[key] : cloneJson(input[key]));
   const copy: Record<string, unknown> = {};
   for (const key in object) define(copy, key, key === "metadata" ? metadata : cloneJson(object[key]));
   return copy as T;
@@ -277,7 +277,7 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
   }
   // custom objects are stored with their version, because the storage version may change
   const bytes = Buffer.from(storedText(withSortedKeys(memo)));
-  writtenBy.set(bytes, schema);
+  writeSchemas.set(bytes, schema);
   return { bytes, memo };
 }
 
@@ -303,7 +303,7 @@ export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: numb
 export function fromReplicaText(kind: Kind | undefined, text: string): EncodedValue {
   if (!kind || kind.schema.builtIn) return { bytes: text, form: PARSED };
   const bytes = Buffer.from(text);
-  writtenBy.set(bytes, storedKind(kind).schema);
+  writeSchemas.set(bytes, storedKind(kind).schema);
   return { bytes };
 }
 
@@ -381,17 +381,17 @@ export const invalidKind = (kind: Kind): { readonly group: string; readonly kind
 export const resourceName = (kind: Kind): GroupResource => ({ group: kind.group, resource: kind.resource });
 
 // the last second is cached, because there are many writes in one second
-let second = Number.NaN;
-let written = "";
+let cachedSecond = Number.NaN;
+let cachedTimestamp = "";
 
 /** `ms` since the epoch in RFC 3339 with whole seconds, as metav1.Time. */
 export function timestamp(ms: number): string {
   const at = Math.floor(ms / 1000);
-  if (at !== second) {
-    written = `${new Date(at * 1000).toISOString().slice(0, 19)}Z`;
-    second = at;
+  if (at !== cachedSecond) {
+    cachedTimestamp = `${new Date(at * 1000).toISOString().slice(0, 19)}Z`;
+    cachedSecond = at;
   }
-  return written;
+  return cachedTimestamp;
 }
 
 /** An answer from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */

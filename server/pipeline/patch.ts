@@ -71,9 +71,9 @@ export function patch(
   if (subresource === "scale")
     return writeScale(services, ctx, target, {
       applied: applying,
-      next: (scale, deciding) =>
+      next: (scale, attempt) =>
         applying
-          ? applyScale(deciding, ctx, target, scale, request)
+          ? applyScale(attempt, ctx, target, scale, request)
           : applyPatch(ctx, { schema: SCALE_SCHEMA }, scale, request),
     });
   return mutate(services, ctx, target, {
@@ -82,12 +82,12 @@ export function patch(
       if (applying) return applyServerSide(services, ctx, target, current, request);
       if (!current) throw notFound(resourceName(kind), target.name);
       const { kinds } = services;
-      const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (given) =>
-        decodeInVersion(kind, kinds.formOf(kind, given.apiVersion ?? "") ?? kind, given),
+      const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
+        decodeInVersion(kind, kinds.formOf(kind, input.apiVersion ?? "") ?? kind, input),
       );
       // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
-      const fault = kind.conversionFault?.(next);
-      if (fault !== undefined) throw bareError(fault);
+      const error = kind.conversionFault?.(next);
+      if (error !== undefined) throw bareError(error);
       ensureNamespace(next, kind, target.namespace);
       checkName(next, target);
       kind.defaults?.(next);
@@ -97,14 +97,14 @@ export function patch(
 }
 
 /** What a patch made of an object that may have become one in another form of its kind, which is read as such. */
-function decodeInVersion(kind: Kind, form: Kind, given: ApiObject): Decoded {
-  checkTypeMeta(kind, given);
-  const decoded = decodeValue(form.schema, given);
-  const fault = form.conversionFault?.(decoded.object);
-  if (fault !== undefined) throw new DecodeError(fault);
-  if (form === kind) return decoded;
-  form.defaults?.(decoded.object);
-  return { object: canonicalize(kind, convert(decoded.object, form, kind)), strictErrors: decoded.strictErrors };
+function decodeInVersion(kind: Kind, version: Kind, input: ApiObject): Decoded {
+  checkTypeMeta(kind, input);
+  const decoded = decodeValue(version.schema, input);
+  const error = version.conversionFault?.(decoded.object);
+  if (error !== undefined) throw new DecodeError(error);
+  if (version === kind) return decoded;
+  version.defaults?.(decoded.object);
+  return { object: canonicalize(kind, convert(decoded.object, version, kind)), strictErrors: decoded.strictErrors };
 }
 
 /**
@@ -116,7 +116,7 @@ function applyPatch(
   { schema, release = NEWEST }: { readonly schema: KindSchema; readonly release?: Release },
   current: ApiObject,
   request: PatchBody,
-  decode = (given: ApiObject): Decoded => decodeValue(schema, given),
+  decode = (input: ApiObject): Decoded => decodeValue(schema, input),
 ): ApiObject {
   const { type, body } = request;
   const strict: string[] = [...(request.strictErrors ?? [])];
@@ -134,7 +134,8 @@ function applyPatch(
     if (type === "application/strategic-merge-patch+json") return goPlain(parsePatch(body));
     return schema.builtIn ? patchedText(value, touchedPaths(type, parsePatch(body))) : stringify(withSortedKeys(value));
   };
-  const bad = (why: string): ApiError => invalid({ group: "", kind: "" }, "", [invalidValue("patch", quoted(), why)]);
+  const invalidPatch = (reason: string): ApiError =>
+    invalid({ group: "", kind: "" }, "", [invalidValue("patch", quoted(), reason)]);
   const strategic = type === "application/strategic-merge-patch+json";
   let decoded: Decoded;
   try {
@@ -148,18 +149,19 @@ function applyPatch(
       decoded = { object: { metadata: {} }, strictErrors: unknown.sort().map((key) => `unknown field ${quote(key)}`) };
     }
   } catch (error) {
-    if (error instanceof DecodeError) throw bad(error.message);
+    if (error instanceof DecodeError) throw invalidPatch(error.message);
     throw error;
   }
   const known = knownIn(release, schema, decoded.object);
-  const findings = [...strict, ...decoded.strictErrors, ...known.strictErrors];
-  if (findings.length && ctx.fieldValidation === "Strict") throw bad(`strict decoding error: ${findings.join(", ")}`);
-  if (ctx.fieldValidation === "Warn") for (const f of findings) ctx.warn(f);
+  const errors = [...strict, ...decoded.strictErrors, ...known.strictErrors];
+  if (errors.length && ctx.fieldValidation === "Strict")
+    throw invalidPatch(`strict decoding error: ${errors.join(", ")}`);
+  if (ctx.fieldValidation === "Warn") for (const f of errors) ctx.warn(f);
   return known.object;
 }
 
 /** Upstream decodes the text of the patched document, whose order of keys decides which errors come first. */
-function decodeInOrder(decode: (given: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
+function decodeInOrder(decode: (input: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
   try {
     return decode(value as ApiObject);
   } catch (error) {
@@ -212,12 +214,12 @@ function applyServerSide(
       throw badRequest(
         `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
       );
-    if (ctx.fieldValidation === "Warn") for (const finding of request.strictErrors) ctx.warn(finding);
+    if (ctx.fieldValidation === "Warn") for (const message of request.strictErrors) ctx.warn(message);
   }
   const decoded = decodeApplied(kind, patchObject, object);
-  const fault = kind.conversionFault?.(decoded);
-  if (fault !== undefined)
-    throw bareError(`failed to convert to unversioned ${describeApplied(kind, patchObject)}: ${fault}`);
+  const error = kind.conversionFault?.(decoded);
+  if (error !== undefined)
+    throw bareError(`failed to convert to unversioned ${describeApplied(kind, patchObject)}: ${error}`);
   const { uid } = decoded.metadata;
   if (!current && uid)
     throw conflict(
@@ -270,8 +272,8 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
     return fromUnstructured(kind.schema, merged).object;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    const why = `unable to convert unstructured object to ${printKind(kind)}: ${error.message}`;
-    throw bareError(`failed to convert new object ${describeApplied(kind, patchObject)} to proper version: ${why}`);
+    const reason = `unable to convert unstructured object to ${printKind(kind)}: ${error.message}`;
+    throw bareError(`failed to convert new object ${describeApplied(kind, patchObject)} to proper version: ${reason}`);
   }
 }
 

@@ -6,15 +6,15 @@ import { mutate, mutateInTransaction, type ObjectChange } from "./mutate.js";
 import { copyToEdit } from "./objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** PUT on an object or on a view of it. `given` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
+/** PUT on an object or on a view of it. `input` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
 export function put<T extends ApiObject>(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget<T>,
-  given: T,
+  input: T,
 ): Promise<VerbResponse> {
   const { kind } = target;
-  const object = { ...given, metadata: { ...given.metadata } };
+  const object = { ...input, metadata: { ...input.metadata } };
   ensureNamespace(object, kind, target.namespace);
   checkName(object, target);
   dedupOwnerReferences(object, ctx, false);

@@ -18,10 +18,10 @@ function snapshotStore(store: Store): Store {
       return entries.get(key);
     },
     list(prefix, options: StoreListOptions = {}) {
-      const asked = JSON.stringify([prefix, options]);
-      const known = lists.get(asked) ?? store.list(prefix, options);
-      lists.set(asked, known);
-      return known;
+      const cacheKey = JSON.stringify([prefix, options]);
+      const result = lists.get(cacheKey) ?? store.list(prefix, options);
+      lists.set(cacheKey, result);
+      return result;
     },
     count: (prefix) => store.count(prefix),
     write: (key, decide) => store.write(key, decide),
@@ -42,8 +42,8 @@ export function read<T>(
   const refresh = services.lazyObjects?.read(kind, namespace);
   if (refresh) return refresh.then(() => run(services));
   if (!isConvertedOutside(kind)) return run(services);
-  const still = { ...services, store: snapshotStore(services.store) };
-  return retryWhilePending(() => run(still), services.waitExternal);
+  const snapshot = { ...services, store: snapshotStore(services.store) };
+  return retryWhilePending(() => run(snapshot), services.waitExternal);
 }
 
 /**

@@ -15,9 +15,9 @@ const MAX_UINT64 = 2n ** 64n - 1n;
  * its code differs between reads. Versions beyond the precision of a double are rounded: they are far in the future in
  * any case. Source: storage.APIObjectVersioner.ParseResourceVersion.
  */
-export function parseResourceVersion(text: string, createError: (why: string) => Error): number {
+export function parseResourceVersion(text: string, createError: (reason: string) => Error): number {
   if (text === "") return 0;
-  const fault = validateResourceVersion(text);
-  if (fault !== undefined) throw createError(`resourceVersion: Invalid value: ${quote(text)}: ${fault}`);
+  const error = validateResourceVersion(text);
+  if (error !== undefined) throw createError(`resourceVersion: Invalid value: ${quote(text)}: ${error}`);
   return Number(text);
 }

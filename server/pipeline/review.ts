@@ -10,15 +10,15 @@ export function createReview(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  given: ApiObject,
-  answer: NonNullable<ResourceHook["answer"]>,
+  input: ApiObject,
+  evaluate: NonNullable<ResourceHook["review"]>,
 ): Promise<VerbResponse> {
-  return decideWithoutWrite(services, (deciding) => {
-    const review = initializeNewObject(deciding, ctx, target, given);
+  return decideWithoutWrite(services, (attempt) => {
+    const review = initializeNewObject(attempt, ctx, target, input);
     const attributes = newObjectAttributes(target, review);
-    deciding.admission.admit(attributes, ctx, deciding);
-    const answered = answer(review, target, ctx, deciding);
-    deciding.admission.validate(attributes, ctx, deciding);
-    return objectResponse(201, canonicalize(target.kind, answered));
+    attempt.admission.admit(attributes, ctx, attempt);
+    const result = evaluate(review, target, ctx, attempt);
+    attempt.admission.validate(attributes, ctx, attempt);
+    return objectResponse(201, canonicalize(target.kind, result));
   });
 }

@@ -24,8 +24,8 @@ export function toScale(kind: Kind, object: ApiObject): Scale {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;
-  const fault = scale.fault?.(object);
-  if (fault !== undefined) throw bareError(fault);
+  const error = scale.fault?.(object);
+  if (error !== undefined) throw bareError(error);
   const replicas = scale.getReplicas(object);
   const selector = scale.getSelector(object);
   return {
@@ -81,24 +81,24 @@ export async function writeScale(
   const { kind } = target;
   const apiVersion = apiVersionOf(kind);
   const paths = kind.scale?.replicasPaths ?? { [apiVersion]: replicasPath(kind) };
-  const answer = await mutate(services, ctx, target, {
+  const response = await mutate(services, ctx, target, {
     allowCreate: false,
     uid: change.uid,
     admissionView: { type: SCALE_KIND, of: (object) => toScale(kind, object) },
-    transform(current, deciding) {
+    transform(current, attempt) {
       const live = current as ApiObject;
       const before = toScale(kind, live);
       if (kind.scale?.getReplicas(live) === undefined) before.spec = { replicas: NO_REPLICAS };
       before.metadata.managedFields = toScaleManagedFields(live.metadata.managedFields, paths);
-      const made = change.next(before, deciding) as Scale;
-      const { uid } = made.metadata;
-      ensureNamespace(made, kind, target.namespace);
-      checkNameOnly(made, target);
+      const updated = change.next(before, attempt) as Scale;
+      const { uid } = updated.metadata;
+      ensureNamespace(updated, kind, target.namespace);
+      checkNameOnly(updated, target);
       const scale = change.applied
-        ? made
+        ? updated
         : isTracked(kind, before)
-          ? trackScale(deciding, ctx, before, made)
-          : withoutManagers(made);
+          ? trackScale(attempt, ctx, before, updated)
+          : withoutManagers(updated);
       const { namespace, subresource } = target;
       const attributes: AdmissionAttributes = {
         operation: "UPDATE",
@@ -110,7 +110,7 @@ export async function writeScale(
         object: scale,
         old: before,
       };
-      deciding.admission.admit(attributes, ctx, deciding);
+      attempt.admission.admit(attributes, ctx, attempt);
       dedupOwnerReferences(scale, ctx, true);
       const replicas = scale.spec?.replicas ?? 0;
       // the Scale of a custom kind is not validated: the object is, with the path of its own field
@@ -141,7 +141,7 @@ export async function writeScale(
       return object;
     },
   });
-  return objectResponse(200, toScale(kind, answer.object));
+  return objectResponse(200, toScale(kind, response.object));
 }
 
 const withoutManagers = (scale: Scale): Scale => ({
@@ -154,9 +154,9 @@ export function putScale(
   services: Services,
   ctx: RequestContext,
   target: RequestTarget,
-  given: ApiObject,
+  input: ApiObject,
 ): Promise<VerbResponse> {
-  const scale = { ...given, metadata: { ...given.metadata } };
+  const scale = { ...input, metadata: { ...input.metadata } };
   ensureNamespace(scale, target.kind, target.namespace);
   checkName(scale, target);
   dedupOwnerReferences(scale, ctx, false);

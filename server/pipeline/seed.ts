@@ -28,11 +28,11 @@ export function seedManager(
   services: Services,
   manager: string,
   apiVersion: string,
-  of: readonly string[],
+  paths: readonly string[],
   status?: "Apply" | "Update",
 ): ManagedFieldsEntry {
   const fieldsV1: Record<string, unknown> = {};
-  for (const path of of) {
+  for (const path of paths) {
     let at = fieldsV1;
     for (const part of path.split(" ")) {
       at[part] ??= {};

@@ -89,16 +89,16 @@ export function encodeWithinLimit(
   revision: number,
   previous: number,
 ): EncodedValue {
-  const whole = encodeAt(object, revision, kind.schema);
+  const full = encodeAt(object, revision, kind.schema);
   // a character has at most three bytes
-  if (whole.bytes.length * 3 < MEASURED_FROM) return whole;
-  const size = Buffer.byteLength(whole.bytes);
+  if (full.bytes.length * 3 < MEASURED_FROM) return full;
+  const size = Buffer.byteLength(full.bytes);
   const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {
-    const never = checkObjectSize(kind, key, bare, size, previous);
-    if (never) throw never;
+    const sizeError = checkObjectSize(kind, key, bare, size, previous);
+    if (sizeError) throw sizeError;
   }
-  if (!checkObjectSize(kind, key, object, size, previous)) return whole;
+  if (!checkObjectSize(kind, key, object, size, previous)) return full;
   const encoded = encodeAt(bare, revision, kind.schema);
   const error = checkObjectSize(kind, key, bare, Buffer.byteLength(encoded.bytes), previous);
   if (error) throw error;

@@ -31,7 +31,7 @@ export const hasSubresource = (kind: Kind, name: string): boolean =>
   name === "" ||
   (name === "scale"
     ? kind.scale !== undefined
-    : getSubresourceView(kind, name) !== undefined || kind.connect?.some((each) => each.name === name) === true);
+    : getSubresourceView(kind, name) !== undefined || kind.connect?.some((item) => item.name === name) === true);
 
 const plainStatus: ViewSubresource<Unstructured> = {
   name: "status",
@@ -76,9 +76,9 @@ export function prepareForUpdate(
   else if (kind.status) object.status = old.status;
   shareUnchanged(object, old);
   if (view?.name === "status" || kind.generation === undefined || kind.generation === "none") return;
-  const moved =
+  const specChanged =
     kind.generation === "spec" ? !sameOutsideMetadataAndStatus(kind, object, old) : kind.generation(object, old);
-  if (moved) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
+  if (specChanged) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
 }
 
 /**
@@ -101,21 +101,21 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Uns
 }
 
 /**
- * Findings on a new object, first those of its resource's hook (`first`). The generic ones on metadata are added only
+ * Findings on a new object, first those of its resource's hook (`hookErrors`). The generic ones on metadata are added only
  * if the strategy found nothing (rest.BeforeCreate).
  */
-export const validateCreate = (kind: Kind, object: ApiObject, first: readonly FieldError[] = []): FieldError[] =>
-  findSome(() => collectCreateErrors(kind, object, first));
+export const validateCreate = (kind: Kind, object: ApiObject, hookErrors: readonly FieldError[] = []): FieldError[] =>
+  findSome(() => collectCreateErrors(kind, object, hookErrors));
 
-function collectCreateErrors(kind: Kind, object: ApiObject, first: readonly FieldError[]): FieldError[] {
+function collectCreateErrors(kind: Kind, object: ApiObject, hookErrors: readonly FieldError[]): FieldError[] {
   if (kind.metadataRules === "apart") {
-    const errors = [...first, ...(kind.validate?.(object) ?? [])];
+    const errors = [...hookErrors, ...(kind.validate?.(object) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
   }
   const { validateName } = kind;
   const name: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
   const validate = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
-  const found = [...first, ...validate(object.metadata, kind.namespaced, name, "metadata")];
+  const found = [...hookErrors, ...validate(object.metadata, kind.namespaced, name, "metadata")];
   const errors = [...found, ...(kind.validate?.(object, found) ?? [])];
   return errors.length ? errors : validateNamesAgain(object.metadata);
 }
@@ -129,17 +129,17 @@ export const validateUpdate = (
   subresource: string,
   object: ApiObject,
   old: ApiObject,
-  first: readonly FieldError[] = [],
-): FieldError[] => findSome(() => collectUpdateErrors(kind, subresource, object, old, first));
+  hookErrors: readonly FieldError[] = [],
+): FieldError[] => findSome(() => collectUpdateErrors(kind, subresource, object, old, hookErrors));
 
 function collectUpdateErrors(
   kind: Kind,
   subresource: string,
   object: ApiObject,
   old: ApiObject,
-  first: readonly FieldError[],
+  hookErrors: readonly FieldError[],
 ): FieldError[] {
-  const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...first];
+  const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...hookErrors];
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   if (view) return [...errors, ...view.validateUpdate(object, old)];
   return [...errors, ...(kind.validateUpdate ? kind.validateUpdate(object, old) : (kind.validate?.(object) ?? []))];

@@ -15,18 +15,18 @@ export function shareParts(value: unknown, neighbour: unknown): boolean {
 }
 
 function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
-  const isOpen = !Object.isFrozen(list);
+  const isMutable = !Object.isFrozen(list);
   let isEqual = list.length === neighbour.length;
   for (let i = 0; i < list.length && i < neighbour.length; i++) {
     if (!shareParts(list[i], neighbour[i])) isEqual = false;
-    else if (isOpen) list[i] = neighbour[i];
+    else if (isMutable) list[i] = neighbour[i];
   }
   return isEqual;
 }
 
 /** The order of the keys counts, because it is that of the bytes. */
 function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
-  const isOpen = !Object.isFrozen(object);
+  const isMutable = !Object.isFrozen(object);
   const keys = Object.keys(object);
   const others = Object.keys(neighbour);
   let isEqual = keys.length === others.length;
@@ -38,7 +38,7 @@ function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean 
     }
     // equal texts are replaced, too, because they are mostly copies
     if (!shareParts(object[key], neighbour[key])) isEqual = false;
-    else if (isOpen) object[key] = neighbour[key];
+    else if (isMutable) object[key] = neighbour[key];
   }
   return isEqual;
 }

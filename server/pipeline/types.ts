@@ -105,7 +105,7 @@ export type FieldValidation = "Strict" | "Warn" | "Ignore";
 /** When a client stops waiting, by `performance.now()`, and the error that it gets then. */
 export interface RequestDeadline {
   readonly until: number;
-  over(): Error;
+  timeoutError(): Error;
 }
 
 /** The parts of a request that every verb needs. */

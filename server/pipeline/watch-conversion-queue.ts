@@ -4,7 +4,7 @@ import { PendingDecision } from "./deciding.js";
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
 /** After a failure the conversion is repeated, at first soon, then less often. */
 const INITIAL_BACKOFF_MS = 200;
-const LAST_PAUSE_MS = 1000;
+const MAX_BACKOFF_MS = 1000;
 
 interface WatchStep {
   readonly bytes: number;
@@ -58,18 +58,18 @@ export class WatchConversionQueue {
         this.#bytes -= step.bytes;
         pause = INITIAL_BACKOFF_MS;
       } catch (error) {
-        const answered = error instanceof PendingDecision && (await waitUntilSettled(error.until()));
-        if (answered || this.#stopped) continue;
+        const converted = error instanceof PendingDecision && (await waitUntilSettled(error.until()));
+        if (converted || this.#stopped) continue;
         await this.reader.pause(pause);
-        pause = Math.min(pause * 2, LAST_PAUSE_MS);
+        pause = Math.min(pause * 2, MAX_BACKOFF_MS);
       }
     }
     this.#busy = false;
   }
 }
 
-const waitUntilSettled = (answer: Promise<unknown>): Promise<boolean> =>
-  answer.then(
+const waitUntilSettled = (promise: Promise<unknown>): Promise<boolean> =>
+  promise.then(
     () => true,
     () => false,
   );

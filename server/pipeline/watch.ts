@@ -39,7 +39,7 @@ export interface WatchSink {
 
 export interface ActiveWatch extends Watcher {
   /** Runs a function after all events so far were passed on: at once, unless they must be converted first. */
-  afterwards(run: () => void): void;
+  afterDelivery(run: () => void): void;
 }
 
 /**
@@ -60,30 +60,30 @@ export function watch(
   const initial = parameters.sendInitialEvents ?? version === 0;
   if (parameters.sendInitialEvents && version > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
-  const order = sink.reader && isConvertedOutside(kind) ? new WatchConversionQueue(sink.reader) : undefined;
-  const inOrder = (run: () => void, bytes = 0): void => (order ? order.add({ run, bytes }) : run());
+  const queue = sink.reader && isConvertedOutside(kind) ? new WatchConversionQueue(sink.reader) : undefined;
+  const inOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
   let after = version;
   if (initial || version === 0) {
-    const now = services.store.list(prefix);
-    after = now.revision;
-    if (initial) inOrder(() => sendInitialState(kind, selection, now.entries, sink));
-    if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(now.revision));
+    const snapshot = services.store.list(prefix);
+    after = snapshot.revision;
+    if (initial) inOrder(() => sendInitialState(kind, selection, snapshot.entries, sink));
+    if (parameters.sendInitialEvents) inOrder(() => sink.initialEventsEnd(snapshot.revision));
   }
   try {
     const onEvents = (events: readonly StoreEvent[]): void =>
-      inOrder(() => deliver(kind, selection, events, sink), order && eventsSize(events));
+      inOrder(() => deliver(kind, selection, events, sink), queue && eventsSize(events));
     const watcher = services.store.watch({ prefix, after, onEvents });
-    const leave = services.lazyObjects?.watch(kind, namespace);
+    const unwatchLazy = services.lazyObjects?.watch(kind, namespace);
     return {
       stop() {
-        leave?.();
+        unwatchLazy?.();
         watcher.stop();
-        order?.stop();
+        queue?.stop();
       },
-      afterwards: inOrder,
+      afterDelivery: inOrder,
     };
   } catch (error) {
-    order?.stop();
+    queue?.stop();
     if (error instanceof CompactedError) throw tooOld(kind, error);
     throw error;
   }
@@ -138,16 +138,17 @@ const toWatchItem = (kind: Kind, event: StoreEvent): WatchItem => ({
 });
 
 function selectEvent(kind: Kind, selection: Selection, event: StoreEvent): WatchItem | undefined {
-  const was = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
-  if (event.type === "delete") return was ? toWatchItem(kind, event) : undefined;
-  const is = selection.matches(decodeEntry(event.entry, kind));
-  const shared = was === (event.previous !== undefined) ? event.encoded : undefined;
-  if (is) return { type: was ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
-  if (!was) return undefined;
+  const matchedBefore = event.previous !== undefined && selection.matches(decodeEntry(event.previous, kind));
+  if (event.type === "delete") return matchedBefore ? toWatchItem(kind, event) : undefined;
+  const matchesNow = selection.matches(decodeEntry(event.entry, kind));
+  const shared = matchedBefore === (event.previous !== undefined) ? event.encoded : undefined;
+  if (matchesNow)
+    return { type: matchedBefore ? "MODIFIED" : "ADDED", entry: toServedEntry(event.entry, kind), encoded: shared };
+  if (!matchedBefore) return undefined;
   const last = event.previous;
   // custom objects may be stored in any version
-  const form = kind.schema.builtIn ? storedKind(kind) : kind;
-  const { bytes, memo } = encodeAt(decodeEntry(last, form), event.revision, form.schema);
+  const version = kind.schema.builtIn ? storedKind(kind) : kind;
+  const { bytes, memo } = encodeAt(decodeEntry(last, version), event.revision, version.schema);
   const entry: KeyValue = {
     ...last,
     revision: event.revision,

@@ -2,7 +2,7 @@
 import { quote } from "../../api/machinery/field.js";
 import type { ProxyLocation } from "./location.js";
 
-const DIALLED: Readonly<Record<string, string>> = {
+const DIAL_ERRORS: Readonly<Record<string, string>> = {
   ECONNREFUSED: "connect: connection refused",
   EHOSTUNREACH: "connect: no route to host",
   ETIMEDOUT: "i/o timeout",
@@ -21,10 +21,10 @@ interface ProxyFailure {
 }
 
 /** The error of a failed connection. */
-export function dialError(place: ProxyLocation, { code = "", message }: ProxyFailure): string {
-  const port = portOf(place);
+export function dialError(location: ProxyLocation, { code = "", message }: ProxyFailure): string {
+  const port = portOf(location);
   if (port > 65535) return `dial tcp: address ${port}: invalid port`;
-  return `dial tcp ${formatHost({ ...place, port: String(port) })}: ${DIALLED[code] ?? message}`;
+  return `dial tcp ${formatHost({ ...location, port: String(port) })}: ${DIAL_ERRORS[code] ?? message}`;
 }
 
 /** Source: net/http ReadResponse. */

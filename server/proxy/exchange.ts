@@ -8,21 +8,21 @@ import { type ProxyHeaders, sortHeaders } from "./headers.js";
 import type { ProxyLocation } from "./location.js";
 
 const MAX_HEAD_BYTES = 1024 * 1024;
-const LAST_PORT = 65535;
+const MAX_PORT = 65535;
 
 /** An error with Go's message. */
 export class ProxyDialError extends Error {}
 
 /** Connects to a server in a pod, or to the kubelet. Throws DialError. */
-async function dial(pods: StreamingRuntime, place: ProxyLocation): Promise<Duplex> {
-  const port = portOf(place);
+async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Duplex> {
+  const port = portOf(location);
   const failed = (error: Error): never => {
-    throw new ProxyDialError(dialError(place, error));
+    throw new ProxyDialError(dialError(location, error));
   };
-  if (port > LAST_PORT) return failed(new Error());
-  const socket = await pods.connect(place.address, port).catch(failed);
+  if (port > MAX_PORT) return failed(new Error());
+  const socket = await pods.connect(location.address, port).catch(failed);
   // a pod's certificate contains names, but the request uses its address, so it cannot be verified
-  return place.isSecure ? connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] }) : socket;
+  return location.isSecure ? connectTls({ socket, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] }) : socket;
 }
 
 /** How to connect to a server. */
@@ -34,14 +34,14 @@ export interface ProxyTransport {
   /** Changes the headers of the request. */
   addHeaders?(headers: ProxyHeaders): void;
   /** Whether redirects are forbidden. */
-  readonly isFinal?: boolean;
+  readonly rejectsRedirects?: boolean;
   /** The timeout for the answer, in milliseconds. */
-  readonly limitMs?: number;
+  readonly timeoutMs?: number;
 }
 
-export const createTransport = (pods: StreamingRuntime, place: ProxyLocation): ProxyTransport => ({
-  host: formatHost(place),
-  connect: () => dial(pods, place),
+export const createTransport = (pods: StreamingRuntime, location: ProxyLocation): ProxyTransport => ({
+  host: formatHost(location),
+  connect: () => dial(pods, location),
 });
 
 interface ProxyRequest {
@@ -50,7 +50,7 @@ interface ProxyRequest {
   readonly target: string;
   readonly headers: ProxyHeaders;
   /** Whether the answer may be compressed, whatever the client accepts. */
-  readonly isPacked?: boolean;
+  readonly addsGzip?: boolean;
 }
 
 export interface UpgradedResponse {
@@ -67,7 +67,7 @@ export interface ProxyExchange {
 
 export function sendProxyRequest(
   connection: Duplex,
-  { method, target, headers, isPacked }: ProxyRequest,
+  { method, target, headers, addsGzip }: ProxyRequest,
 ): ProxyExchange {
   const outgoing = request({
     createConnection: () => connection,
@@ -80,12 +80,12 @@ export function sendProxyRequest(
   outgoing.removeHeader("connection");
   for (const [name, values] of sortHeaders(headers)) outgoing.setHeader(name, values.length === 1 ? values[0] : values);
   // Go adds this header last
-  if (isPacked) outgoing.setHeader("Accept-Encoding", "gzip");
-  const answer = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {
+  if (addsGzip) outgoing.setHeader("Accept-Encoding", "gzip");
+  const response = new Promise<IncomingMessage | UpgradedResponse>((resolve, reject) => {
     outgoing.on("response", resolve);
     outgoing.on("upgrade", (response, socket, head) => resolve({ response, connection: socket, head }));
     outgoing.on("error", reject);
     outgoing.on("close", () => reject(Object.assign(new Error("EOF"), { code: "ECONNRESET" })));
   });
-  return { request: outgoing, answer };
+  return { request: outgoing, answer: response };
 }

@@ -20,19 +20,19 @@ interface ForwardTarget {
 
 const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 
-/** The headers as Go's transport sends them. `isPacked`: the client has not requested gzip, and must not get it. */
+/** The headers as Go's transport sends them. `addsGzip`: the client has not requested gzip, and must not get it. */
 function outgoingHeaders(
   raw: IncomingMessage,
   uri: string,
-): { headers: ProxyHeaders; isPacked: boolean; hasBody: boolean } {
+): { headers: ProxyHeaders; addsGzip: boolean; hasBody: boolean } {
   const isChunked = raw.headers["transfer-encoding"] !== undefined;
   const hasBody = hasBodyHeaders(raw);
   const headers = toForwardedHeaders(readRequestHeaders(raw), uri);
   if (isChunked) headers.set("Transfer-Encoding", ["chunked"]);
   else if (!hasBody && BODILESS.includes(raw.method ?? "")) headers.delete("Content-Length");
   else if (!hasBody) headers.set("Content-Length", ["0"]);
-  const isPacked = !headers.has("Accept-Encoding") && !headers.has("Range") && raw.method !== "HEAD";
-  return { headers, isPacked, hasBody };
+  const addsGzip = !headers.has("Accept-Encoding") && !headers.has("Range") && raw.method !== "HEAD";
+  return { headers, addsGzip, hasBody };
 }
 
 /** The error for a redirect. Source: UpgradeAwareHandler.ServeHTTP, RejectForwardingRedirects. */
@@ -46,7 +46,7 @@ export async function forward(
   const { request, reply } = call;
   const { raw } = request;
   const uri = path.posix.join(prefix, target);
-  const { headers, isPacked, hasBody } = outgoingHeaders(raw, uri);
+  const { headers, addsGzip, hasBody } = outgoingHeaders(raw, uri);
   const unreachable = (error: Error): never => {
     throw serviceUnavailable(
       `error trying to reach service: ${error instanceof ProxyDialError ? error.message : responseError(error)}`,
@@ -54,25 +54,25 @@ export async function forward(
   };
   transport.addHeaders?.(headers);
   const connection = await transport.connect().catch(unreachable);
-  const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, isPacked });
+  const exchange = sendProxyRequest(connection, { method: request.method, target: target + query, headers, addsGzip });
   reply.raw.once("close", () => exchange.request.destroy());
   send(exchange, hasBody ? raw : undefined, request.body);
-  const limit =
-    transport.limitMs &&
-    setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.limitMs);
-  const answer = (await exchange.answer.catch(unreachable).finally(() => clearTimeout(limit))) as IncomingMessage;
-  const { statusCode = 0 } = answer;
-  if (transport.isFinal && statusCode >= 300 && statusCode < 400 && answer.headers.location) {
-    answer.destroy();
+  const timer =
+    transport.timeoutMs &&
+    setTimeout(() => exchange.request.destroy(new Error("context deadline exceeded")), transport.timeoutMs);
+  const response = (await exchange.answer.catch(unreachable).finally(() => clearTimeout(timer))) as IncomingMessage;
+  const { statusCode = 0 } = response;
+  if (transport.rejectsRedirects && statusCode >= 300 && statusCode < 400 && response.headers.location) {
+    response.destroy();
     return void reply.code(502).header("content-type", "text/plain; charset=utf-8").send(REDIRECTED);
   }
   const origin = { host: transport.host, asked: raw.headers.host ?? "", prefix };
-  sendProxyResponse(call, toProxyResponse(answer, isPacked, origin));
+  sendProxyResponse(call, toProxyResponse(response, addsGzip, origin));
 }
 
-function send({ request }: ProxyExchange, body: Readable | undefined, read: unknown): void {
+function send({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
   // for unusually written paths, the body was read before the proxy was recognized
-  if (!body || Buffer.isBuffer(read)) return void request.end(read);
+  if (!body || Buffer.isBuffer(bufferedBody)) return void request.end(bufferedBody);
   body.on("error", () => request.destroy());
   body.pipe(request);
 }

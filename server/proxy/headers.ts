@@ -21,15 +21,15 @@ const ILLEGAL = /[^A-Za-z0-9!#$&'*+.^_`|~-]/g;
 export const escapedKey = (key: string): string =>
   Buffer.from(key)
     .toString("latin1")
-    .replace(ILLEGAL, (sign) => `%${sign.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
+    .replace(ILLEGAL, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase().padStart(2, "0")}`);
 
 /** Reads Node's `rawHeaders`: names and values in turn. */
 export function parseRawHeaders(raw: readonly string[]): ProxyHeaders {
   const headers: ProxyHeaders = new Map();
   for (let i = 0; i < raw.length; i += 2) {
     const name = canonical(raw[i] ?? "");
-    const known = headers.get(name);
-    if (known) known.push(raw[i + 1] ?? "");
+    const values = headers.get(name);
+    if (values) values.push(raw[i + 1] ?? "");
     else headers.set(name, [raw[i + 1] ?? ""]);
   }
   return headers;
@@ -48,11 +48,11 @@ const HOP_BY_HOP_HEADERS = [
   "Upgrade",
 ];
 
-const listed = (values: readonly string[] = []): string[] =>
-  values.flatMap((value) => value.split(",")).map((one) => one.trim());
+const splitTokens = (values: readonly string[] = []): string[] =>
+  values.flatMap((value) => value.split(",")).map((token) => token.trim());
 
 export function removeHopByHop(headers: ProxyHeaders): void {
-  for (const name of listed(headers.get("Connection"))) headers.delete(canonical(name));
+  for (const name of splitTokens(headers.get("Connection"))) headers.delete(canonical(name));
   for (const name of HOP_BY_HOP_HEADERS) headers.delete(name);
 }
 
@@ -79,7 +79,7 @@ export function readRequestHeaders({
 
 /** The forwarded headers of a request that is not an upgrade. */
 export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHeaders {
-  const hasTrailers = listed(headers.get("Te")).some((one) => one.toLowerCase() === "trailers");
+  const hasTrailers = splitTokens(headers.get("Te")).some((token) => token.toLowerCase() === "trailers");
   removeHopByHop(headers);
   if (hasTrailers) headers.set("Te", ["trailers"]);
   return headers.set("X-Forwarded-Uri", [uri]);

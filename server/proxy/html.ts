@@ -58,8 +58,7 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
 }
 
 /** The end of the text that the pattern, which may be empty, matches at this offset. */
-const behind = (pattern: RegExp, text: string, at: number): number =>
-  at + (matchAt(pattern, text, at)?.[0].length ?? 0);
+const skip = (pattern: RegExp, text: string, at: number): number => at + (matchAt(pattern, text, at)?.[0].length ?? 0);
 
 interface Span {
   readonly from: number;
@@ -70,35 +69,35 @@ interface Span {
 
 /** The value of the attribute whose name ends at `start`; undefined when its quote is never closed. */
 function valueAt(text: string, start: number): Span | undefined {
-  const at = behind(SPACES, text, start);
+  const at = skip(SPACES, text, start);
   const none = { from: start, to: start };
   if (text[at] === "/") return { ...none, end: at + 1 };
   if (text[at] !== "=") return { ...none, end: at };
-  const from = behind(SPACES, text, at + 1);
-  const sign = text[from];
-  if (sign === '"' || sign === "'") {
-    const to = text.indexOf(sign, from + 1);
+  const from = skip(SPACES, text, at + 1);
+  const token = text[from];
+  if (token === '"' || token === "'") {
+    const to = text.indexOf(token, from + 1);
     return to < 0 ? undefined : { from: from + 1, to, end: to + 1 };
   }
-  const to = behind(BARE, text, from);
+  const to = skip(BARE, text, from);
   return to === from ? { ...none, end: to } : { from, to, end: to };
 }
 
 /** The tag whose name begins at `start`; undefined when the page ends within it. */
 function tagAt(text: string, start: number): HtmlTag | undefined {
-  const nameEnd = behind(NAME, text, start);
+  const nameEnd = skip(NAME, text, start);
   const attributes: [string, string][] = [];
   let lastEnd = -1;
-  let at = behind(SPACES, text, nameEnd);
+  let at = skip(SPACES, text, nameEnd);
   while (text[at] !== ">") {
-    const keyEnd = behind(KEY, text, at);
+    const keyEnd = skip(KEY, text, at);
     const value = valueAt(text, keyEnd);
     if (!value || value.end >= text.length) return undefined;
     if (keyEnd > at) {
       attributes.push([lower(text.slice(at, keyEnd)), text.slice(value.from, value.to)]);
       lastEnd = value.to;
     }
-    at = behind(SPACES, text, value.end);
+    at = skip(SPACES, text, value.end);
   }
   return {
     name: lower(text.slice(start, nameEnd)),
@@ -108,7 +107,7 @@ function tagAt(text: string, start: number): HtmlTag | undefined {
   };
 }
 
-const KNOWN: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
+const NAMED_ENTITIES: Readonly<Record<string, string>> = { amp: "&", lt: "<", gt: ">", quot: '"', apos: "'" };
 const ENTITY = /&(?:#(\d{1,7}|[xX][0-9a-fA-F]{1,6});?|([A-Za-z][A-Za-z0-9]*);)/g;
 const ESCAPES: Readonly<Record<string, string>> = {
   "&": "&amp;",
@@ -126,16 +125,16 @@ const characterOf = (digits: string): string => {
 
 /** The escaped text, as upstream writes it. Named characters that upstream would decode stay as they are: `&copy;`. */
 function attributeText(value: string, rewrite: ((url: string) => string) | undefined): string {
-  const given = value.replace(/\r\n?/g, "\n");
+  const input = value.replace(/\r\n?/g, "\n");
   let isPlain = true;
-  const parts = given.split(ENTITY).map((part, i) => {
+  const parts = input.split(ENTITY).map((part, i) => {
     if (i % 3 === 0 || part === undefined) return part ?? "";
     if (i % 3 === 1) return characterOf(part);
-    const known = Object.hasOwn(KNOWN, part) ? KNOWN[part] : undefined;
+    const known = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
     isPlain &&= known !== undefined;
     return known ?? `&${part};`;
   });
-  const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (sign) => ESCAPES[sign] ?? sign);
+  const escaped = (text: string): string => text.replace(/[&'<>"\r]/g, (token) => ESCAPES[token] ?? token);
   if (!isPlain) return parts.map((part, i) => (i % 3 === 2 && part.length > 1 ? part : escaped(part))).join("");
   const text = parts.join("");
   return escaped(rewrite ? rewrite(text) : text);
@@ -149,21 +148,21 @@ function tagText({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string)
   return `<${name}${written.join("")}${isClosed ? "/" : ""}>`;
 }
 
-const SCRIPT_SIGN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
+const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
 
 /** The end of a script, which is not within a comment that contains a script. Source: Tokenizer.readScript. */
 function scriptEnd(text: string, start: number): number {
   let state: "plain" | "comment" | "nested" = "plain";
-  SCRIPT_SIGN.lastIndex = start;
-  for (let sign = SCRIPT_SIGN.exec(text); sign; sign = SCRIPT_SIGN.exec(text)) {
-    const [found, slash] = sign;
+  SCRIPT_TOKEN.lastIndex = start;
+  for (let token = SCRIPT_TOKEN.exec(text); token; token = SCRIPT_TOKEN.exec(text)) {
+    const [found, slash] = token;
     if (found === "<!--") {
       if (state === "plain") state = "comment";
       // its dashes may also be part of the end
-      SCRIPT_SIGN.lastIndex -= 2;
+      SCRIPT_TOKEN.lastIndex -= 2;
     } else if (found === "-->") state = "plain";
     else if (slash === "/") {
-      if (state !== "nested") return sign.index;
+      if (state !== "nested") return token.index;
       state = "comment";
     } else if (slash === "" && state === "comment") state = "nested";
     else if (found === "<" && state === "comment") state = "plain";

@@ -19,18 +19,18 @@ import { upgrade } from "./upgrade.js";
 const PANIC = "This request caused apiserver to panic. Look in the logs for details.\n";
 
 /**
- * `resource`: pods, services or nodes; `given`: the path after `/proxy`. Throws ApiErrors before the first byte of an
+ * `resource`: pods, services or nodes; `subpath`: the path after `/proxy`. Throws ApiErrors before the first byte of an
  * answer.
  */
-export async function serveProxy(call: PodCall, resource: string, given: string): Promise<void> {
+export async function serveProxy(call: PodCall, resource: string, subpath: string): Promise<void> {
   const { services, namespace, name, request, reply } = call;
-  const place = resolveProxyLocation(services, resource, namespace, name);
-  if (!/^\d*$/.test(place.port)) return sendKubeletError(call, 500, PANIC);
-  const path = normalizeProxyPath(given);
-  const way = createTransport(call.pods, place);
+  const location = resolveProxyLocation(services, resource, namespace, name);
+  if (!/^\d*$/.test(location.port)) return sendKubeletError(call, 500, PANIC);
+  const path = normalizeProxyPath(subpath);
+  const transport = createTransport(call.pods, location);
   const connection = getUpgradeConnection(request.raw);
   // the query is dropped, because upstream's location has none
-  if (connection) return upgrade(call, way, connection, escapePath(path) || "/");
+  if (connection) return upgrade(call, transport, connection, escapePath(path) || "/");
   const at = request.url.indexOf("?");
   const query = at < 0 ? "" : request.url.slice(at);
   const pathname = decodeURIComponent(at < 0 ? request.url : request.url.slice(0, at));
@@ -39,5 +39,5 @@ export async function serveProxy(call: PodCall, resource: string, given: string)
     return void reply.code(301).header("location", `${pathname}/${query}`).send();
   }
   const prefix = path && pathname.endsWith(path) ? pathname.slice(0, -path.length) : pathname;
-  return forward(call, way, { path: escapePath(path) || "/", query, prefix });
+  return forward(call, transport, { path: escapePath(path) || "/", query, prefix });
 }

@@ -10,7 +10,7 @@ export interface ProxyOrigin {
   /** The pod's host: `10.244.0.5:80`. */
   readonly host: string;
   /** The host in the client's request. */
-  readonly asked: string;
+  readonly requestHost: string;
   /** The prefix before the pod's own paths: `/api/v1/namespaces/default/pods/web/proxy`. */
   readonly prefix: string;
 }
@@ -18,8 +18,8 @@ export interface ProxyOrigin {
 const FRAGMENT = /[^A-Za-z0-9\-._~$&+,/:;=?@!()*'%[\]]+/gu;
 
 /** Source: net/url String. */
-function formatUrl(url: GoURL, given: string): string {
-  const [head = "", ...fragment] = given.split("#");
+function formatUrl(url: GoURL, input: string): string {
+  const [head = "", ...fragment] = input.split("#");
   const authority =
     url.host || url.user !== undefined
       ? `//${url.user === undefined ? "" : `${url.user}@`}${url.host}`
@@ -34,14 +34,17 @@ function formatUrl(url: GoURL, given: string): string {
 }
 
 /** The link through the proxy, or unchanged if it leads to another host. Throws when the text is not a URL. */
-export function rewriteUrl(text: string, { host, asked, prefix }: ProxyOrigin): string | { readonly error: string } {
+export function rewriteUrl(
+  text: string,
+  { host, requestHost, prefix }: ProxyOrigin,
+): string | { readonly error: string } {
   const url = parseURL(text);
   if ("error" in url) return url;
-  const isElsewhere = url.host !== "" && url.host !== host && url.host !== asked;
+  const isOtherHost = url.host !== "" && url.host !== host && url.host !== requestHost;
   // URLs such as `mailto:` have no path
   if (url.scheme && !url.host && !url.path) return text;
-  if (isElsewhere || !url.path.startsWith("/")) return formatUrl(url, text);
-  const kept = url.host !== "" && url.host === asked ? url : { ...url, scheme: "", host: "" };
+  if (isOtherHost || !url.path.startsWith("/")) return formatUrl(url, text);
+  const kept = url.host !== "" && url.host === requestHost ? url : { ...url, scheme: "", host: "" };
   if (url.path.startsWith(prefix)) return formatUrl(kept, text);
   const joined = path.posix.join(prefix, url.path);
   return formatUrl({ ...kept, path: joined, rawPath: escapePath(joined) }, text);

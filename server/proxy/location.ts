@@ -45,7 +45,7 @@ function isValidPodEndpoint(services: Services, namespace: string, { ip, targetR
   const entry = services.store.get(`/registry/pods/${namespace}/${targetRef.name}`);
   return (
     entry !== undefined &&
-    (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((one) => one.ip === ip)
+    (read<Pod>(services, POD, namespace, targetRef.name).status?.podIPs ?? []).some((podIP) => podIP.ip === ip)
   );
 }
 
@@ -58,7 +58,9 @@ function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[
 const services: Locate = (server, namespace, { scheme, name, port }, id) => {
   let portName = port;
   if (/^[+-]?\d+$/.test(port)) {
-    const found = read<Service>(server, SERVICE, namespace, name).spec?.ports?.find((one) => one.port === Number(port));
+    const found = read<Service>(server, SERVICE, namespace, name).spec?.ports?.find(
+      (servicePort) => servicePort.port === Number(port),
+    );
     if (!found) throw serviceUnavailable(`no service port ${Number(port)} found for service ${quote(name)}`);
     portName = found.name ?? "";
   }
@@ -66,8 +68,9 @@ const services: Locate = (server, namespace, { scheme, name, port }, id) => {
   if (!subsets?.length) throw serviceUnavailable(`no endpoints available for service ${quote(name)}`);
   const random = (): number => server.random();
   for (const { addresses = [], ports = [] } of rotateRandomly(subsets, random)) {
-    const target = ports.find((one) => (one.name ?? "") === portName);
-    const found = target && rotateRandomly(addresses, random).find((one) => isValidPodEndpoint(server, namespace, one));
+    const target = ports.find((endpointPort) => (endpointPort.name ?? "") === portName);
+    const found =
+      target && rotateRandomly(addresses, random).find((address) => isValidPodEndpoint(server, namespace, address));
     if (found) return { isSecure: scheme === "https", address: found.ip, port: String(target.port) };
   }
   throw serviceUnavailable(`no endpoints available for service ${quote(id)}`);
@@ -77,21 +80,21 @@ const KUBELET_PORT = 10250;
 
 const nodes: Locate = (server, _, { scheme, name, port }) => {
   const { status } = read<Node>(server, NODE, "", name);
-  const known = status?.addresses ?? [];
-  if (known.length === 0) throw bareError("no preferred addresses found; known addresses: []");
+  const addresses = status?.addresses ?? [];
+  if (addresses.length === 0) throw bareError("no preferred addresses found; known addresses: []");
   // upstream prefers the node's host name, which leads to the same address
-  const { address } = known.find(({ type }) => type === "InternalIP") ?? known[0];
-  const own = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);
+  const { address } = addresses.find(({ type }) => type === "InternalIP") ?? addresses[0];
+  const kubeletPort = String(status?.daemonEndpoints?.kubeletEndpoint?.Port || KUBELET_PORT);
   // a real kubelet uses TLS here, but this one is in the same process
-  if (port === "" || port === own) return { isSecure: false, address, port: own };
+  if (port === "" || port === kubeletPort) return { isSecure: false, address, port: kubeletPort };
   return { isSecure: scheme === "https", address, port };
 };
 
-const WAYS: Readonly<Record<string, Locate>> = { pods, services, nodes };
+const LOCATORS: Readonly<Record<string, Locate>> = { pods, services, nodes };
 
 /** `id`: the name with scheme and port, as in the path. */
 export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
   const named = splitSchemeNamePort(id);
   if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);
-  return WAYS[resource](server, namespace, named, id);
+  return LOCATORS[resource](server, namespace, named, id);
 }

@@ -96,7 +96,7 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Ends when the client disconnects, because some requests would take very long, on a real server too. */
   async #ask(asked: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
-    const { until, over } = getRequestDeadline(query);
+    const { until, timeoutError: over } = getRequestDeadline(query);
     const thread = await this.#take();
     let timer: NodeJS.Timeout | undefined;
     const late = new Promise<never>((_, reject) => {

@@ -34,7 +34,8 @@ export function createReplicaServer(
       begins: () => true,
       ended: (step, operation, plugins, refused, times) =>
         channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
-      webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
+      webhook: ({ name, failsOpen: isOptional }, ...rest) =>
+        channel.tell("asked", { name, failsOpen: isOptional }, ...rest),
     },
   });
   const { services, authenticator, aggregator } = server;

@@ -5,23 +5,23 @@ import type { Store } from "../../../storage/store.js";
  * Caches a value that is computed from all objects of some kinds. The store reports changes in the turn of the commit,
  * so the next request gets a new value. The first question begins to read and watch.
  */
-export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], make: () => T): () => T {
-  let made: { readonly value: T } | undefined;
-  let following = false;
+export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], compute: () => T): () => T {
+  let cached: { readonly value: T } | undefined;
+  let isWatching = false;
   return () => {
-    if (made) return made.value;
-    if (!following) {
-      following = true;
+    if (cached) return cached.value;
+    if (!isWatching) {
+      isWatching = true;
       for (const kind of kinds)
         store.watch({
           prefix: storagePrefix(kind),
           after: store.revision,
           onEvents() {
-            made = undefined;
+            cached = undefined;
           },
         });
     }
-    made = { value: make() };
-    return made.value;
+    cached = { value: compute() };
+    return cached.value;
   };
 }

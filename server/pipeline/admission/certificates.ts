@@ -19,10 +19,11 @@ function isAuthorizedForSigner(
   { authorizer }: DecisionServices,
 ): boolean {
   if (trusted) return true;
-  const asks = { user, verb, group: "certificates.k8s.io", resource: "signers", subresource: "", namespace: "" };
-  const all = `${signer.split("/")[0]}/*`;
+  const attributes = { user, verb, group: "certificates.k8s.io", resource: "signers", subresource: "", namespace: "" };
+  const wildcard = `${signer.split("/")[0]}/*`;
   return (
-    authorizer.authorize({ ...asks, name: signer }).allowed || authorizer.authorize({ ...asks, name: all }).allowed
+    authorizer.authorize({ ...attributes, name: signer }).allowed ||
+    authorizer.authorize({ ...attributes, name: wildcard }).allowed
   );
 }
 
@@ -50,8 +51,12 @@ export const certificateSigning: AdmissionPlugin = {
   operations: ["UPDATE"],
   validate(a, ctx, services) {
     if (!isWriteOf(a, SIGNING_REQUESTS, "status") || !a.old) return;
-    const [was, is] = [a.old.status, a.object.status];
-    if ((was?.certificate ?? "") === (is?.certificate ?? "") && semanticEqual(was?.conditions, is?.conditions)) return;
+    const [oldStatus, newStatus] = [a.old.status, a.object.status];
+    if (
+      (oldStatus?.certificate ?? "") === (newStatus?.certificate ?? "") &&
+      semanticEqual(oldStatus?.conditions, newStatus?.conditions)
+    )
+      return;
     const signer = a.old.spec?.signerName ?? "";
     if (!isAuthorizedForSigner("sign", signer, ctx, services))
       throw admissionForbidden(a, `user not permitted to sign requests with signerName ${quote(signer)}`);

@@ -67,57 +67,62 @@ export const allOrderedPlugins = (
 /** Source: apiserver pkg/admission/attributes.go reinvocationContext. */
 class Reinvocation implements ReinvocationContext {
   isReinvoke = false;
-  wanted = false;
-  isWritten = false;
-  #kept: Map<string, unknown> | undefined;
+  shouldReinvoke = false;
+  isMutated = false;
+  #pluginState: Map<string, unknown> | undefined;
 
   setShouldReinvoke(): void {
-    this.wanted = true;
+    this.shouldReinvoke = true;
   }
 
   markMutated(): void {
-    this.isWritten = true;
+    this.isMutated = true;
   }
 
-  kept<T>(plugin: string, make: () => T): T {
-    this.#kept ??= new Map();
-    if (!this.#kept.has(plugin)) this.#kept.set(plugin, make());
-    return this.#kept.get(plugin) as T;
+  pluginState<T>(plugin: string, make: () => T): T {
+    this.#pluginState ??= new Map();
+    if (!this.#pluginState.has(plugin)) this.#pluginState.set(plugin, make());
+    return this.#pluginState.get(plugin) as T;
   }
 }
 
 /** Gets the progress of the plugins in each step. */
 interface ChainMetrics {
   /** Whether this step is measured: then `times` gets the time, in milliseconds, after each plugin. */
-  begins(step: AdmissionStep, operation: string): boolean;
-  /** `refused`: the plugin that refused the request; undefined when all plugins ran. */
-  ended(
+  beginStep(step: AdmissionStep, operation: string): boolean;
+  /** `rejectedIndex`: the plugin that refused the request; undefined when all plugins ran. */
+  endStep(
     step: AdmissionStep,
     operation: string,
     plugins: readonly AdmissionPlugin[],
-    refused: number | undefined,
+    rejectedIndex: number | undefined,
     times?: readonly number[],
   ): void;
 }
 export type AdmissionStep = "admit" | "validate";
 
 /** Makes the chain for a list of plugins. */
-export function createAdmissionChain(plugins: readonly AdmissionPlugin[], counts?: ChainMetrics): Admission {
+export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
   // most plugins have only one of the two parts, and handle few operations
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
-    const of = (operation: AdmissionOperation): AdmissionPlugin[] =>
-      plugins.filter((one) => one[step] && (one.operations?.includes(operation) ?? true));
-    return { CREATE: of("CREATE"), UPDATE: of("UPDATE"), DELETE: of("DELETE"), CONNECT: of("CONNECT") };
+    const pluginsFor = (operation: AdmissionOperation): AdmissionPlugin[] =>
+      plugins.filter((plugin) => plugin[step] && (plugin.operations?.includes(operation) ?? true));
+    return {
+      CREATE: pluginsFor("CREATE"),
+      UPDATE: pluginsFor("UPDATE"),
+      DELETE: pluginsFor("DELETE"),
+      CONNECT: pluginsFor("CONNECT"),
+    };
   };
   const lists = { admit: byOperation("admit"), validate: byOperation("validate") };
-  const asking = plugins.filter((plugin) => plugin.hasWebhooks);
-  const inTurn = (
+  const webhookPlugins = plugins.filter((plugin) => plugin.hasWebhooks);
+  const runPlugins = (
     step: AdmissionStep,
     { operation }: AdmissionAttributes,
     run: (plugin: AdmissionPlugin) => void,
   ): void => {
     const list = lists[step][operation];
-    const times = counts?.begins(step, operation) ? [performance.now()] : undefined;
+    const times = metrics?.beginStep(step, operation) ? [performance.now()] : undefined;
     let at = 0;
     try {
       for (; at < list.length; at++) {
@@ -126,23 +131,23 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], counts
       }
     } catch (error) {
       // when the write waits for an answer from outside, it is decided again
-      if (!(error instanceof PendingDecision)) counts?.ended(step, operation, list, at);
+      if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, at);
       throw error;
     }
-    counts?.ended(step, operation, list, undefined, times);
+    metrics?.endStep(step, operation, list, undefined, times);
   };
   return {
-    hasWebhooks: () => asking.some((plugin) => plugin.hasWebhooks?.()),
+    hasWebhooks: () => webhookPlugins.some((plugin) => plugin.hasWebhooks?.()),
     admit: (attributes, ctx, services) => {
-      const rounds = new Reinvocation();
-      const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, rounds);
-      inTurn("admit", attributes, admit);
-      rounds.isReinvoke = true;
-      if (rounds.wanted) inTurn("admit", attributes, admit);
-      return rounds.isWritten;
+      const reinvocation = new Reinvocation();
+      const admit = (plugin: AdmissionPlugin): void => plugin.admit?.(attributes, ctx, services, reinvocation);
+      runPlugins("admit", attributes, admit);
+      reinvocation.isReinvoke = true;
+      if (reinvocation.shouldReinvoke) runPlugins("admit", attributes, admit);
+      return reinvocation.isMutated;
     },
     validate: (attributes, ctx, services) => {
-      inTurn("validate", attributes, (plugin) => plugin.validate?.(attributes, ctx, services));
+      runPlugins("validate", attributes, (plugin) => plugin.validate?.(attributes, ctx, services));
     },
   };
 }

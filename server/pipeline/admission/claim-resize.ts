@@ -13,14 +13,14 @@ export const claimResize: AdmissionPlugin = {
   validate(a, _ctx, services) {
     if (!isWriteOf(a, CLAIMS) || !a.old) return;
     const { object, old } = a;
-    const now = object.spec?.resources?.requests?.storage;
-    const was = old.spec?.resources?.requests?.storage;
-    if (now === undefined || was === undefined || compareQuantity(now, was) <= 0) return;
+    const newSize = object.spec?.resources?.requests?.storage;
+    const oldSize = old.spec?.resources?.requests?.storage;
+    if (newSize === undefined || oldSize === undefined || compareQuantity(newSize, oldSize) <= 0) return;
     if (old.status?.phase !== "Bound")
       throw admissionForbidden(a, "Only bound persistent volume claims can be expanded");
     const className = storageClassOf(object);
-    const found = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
-    if (!found?.allowVolumeExpansion)
+    const storageClass = className ? lookupObject(services, STORAGE_CLASSES, className) : undefined;
+    if (!storageClass?.allowVolumeExpansion)
       throw admissionForbidden(
         a,
         "only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize",

@@ -45,37 +45,38 @@ const CONFIGURABLE = [
  */
 export async function readConfiguration(
   text: string,
-  switches: AdmissionPluginFlags,
+  flags: AdmissionPluginFlags,
   read: (path: string) => Promise<string>,
 ): Promise<AdmissionSettings> {
   const { plugins } = await decode<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
   // the first entry with the plugin's name counts
   const settingsOf = async (name: string): Promise<string> => {
     const { configuration, path } =
-      (isPluginEnabled(name, switches) && plugins?.find((plugin) => plugin.name === name)) || {};
+      (isPluginEnabled(name, flags) && plugins?.find((plugin) => plugin.name === name)) || {};
     if (configuration !== undefined && configuration !== null) return exactText(configuration);
     return path ? read(path) : "";
   };
   for (const name of CONFIGURABLE)
     if (await settingsOf(name))
       throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
-  const own = await settingsOf("PodSecurity");
-  if (!own) return switches;
+  const podSecurityText = await settingsOf("PodSecurity");
+  if (!podSecurityText) return flags;
   const { defaults, exemptions } = await decode<PodSecuritySettings>(
-    own,
+    podSecurityText,
     POD_SECURITY,
     `couldn't init admission plugin "PodSecurity"`,
   );
-  return { ...switches, podSecurity: { defaults, exemptions } };
+  return { ...flags, podSecurity: { defaults, exemptions } };
 }
 
-async function decode<T>(text: string, form: ConfigurationFormat, task: string): Promise<T> {
+async function decode<T>(text: string, format: ConfigurationFormat, task: string): Promise<T> {
   try {
     const { gvk, decode: into } = await readDocument(text);
     const missing = gvk.kind === "" ? "Kind" : gvk.version === "" ? "apiVersion" : undefined;
     if (missing) throw new DecodeError(`Object '${missing}' is missing in '${text}'`);
-    if (gvk.kind !== form.kind || !form.apiVersions.includes(apiVersionText(gvk))) throw createNotRegisteredError(gvk);
-    const { object, strictErrors } = into(form.schema);
+    if (gvk.kind !== format.kind || !format.apiVersions.includes(apiVersionText(gvk)))
+      throw createNotRegisteredError(gvk);
+    const { object, strictErrors } = into(format.schema);
     if (strictErrors.length > 0) throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     return object as T;
   } catch (error) {

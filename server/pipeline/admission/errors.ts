@@ -8,10 +8,10 @@ import type { AdmissionAttributes } from "./types.js";
  */
 export function admissionForbidden(
   { kind, name, object }: AdmissionAttributes,
-  why: string,
+  reason: string,
   causes?: StatusCause[],
 ): ApiError {
   const { name: own, generateName: prefix } = object?.metadata ?? {};
-  const error = forbidden(resourceName(kind), name || own || prefix || "Unknown", why);
+  const error = forbidden(resourceName(kind), name || own || prefix || "Unknown", reason);
   return causes ? new ApiError({ ...error.status, details: { ...error.status.details, causes } }) : error;
 }

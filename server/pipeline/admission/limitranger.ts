@@ -37,9 +37,9 @@ export const limitRanger: AdmissionPlugin = {
   validate(a, _ctx, services) {
     if (!a.object || !applies(a)) return;
     for (const range of listLimitRanges(a, services)) {
-      const findings = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, a)))];
-      if (findings.length === 0) continue;
-      const text = findings.length === 1 ? findings[0] : `[${findings.join(", ")}]`;
+      const errors = [...new Set(itemsOf(range).flatMap((item) => validateLimits(item, a)))];
+      if (errors.length === 0) continue;
+      const text = errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`;
       throw admissionForbidden(a, text);
     }
   },
@@ -72,14 +72,14 @@ function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
     Object.assign(defaults.limits, item.default);
   }
   const notes: string[] = [];
-  const fill = (container: Container, what: string): void => {
+  const fill = (container: Container, containerType: string): void => {
     for (const field of ["requests", "limits"] as const) {
-      const given = container.resources?.[field];
-      const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(given, name) === undefined);
+      const current = container.resources?.[field];
+      const missing = sortedAmounts(defaults[field]).filter(([name]) => amountOf(current, name) === undefined);
       if (missing.length === 0) continue;
-      container.resources = { ...container.resources, [field]: { ...given, ...Object.fromEntries(missing) } };
+      container.resources = { ...container.resources, [field]: { ...current, ...Object.fromEntries(missing) } };
       notes.push(
-        `${missing.map(([name]) => name).join(", ")} ${field === "requests" ? "request" : "limit"} for ${what} ${container.name}`,
+        `${missing.map(([name]) => name).join(", ")} ${field === "requests" ? "request" : "limit"} for ${containerType} ${container.name}`,
       );
     }
   };
@@ -108,8 +108,10 @@ function validatePodLimits(item: LimitRangeItem, pod: Pod): string[] {
  * Source: podRequests, podLimits.
  */
 function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList {
-  const own = Object.entries(spec.resources?.[field] ?? {}).filter(([name]) => name === "cpu" || name === "memory");
-  return { ...aggregateContainers(spec, field), ...Object.fromEntries(own) };
+  const podLevel = Object.entries(spec.resources?.[field] ?? {}).filter(
+    ([name]) => name === "cpu" || name === "memory",
+  );
+  return { ...aggregateContainers(spec, field), ...Object.fromEntries(podLevel) };
 }
 
 /** Claims are judged by what they request alone. */
@@ -127,11 +129,15 @@ function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim)
 }
 
 function checkLimits(item: LimitRangeItem, requests: SomeList, limits: SomeList): string[] {
-  const each = (list: SomeList, rule: typeof belowMin): string[] =>
+  const checkAll = (list: SomeList, rule: typeof belowMin): string[] =>
     sortedAmounts(list).flatMap(([name, bound]) =>
       rule(item.type, name, bound, canonicalAmount(requests, name), canonicalAmount(limits, name)),
     );
-  return [...each(item.min, belowMin), ...each(item.max, aboveMax), ...each(item.maxLimitRequestRatio, aboveRatio)];
+  return [
+    ...checkAll(item.min, belowMin),
+    ...checkAll(item.max, aboveMax),
+    ...checkAll(item.maxLimitRequestRatio, aboveRatio),
+  ];
 }
 
 function canonicalAmount(list: SomeList, name: string): string | undefined {
@@ -173,8 +179,8 @@ const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
   if (request === undefined || isZeroQuantity(request))
     return [`${start}, but no request is specified or request is 0`];
   if (limit === undefined || isZeroQuantity(limit)) return [`${start}, but no limit is specified or limit is 0`];
-  const fine = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
-  const ratio = fine
+  const fitsMilli = [request, limit, bound].every((q) => quantityValue(q) <= MAX_MILLI);
+  const ratio = fitsMilli
     ? quantityMilliValue(limit) / quantityMilliValue(request)
     : quantityValue(limit) / quantityValue(request);
   // Compared in thousandths: so rounds upstream.

@@ -28,7 +28,7 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
     const references = object?.metadata?.ownerReferences ?? [];
     const oldReferences = old?.metadata.ownerReferences ?? [];
     if (reflectEqual(references, oldReferences)) return;
-    const refuse = (why: string): Error => admissionForbidden(attributes, `cannot set ${why}`);
+    const refuse = (reason: string): Error => admissionForbidden(attributes, `cannot set ${reason}`);
 
     if (operation === "UPDATE") {
       const { allowed, reason } = authorizer.authorize({

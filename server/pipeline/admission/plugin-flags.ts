@@ -94,8 +94,8 @@ export const isPluginEnabled = (name: string, { enable = [], disable = [] }: Adm
 /** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
 export const selectPlugins = (
   plugins: readonly AdmissionPlugin[],
-  switches: AdmissionPluginFlags = {},
-): readonly AdmissionPlugin[] => plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, switches));
+  flags: AdmissionPluginFlags = {},
+): readonly AdmissionPlugin[] => plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, flags));
 
 /** Plugins that do nothing without a feature gate. */
 const GATES: Readonly<Record<string, string>> = {

@@ -77,14 +77,14 @@ export const podResize: AdmissionPlugin = {
         { reason: "UnsupportedPlatform" },
       ]);
     const requests = podRequirements(a.object, "requests");
-    const tooMuch = AMOUNTS.flatMap(([resource, amountOf]) => {
+    const exceeded = AMOUNTS.flatMap(([resource, amountOf]) => {
       const [requested, allocatable] = [requests[resource] ?? "0", node.status?.allocatable?.[resource] ?? "0"];
       return compareQuantity(requested, allocatable) > 0
         ? `${resource}, requested: ${amountOf(requested)}, allocatable: ${amountOf(allocatable)}`
         : [];
     });
-    if (tooMuch.length > 0)
-      throw admissionForbidden(a, `node didn't have enough allocatable resources: ${tooMuch.join("; ")}`, [
+    if (exceeded.length > 0)
+      throw admissionForbidden(a, `node didn't have enough allocatable resources: ${exceeded.join("; ")}`, [
         { reason: "NodeCapacity" },
       ]);
   },

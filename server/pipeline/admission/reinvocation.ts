@@ -12,32 +12,32 @@ const snapshot = ({ kind, type = kind, object }: AdmissionAttributes): string | 
  */
 export class ReinvocationState {
   /** Webhooks or policies that must be called again if the object changes after them. */
-  readonly #asked = new Set<string>();
-  readonly #again = new Set<string>();
+  readonly #invoked = new Set<string>();
+  readonly #toReinvoke = new Set<string>();
   /** The object after the first round. */
-  #left: string | undefined;
+  #lastOutput: string | undefined;
 
   markInvoked(id: string): void {
-    this.#asked.add(id);
+    this.#invoked.add(id);
   }
 
   /** The object has changed: those that were called before may be called again. */
   requireReinvocation(): void {
-    for (const id of this.#asked) this.#again.add(id);
-    this.#asked.clear();
+    for (const id of this.#invoked) this.#toReinvoke.add(id);
+    this.#invoked.clear();
   }
 
   shouldReinvoke(id: string): boolean {
-    return this.#again.has(id);
+    return this.#toReinvoke.has(id);
   }
 
   /** Called at the end of the first round. */
   saveOutput(attributes: AdmissionAttributes): void {
-    if (this.#asked.size > 0) this.#left = snapshot(attributes);
+    if (this.#invoked.size > 0) this.#lastOutput = snapshot(attributes);
   }
 
   /** Called at the beginning of the second round: plugins before may have changed the object. */
   checkOutputChanged(attributes: AdmissionAttributes): void {
-    if (this.#asked.size > 0 && this.#left !== snapshot(attributes)) this.requireReinvocation();
+    if (this.#invoked.size > 0 && this.#lastOutput !== snapshot(attributes)) this.requireReinvocation();
   }
 }

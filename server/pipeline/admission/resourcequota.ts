@@ -35,7 +35,8 @@ export const resourceQuota: AdmissionPlugin = {
     const evaluator = quotas.length > 0 ? evaluatorOf(kind.group, kind.resource) : undefined;
     if (!evaluator) return;
     // custom objects are only counted
-    const stored = (one: ApiObject): ApiObject => (kind.schema.builtIn ? toStorageVersion(kind, one, services) : one);
+    const stored = (value: ApiObject): ApiObject =>
+      kind.schema.builtIn ? toStorageVersion(kind, value, services) : value;
     const request = {
       operation: operation as "CREATE" | "UPDATE",
       subresource,

@@ -57,8 +57,8 @@ const MISMATCH = "pod rejected: Pod's Overhead doesn't match RuntimeClass's defi
 function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, name: string): RuntimeClass {
   const found = lookupObject(services, RUNTIME_CLASSES, name);
   if (found) return found;
-  const why = lookupNameError(name);
-  throw why ? bareError(why) : admissionForbidden(a, `pod rejected: RuntimeClass ${quote(name)} not found`);
+  const reason = lookupNameError(name);
+  throw reason ? bareError(reason) : admissionForbidden(a, `pod rejected: RuntimeClass ${quote(name)} not found`);
 }
 
 /**

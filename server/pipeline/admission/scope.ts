@@ -29,48 +29,54 @@ export class RequestValues {
   #requests: Map<Kind, CelValue> | undefined;
 
   constructor(
-    private readonly asked: WebhookRequest,
+    private readonly webhookRequest: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
-    readonly shown: VersionedAttributes,
+    readonly versioned: VersionedAttributes,
   ) {}
 
   get object(): CelValue {
-    this.#object ??= objectValue(this.shown.object);
+    this.#object ??= objectValue(this.versioned.object);
     return this.#object;
   }
 
   get old(): CelValue {
-    this.#old ??= objectValue(this.shown.old);
+    this.#old ??= objectValue(this.versioned.old);
     return this.#old;
   }
 
   /** `form` is the version of the resource that a rule matched. */
-  request(form: Kind): CelValue {
-    const known = this.#requests?.get(form);
-    if (known !== undefined) return known;
+  request(matchedKind: Kind): CelValue {
+    const cached = this.#requests?.get(matchedKind);
+    if (cached !== undefined) return cached;
     // the objects are variables of their own
-    const question = createAdmissionRequest(this.asked, this.ctx, form, {
-      ...this.shown,
+    const admissionRequest = createAdmissionRequest(this.webhookRequest, this.ctx, matchedKind, {
+      ...this.versioned,
       object: undefined,
       old: undefined,
     });
-    const made = celValue(JSON.parse(`{"uid":"",${questionText(question)}}`));
+    const value = celValue(JSON.parse(`{"uid":"",${questionText(admissionRequest)}}`));
     this.#requests ??= new Map();
-    this.#requests.set(form, made);
-    return made;
+    this.#requests.set(matchedKind, value);
+    return value;
   }
 
   get authorizer(): CelAuthorizer {
-    const ask: AccessCheck = (access, subject = this.ctx.user) =>
+    const checkAccess: AccessCheck = (access, subject = this.ctx.user) =>
       this.services.authorizer.authorize({ ...access, user: subject });
-    this.#authorizer ??= new CelAuthorizer(ask);
+    this.#authorizer ??= new CelAuthorizer(checkAccess);
     return this.#authorizer;
   }
 
   get requestResource(): ResourceCheck {
-    const { group, resource, subresource, namespace } = this.asked.subject;
-    return new ResourceCheck(this.authorizer, { group, resource, subresource, namespace, name: this.asked.name });
+    const { group, resource, subresource, namespace } = this.webhookRequest.subject;
+    return new ResourceCheck(this.authorizer, {
+      group,
+      resource,
+      subresource,
+      namespace,
+      name: this.webhookRequest.name,
+    });
   }
 }
 
@@ -119,7 +125,7 @@ export const createMatchConditionScope = (
 
 export const createExpressionScope = (
   requestValues: RequestValues,
-  form: Kind,
+  matchedKind: Kind,
   findNamespace: () => ApiObject | undefined,
   param?: ApiObject,
-): ExpressionScope => new RequestScope(requestValues, form, findNamespace, param) as unknown as ExpressionScope;
+): ExpressionScope => new RequestScope(requestValues, matchedKind, findNamespace, param) as unknown as ExpressionScope;

@@ -31,16 +31,17 @@ export const serviceAccount: AdmissionPlugin = {
       spec.imagePullSecrets = account.imagePullSecrets.map((s) => ({ name: s.name }));
   },
   validate(a, _ctx, services) {
-    const isDebugged = a.subresource === "ephemeralcontainers";
-    if (!isWriteOf(a, PODS, isDebugged ? a.subresource : "") || (!isDebugged && a.operation !== "CREATE")) return;
+    const isEphemeralUpdate = a.subresource === "ephemeralcontainers";
+    if (!isWriteOf(a, PODS, isEphemeralUpdate ? a.subresource : "") || (!isEphemeralUpdate && a.operation !== "CREATE"))
+      return;
     const { object } = a;
     const spec = object.spec;
-    if (!isDebugged && object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
+    if (!isEphemeralUpdate && object.metadata.annotations?.[MIRROR] !== undefined) return validateMirror(a, spec);
     if (!spec.serviceAccountName)
       throw admissionForbidden(a, `no service account specified for pod ${a.namespace}/${object.metadata.name}`);
     const account = getServiceAccount(a, services, spec.serviceAccountName);
     if (account.metadata.annotations?.["kubernetes.io/enforce-mountable-secrets"] !== "true") return;
-    if (isDebugged) limitContainerSecrets(a, "ephemeral container", spec.ephemeralContainers, account);
+    if (isEphemeralUpdate) limitContainerSecrets(a, "ephemeral container", spec.ephemeralContainers, account);
     else limitSecrets(a, spec, account);
   },
 };
@@ -77,8 +78,8 @@ function validateMirror(a: AdmissionAttributes, spec: PodSpec): void {
 function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, name: string): ServiceAccount {
   const account = lookupObject(services, SERVICE_ACCOUNTS, name, a.namespace);
   if (account) return account;
-  const why = lookupNameError(name) ?? `serviceaccount ${quote(name)} not found`;
-  throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: ${why}`);
+  const reason = lookupNameError(name) ?? `serviceaccount ${quote(name)} not found`;
+  throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: ${reason}`);
 }
 
 /** The projected volume with token, CA and namespace, mounted where a container has nothing at that path yet. */

@@ -309,9 +309,9 @@ function atoi(key: string): number {
 
 /** The index of an existing element; negative ones count from the end. */
 function index(list: readonly unknown[], key: string): number {
-  const given = atoi(key);
-  const i = given < 0 ? given + list.length : given;
-  return i < 0 || i >= list.length ? fail(`Unable to access invalid index: ${given}: ${NO_INDEX}`) : i;
+  const input = atoi(key);
+  const i = input < 0 ? input + list.length : input;
+  return i < 0 || i >= list.length ? fail(`Unable to access invalid index: ${input}: ${NO_INDEX}`) : i;
 }
 
 function get(container: PatchContainer, key: string): unknown {
@@ -341,9 +341,9 @@ function add(container: PatchContainer, key: string, v: unknown): void {
     container.push(v);
     return;
   }
-  const given = withErrorContext(`value was not a proper array index: '${key}'`, () => atoi(key));
-  const i = given < 0 ? given + container.length + 1 : given;
-  if (i < 0 || i > container.length) throw new JsonPatchError(`Unable to access invalid index: ${given}: ${NO_INDEX}`);
+  const input = withErrorContext(`value was not a proper array index: '${key}'`, () => atoi(key));
+  const i = input < 0 ? input + container.length + 1 : input;
+  if (i < 0 || i > container.length) throw new JsonPatchError(`Unable to access invalid index: ${input}: ${NO_INDEX}`);
   container.splice(i, 0, v);
 }
 

@@ -47,21 +47,21 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
   const all = [...original, ...patch];
   const first = new Map<PatchItem, number>();
   /** Of what stands there more than once. */
-  const places = new Map<PatchItem, Set<number>>();
+  const positions = new Map<PatchItem, Set<number>>();
   all.forEach((item, i) => {
     const before = first.get(item);
     if (before === undefined) first.set(item, i);
-    else places.set(item, (places.get(item) ?? new Set([before])).add(i));
+    else positions.set(item, (positions.get(item) ?? new Set([before])).add(i));
   });
   let last = all.length - 1;
   for (let i = 0; i < last; i++) {
-    const own = places.get(all[i]);
+    const own = positions.get(all[i]);
     if (!own) continue;
-    const again = [...own].filter((at) => at > i).sort((a, b) => a - b);
-    for (const at of again) {
+    const duplicates = [...own].filter((at) => at > i).sort((a, b) => a - b);
+    for (const at of duplicates) {
       // what comes into the gap may be the same once more
       while (at <= last && all[at] === all[i]) {
-        const moved = places.get(all[last]);
+        const moved = positions.get(all[last]);
         moved?.delete(last);
         own.delete(at);
         if (at < last) moved?.add(at);
@@ -73,8 +73,8 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
 }
 
 /** `$deleteFromPrimitiveList`. */
-export function deleteScalars(original: readonly PatchItem[], gone: readonly PatchItem[]): PatchItem[] {
-  const out = new Set(gone);
+export function deleteScalars(original: readonly PatchItem[], removed: readonly PatchItem[]): PatchItem[] {
+  const out = new Set(removed);
   return original.filter((item) => !out.has(item));
 }
 
@@ -135,19 +135,19 @@ function sortBy(
   }
   const isDeleted = (item: PatchItem): boolean => kind === "map" && (item as PatchDocument).$patch === "delete";
   const deleted = items.filter(isDeleted);
-  const placeOf = indexIn(order, mergeKey, kind);
-  const placed = items.filter((item) => !isDeleted(item)).map((item) => ({ item, at: placeOf(item) }));
-  if (placed.every(({ at }) => at >= 0)) placed.sort((a, b) => a.at - b.at);
-  else insert(placed);
-  return [...placed.map(({ item }) => item), ...deleted];
+  const positionOf = indexIn(order, mergeKey, kind);
+  const positioned = items.filter((item) => !isDeleted(item)).map((item) => ({ item, at: positionOf(item) }));
+  if (positioned.every(({ at }) => at >= 0)) positioned.sort((a, b) => a.at - b.at);
+  else insertionSort(positioned);
+  return [...positioned.map(({ item }) => item), ...deleted];
 }
 
 /** Insertion, because upstream's comparison is no order for items that have no place, and only insertion repeats it. */
-function insert(placed: { readonly at: number }[]): void {
+function insertionSort(positioned: { readonly at: number }[]): void {
   const less = (a: { readonly at: number }, b: { readonly at: number }): boolean => a.at < 0 || b.at < 0 || a.at < b.at;
-  for (let i = 1; i < placed.length; i++) {
-    for (let j = i; j > 0 && less(placed[j], placed[j - 1]); j--)
-      [placed[j], placed[j - 1]] = [placed[j - 1], placed[j]];
+  for (let i = 1; i < positioned.length; i++) {
+    for (let j = i; j > 0 && less(positioned[j], positioned[j - 1]); j--)
+      [positioned[j], positioned[j - 1]] = [positioned[j - 1], positioned[j]];
   }
 }
 
@@ -170,7 +170,7 @@ export function normalizeOrder(
 ): PatchItem[] {
   const right = sortBy(patch, patchOrder, mergeKey, kind);
   const left = sortBy(serverOnly, serverOrder, mergeKey, kind);
-  const serverPlace = indexIn(serverOrder, mergeKey, kind);
+  const serverPosition = indexIn(serverOrder, mergeKey, kind);
   const out: PatchItem[] = [];
   let i = 0;
   let j = 0;
@@ -178,8 +178,8 @@ export function normalizeOrder(
     if (i >= left.length) out.push(right[j++]);
     else if (j >= right.length) out.push(left[i++]);
     else {
-      const l = serverPlace(left[i]);
-      const r = serverPlace(right[j]);
+      const l = serverPosition(left[i]);
+      const r = serverPosition(right[j]);
       out.push(l >= 0 && r >= 0 && l < r ? left[i++] : right[j++]);
     }
   }

@@ -131,14 +131,15 @@ function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSch
     if (Object.hasOwn(out, name) && !Array.isArray(current)) throw badArgType("[]interface {}", current);
     if (Object.hasOwn(patch, name) && !Array.isArray(patched)) throw badArgType("[]interface {}", patched);
     const live = current as PatchItem[] | undefined;
-    const wanted = patched as PatchItem[] | undefined;
+    const patchItems = patched as PatchItem[] | undefined;
     const meta = lookupList(schema, name);
-    validateOrder(wanted ?? [], order, meta.mergeKey);
-    if (!live && !wanted) continue;
+    validateOrder(patchItems ?? [], order, meta.mergeKey);
+    if (!live && !patchItems) continue;
     let merged = live ?? [];
-    if (wanted) merged = live ? mergeList(live, wanted, meta, false) : (removeDirectives(wanted) as PatchItem[]);
+    if (patchItems)
+      merged = live ? mergeList(live, patchItems, meta, false) : (removeDirectives(patchItems) as PatchItem[]);
     const [ours, theirs] = partition(merged, order, meta.mergeKey);
-    const kind = sliceElementType(live ?? [], wanted ?? []);
+    const kind = sliceElementType(live ?? [], patchItems ?? []);
     out[name] = normalizeOrder(ours, theirs, order, live ?? [], { mergeKey: meta.mergeKey, kind });
     delete patch[name];
   }
@@ -181,25 +182,26 @@ function mergeList(
     return normalizeOrder(ours, theirs, patch, original, { mergeKey: meta.mergeKey, kind });
   }
   if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${kindName(meta.type)}`);
-  const [live, wanted] = specialItems(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
+  const [live, patchItems] = specialItems(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
   const merged = live.slice();
-  const places = new Map<unknown, number>();
+  const positions = new Map<unknown, number>();
   live.forEach((item, i) => {
-    if (Object.hasOwn(item, meta.mergeKey) && !places.has(item[meta.mergeKey])) places.set(item[meta.mergeKey], i);
+    if (Object.hasOwn(item, meta.mergeKey) && !positions.has(item[meta.mergeKey]))
+      positions.set(item[meta.mergeKey], i);
   });
-  for (const item of wanted) {
+  for (const item of patchItems) {
     if (!Object.hasOwn(item, meta.mergeKey)) throw noMergeKey(item, meta.mergeKey);
     const key = item[meta.mergeKey];
-    const at = places.get(key);
-    if (at === undefined) places.set(key, merged.push(item) - 1);
+    const at = positions.get(key);
+    if (at === undefined) positions.set(key, merged.push(item) - 1);
     else {
       merged[at] = mergeMap(merged[at], item, meta.type);
       // a null in the patch takes the key away, too
-      if (key === null) places.delete(key);
+      if (key === null) positions.delete(key);
     }
   }
-  const [ours, theirs] = partition(merged, wanted, meta.mergeKey);
-  return normalizeOrder(ours, theirs, wanted, live, { mergeKey: meta.mergeKey, kind });
+  const [ours, theirs] = partition(merged, patchItems, meta.mergeKey);
+  return normalizeOrder(ours, theirs, patchItems, live, { mergeKey: meta.mergeKey, kind });
 }
 
 /**
@@ -211,7 +213,7 @@ function specialItems(
   patch: PatchDocument[],
   mergeKey: string,
 ): [PatchDocument[], PatchDocument[]] {
-  const gone = new Set<unknown>();
+  const deletedKeys = new Set<unknown>();
   let replace = false;
   const plain: PatchDocument[] = [];
   for (const item of patch) {
@@ -222,7 +224,7 @@ function specialItems(
     const directive = item[DIRECTIVE];
     if (directive === "delete") {
       if (!Object.hasOwn(item, mergeKey)) throw noMergeKey(item, mergeKey);
-      gone.add(item[mergeKey]);
+      deletedKeys.add(item[mergeKey]);
     } else if (directive === "replace") {
       replace = true;
     } else if (directive === "merge") {
@@ -233,8 +235,8 @@ function specialItems(
   }
   if (replace) return [plain, []];
   return [
-    gone.size > 0
-      ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && gone.has(entry[mergeKey])))
+    deletedKeys.size > 0
+      ? original.filter((entry) => !(Object.hasOwn(entry, mergeKey) && deletedKeys.has(entry[mergeKey])))
       : original,
     plain,
   ];

@@ -89,7 +89,7 @@ const checkBinding =
       ? resolveParamResource(kind, services)
       : { group: "*", resource: "*", known: true };
     const verb = ref.name ? "get" : "list";
-    const asked = {
+    const attributes = {
       user,
       verb,
       group,
@@ -98,7 +98,7 @@ const checkBinding =
       namespace: ref.namespace ?? "",
       name: ref.name ?? "",
     };
-    if (services.authorizer.authorize(asked).allowed) return undefined;
+    if (services.authorizer.authorize(attributes).allowed) return undefined;
     const who = formatUser(user);
     const all = `to determine minimum required permissions and user ${who} does not have "${verb}" permission for all groups, versions and resources`;
     if (!policy) return `unable to get policy ${policyName} ${all}`;

@@ -28,7 +28,7 @@ async function review({ authenticateToken }: ReadServices, token: string, wanted
 }
 
 const tokenReview: ResourceHook<TokenReview> = {
-  answer(object, _target, _ctx, services) {
+  review(object, _target, _ctx, services) {
     const { token = "", audiences = [] }: Partial<TokenReviewSpec> = object.spec ?? {};
     if (token === "") throw badRequest("token is required for TokenReview in authentication");
     const [status] = services.callExternal([{ text: "", run: () => review(services, token, audiences) }]);
@@ -39,7 +39,7 @@ const tokenReview: ResourceHook<TokenReview> = {
 
 const selfSubjectReview: ResourceHook = {
   // a new object, because the answer does not repeat the question
-  answer: (_object, _target, { user }, services) => ({
+  review: (_object, _target, { user }, services) => ({
     metadata: { creationTimestamp: timestamp(services.now()) },
     status: { userInfo: toApiUserInfo(user) },
   }),

@@ -18,9 +18,9 @@ const GROUP = "authorization.k8s.io";
 
 /** The three reviews about a single access differ only in the user. */
 const review = (
-  userOf: (spec: v1.SubjectAccessReviewSpec, asking: UserInfo) => UserInfo,
+  userOf: (spec: v1.SubjectAccessReviewSpec, requester: UserInfo) => UserInfo,
 ): ResourceHook<v1.SubjectAccessReview> => ({
-  answer(object, target, ctx, services) {
+  review(object, target, ctx, services) {
     validate(object, target);
     const spec = object.spec;
     const { allowed, reason } = services.authorizer.authorize(attributesFromSpec(spec, userOf(spec, ctx.user)));
@@ -90,7 +90,7 @@ function validateSelector(
 }
 
 const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
-  answer(object, _target, { user }, services: DecisionServices) {
+  review(object, _target, { user }, services: DecisionServices) {
     const namespace: string = object.spec?.namespace ?? "";
     if (namespace === "") throw badRequest("no namespace on request");
     const { rules, errors } = services.authorizer.rulesFor(user, namespace);
@@ -113,6 +113,6 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
 export const authorizationReviews: readonly (readonly [string, ResourceHook])[] = [
   [`${GROUP}/subjectaccessreviews`, review(userFromSpec)],
   [`${GROUP}/localsubjectaccessreviews`, review(userFromSpec)],
-  [`${GROUP}/selfsubjectaccessreviews`, review((_spec, asking) => asking)],
+  [`${GROUP}/selfsubjectaccessreviews`, review((_spec, requester) => requester)],
   [`${GROUP}/selfsubjectrulesreviews`, rulesReview],
 ];

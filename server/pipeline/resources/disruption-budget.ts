@@ -51,15 +51,15 @@ function budgetViolationError(
   condition: Condition | undefined,
 ): ApiError {
   const { currentHealthy: healthy = 0, desiredHealthy: desired = 0 } = status;
-  const said = condition?.status === "False" && condition.message ? condition : undefined;
-  if (said?.reason === "SyncFailed")
+  const blocking = condition?.status === "False" && condition.message ? condition : undefined;
+  if (blocking?.reason === "SyncFailed")
     return tooManyRequests(
-      `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${said.message}`,
+      `The disruption budget ${name} does not allow evicting pods currently because it failed sync: ${blocking.message}`,
     );
   if (healthy <= desired)
     return tooManyRequests(`The disruption budget ${name} needs ${desired} healthy pods and has ${healthy} currently`);
-  const why = said ? ` (${said.reason}): ${said.message}` : "";
-  return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${why}`);
+  const reason = blocking ? ` (${blocking.reason}): ${blocking.message}` : "";
+  return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${reason}`);
 }
 
 /** The status with one disruption less, or why there is none. */

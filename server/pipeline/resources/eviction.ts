@@ -18,20 +18,20 @@ type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] 
 
 const SUBJECT = { group: "policy", kind: "Eviction" };
 /** How often a pod that may go without asking is looked at again when it changes under the deletion. */
-const ATTEMPTS = 20;
+const MAX_ATTEMPTS = 20;
 
 /**
  * POST pods/NAME/eviction: a deletion that disruption budgets may refuse. Source:
  * pkg/registry/core/pod/storage/eviction.go.
  */
 export async function evict(
-  given: Eviction,
+  input: Eviction,
   target: RequestTarget<Pod>,
   request: RequestContext,
   services: Services,
 ): Promise<VerbResponse> {
-  const { options, ctx } = await decideWithoutWrite(services, (deciding) =>
-    readEviction(given, target, request, deciding),
+  const { options, ctx } = await decideWithoutWrite(services, (attempt) =>
+    readEviction(input, target, request, attempt),
   );
   const pinned = options.preconditions?.resourceVersion !== undefined;
   for (let attempt = 1; ; attempt++) {
@@ -50,7 +50,7 @@ export async function evict(
       );
       break;
     } catch (error) {
-      if (pinned || !isConflict(error) || attempt >= ATTEMPTS) throw error;
+      if (pinned || !isConflict(error) || attempt >= MAX_ATTEMPTS) throw error;
     }
   }
   return objectResponse(201, {
@@ -64,12 +64,12 @@ export async function evict(
 
 /** What an eviction asks for, once it is admitted. */
 function readEviction(
-  given: Eviction,
+  input: Eviction,
   target: RequestTarget<Pod>,
   request: RequestContext,
   services: DecisionServices,
 ): { readonly options: EvictionOptions; readonly ctx: RequestContext } {
-  const { body, validate } = admitBody(services, request, target, given);
+  const { body, validate } = admitBody(services, request, target, input);
   if (body.metadata.name !== target.name) throw badRequest("name in URL does not match name in Eviction object");
   const options: EvictionOptions = body.deleteOptions ?? {};
   if (body.deleteOptions?.ignoreStoreReadErrorWithClusterBreakingPotential)
@@ -142,14 +142,14 @@ async function addConditionAndDeletePod(
   target: RequestTarget<Pod>,
   options: EvictionOptions,
 ): Promise<void> {
-  let asked: EvictionOptions = options;
+  let deleteOptions: EvictionOptions = options;
   if (!ctx.dryRun) {
-    const done = await commit(
+    const result = await commit(
       services,
       ctx,
       target.kind,
       storageKey(target.kind, target.namespace, target.name),
-      (current, deciding) => {
+      (current, attempt) => {
         if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
         const { uid, resourceVersion } = options.preconditions ?? {};
         // empty ones count for the deletion only
@@ -165,20 +165,20 @@ async function addConditionAndDeletePod(
         };
         pod.status = {
           ...pod.status,
-          conditions: withPodCondition(pod.status?.conditions, condition, timestamp(deciding.now())),
+          conditions: withPodCondition(pod.status?.conditions, condition, timestamp(attempt.now())),
         };
         return { action: "put", object: canonicalize(target.kind, pod) };
       },
     );
     if (options.preconditions?.resourceVersion !== undefined)
-      asked = {
+      deleteOptions = {
         ...options,
-        preconditions: { ...options.preconditions, resourceVersion: done.object.metadata.resourceVersion ?? "" },
+        preconditions: { ...options.preconditions, resourceVersion: result.object.metadata.resourceVersion ?? "" },
       };
   }
   // only the deletion itself looks at its options
-  const errors = validateDeleteOptions(asked);
+  const errors = validateDeleteOptions(deleteOptions);
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
   // the deletion has no admission of its own, as the eviction was admitted
-  await remove(services, ctx, target, asked, { unadmitted: true });
+  await remove(services, ctx, target, deleteOptions, { skipAdmission: true });
 }

@@ -21,10 +21,10 @@ export const pods: ResourceHook<Pod> = { connect: { binding: bind, eviction: evi
  * its metadata are cleared, as on every create. Source: LegacyBindingREST.
  */
 export const bindings: ResourceHook<Binding> = {
-  async create(given, { kind, namespace }, ctx, services) {
+  async create(input, { kind, namespace }, ctx, services) {
     const pod = services.kinds.require(PODS);
-    const { name = "" } = given.metadata;
-    return bind(given, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, {
+    const { name = "" } = input.metadata;
+    return bind(input, { kind: pod, namespace, name, subresource: "binding" }, ctx, services, {
       kind,
       namespace,
       name,
@@ -36,38 +36,38 @@ export const bindings: ResourceHook<Binding> = {
 /** Throws when a binding is invalid. */
 function checkBinding(body: Binding, name: string): void {
   if ((body.metadata.name ?? "") !== name) throw badRequest("name in URL does not match name in Binding object");
-  const findings: string[] = [];
+  const errors: string[] = [];
   const { kind = "", name: node = "" } = body.target ?? {};
   if (kind !== "" && kind !== "Node")
-    findings.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
-  if (node === "") findings.push("target.name: Required value");
-  if (findings.length) throw bareError(findings.length === 1 ? findings[0] : `[${findings.join(", ")}]`);
+    errors.push(`target.kind: Unsupported value: ${quote(kind)}: supported values: "Node", "<empty>"`);
+  if (node === "") errors.push("target.name: Required value");
+  if (errors.length) throw bareError(errors.length === 1 ? errors[0] : `[${errors.join(", ")}]`);
 }
 
 /**
- * POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `asked` is the target of the request.
+ * POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `requestTarget` is the target of the request.
  * Source: BindingREST.
  */
 export async function bind(
-  given: Binding,
+  input: Binding,
   target: RequestTarget<Pod>,
   ctx: RequestContext,
   services: Services,
-  asked: RequestTarget = target,
+  requestTarget: RequestTarget = target,
 ): Promise<VerbResponse> {
   await commit(
     services,
     ctx,
     target.kind,
     storageKey(target.kind, target.namespace, target.name),
-    (current, deciding) => {
-      const { body, validate } = admitBody(deciding, ctx, asked, given);
+    (current, attempt) => {
+      const { body, validate } = admitBody(attempt, ctx, requestTarget, input);
       checkBinding(body, target.name);
       validate();
       // upstream checks the name only when it looks up the pod, after all other checks (NamespaceKeyFunc)
       if (target.name === "") throw badRequest("Name parameter required.");
       if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
-      const refuse = (why: string): Error => conflict(BINDING, target.name, why);
+      const refuse = (reason: string): Error => conflict(BINDING, target.name, reason);
       const { uid, resourceVersion } = body.metadata;
       if (uid && uid !== current.metadata.uid)
         throw conflict(
@@ -94,7 +94,7 @@ export async function bind(
         conditions: withPodCondition(
           pod.status?.conditions,
           { type: "PodScheduled", status: "True" },
-          timestamp(deciding.now()),
+          timestamp(attempt.now()),
         ),
       };
       // the server itself writes nodeName and the condition, so no field manager owns them

@@ -4,16 +4,16 @@ import type { DeleteParameters } from "../delete.js";
 
 /** The same check as for other kinds, with the errors of registries that delete in two steps. */
 export function checkPreconditions(
-  what: GroupResource,
+  resource: GroupResource,
   { metadata }: ApiObject,
   { preconditions = {} }: DeleteParameters,
 ): void {
-  const refuse = (part: string, wanted: string, is = ""): void => {
-    if (wanted !== is)
+  const refuse = (part: string, expected: string, actual = ""): void => {
+    if (expected !== actual)
       throw conflict(
-        what,
+        resource,
         metadata.name ?? "",
-        `Precondition failed: ${part} in precondition: ${wanted}, ${part} in object meta: ${is}`,
+        `Precondition failed: ${part} in precondition: ${expected}, ${part} in object meta: ${actual}`,
       );
   };
   if (preconditions.uid !== undefined) refuse("UID", preconditions.uid, metadata.uid);

@@ -113,8 +113,8 @@ function confirmNoEscalation(
   // the reason may be a binding whose role does not exist
   const errors = held.errors.map((missed) => `${qualifiedResource(resourceName(kind))} ${quote(missed)} not found`);
   const tail = errors.length ? `; resolution errors: [${aggregate(errors)}]` : "";
-  const why = `${who} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
-  throw forbidden(resourceName(kind), object.metadata.name ?? "", why);
+  const reason = `${who} is attempting to grant RBAC permissions not currently held:\n${describeMissing(missing)}${tail}`;
+  throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
 /** The current rules of the user, and the roles that were not found. */
@@ -125,8 +125,8 @@ function getUserRules(
 ): { rules: PolicyRule[]; errors: string[] } {
   const all = [...clusterRules(store, user), ...(namespace ? namespaceRules(store, user, namespace) : [])];
   return {
-    rules: all.flatMap((one) => ("missing" in one ? [] : [one.rule])),
-    errors: all.flatMap((one) => ("missing" in one ? [one.name] : [])),
+    rules: all.flatMap((entry) => ("missing" in entry ? [] : [entry.rule])),
+    errors: all.flatMap((entry) => ("missing" in entry ? [entry.name] : [])),
   };
 }
 

@@ -74,9 +74,9 @@ function authorizeBinding(
     semanticEqual(status.reservedFor, old.reservedFor)
   )
     return [];
-  const said = denialReason({ ...base, subresource: "binding", namespace: "", name: "" }, services);
-  if (said === undefined) return [];
-  const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${base.verb}" permission: ${said}`;
+  const denial = denialReason({ ...base, subresource: "binding", namespace: "", name: "" }, services);
+  if (denial === undefined) return [];
+  const text = `changing status.allocation or status.reservedFor requires resource="resourceclaims/binding", verb="${base.verb}" permission: ${denial}`;
   return [forbidden("status.allocation", text)];
 }
 
@@ -130,12 +130,12 @@ function authorizeDeviceStatus(
     ? [`associated-node:${base.verb}`, anywhere]
     : [anywhere];
   return modifiedDrivers(status, old).flatMap((name) => {
-    const said = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
-    if (said.includes(undefined)) return [];
+    const denial = verbs.map((verb) => denialReason({ ...base, verb, subresource: "driver", name }, services));
+    if (denial.includes(undefined)) return [];
     return [
       forbidden(
         "status.devices",
-        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${said[0]}`,
+        `changing status.devices requires resource="resourceclaims/driver", verb="[${verbs.join(" ")}]" permission: ${denial[0]}`,
       ),
     ];
   });

@@ -24,23 +24,23 @@ const SUBJECT = { group: tokenRequest.group, kind: tokenRequest.kind };
 export const serviceAccounts = (tokens: TokenIssuer): ResourceHook => ({
   connect: {
     token: (body: TokenRequest, target, ctx, services) =>
-      decideWithoutWrite(services, (deciding) => createToken(copyToEdit(body), target, ctx, deciding, tokens)),
+      decideWithoutWrite(services, (attempt) => createToken(copyToEdit(body), target, ctx, attempt, tokens)),
   },
 });
 
 function createToken(
-  given: TokenRequest,
+  input: TokenRequest,
   target: RequestTarget,
   ctx: RequestContext,
   services: DecisionServices,
   tokens: TokenIssuer,
 ): VerbResponse {
   const { namespace, name } = target;
-  setTypeMeta(given, tokenRequest);
-  ensureNamespace(given, tokenRequest, namespace);
-  tokenRequest.defaults?.(given);
-  dedupOwnerReferences(given, ctx, false);
-  const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, given);
+  setTypeMeta(input, tokenRequest);
+  ensureNamespace(input, tokenRequest, namespace);
+  tokenRequest.defaults?.(input);
+  dedupOwnerReferences(input, ctx, false);
+  const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, input);
   const { kind, subresource } = target;
   const attributes: AdmissionAttributes = {
     operation: "CREATE",
@@ -73,8 +73,8 @@ function createToken(
   const now = services.now();
   Object.assign(metadata, { name, namespace, uid, creationTimestamp: timestamp(now) });
   request.status = undefined;
-  const findings = tokenRequest.validate?.(request) ?? [];
-  if (findings.length) throw invalid(SUBJECT, "", findings);
+  const errors = tokenRequest.validate?.(request) ?? [];
+  if (errors.length) throw invalid(SUBJECT, "", errors);
   services.admission.validate(attributes, ctx, services);
 
   const bound = spec.boundObjectRef ? resolveBoundObject(spec.boundObjectRef, target, services) : {};

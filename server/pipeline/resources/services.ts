@@ -57,7 +57,7 @@ const SUBJECT = { group: "", kind: "Service" };
  * Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
 export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook<Service> {
-  const take = createIpAddressWriter();
+  const writeAddress = createIpAddressWriter();
   return {
     restoreHiddenFields: withTrafficPolicy,
     beginCreate(object, ctx, services) {
@@ -78,12 +78,13 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       allocation.updateNodePorts(old.spec ?? {});
       hideTrafficPolicy(object);
     },
-    writeRelated(old, now, services) {
+    writeRelated(old, service, services) {
       const kind = services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
       if (!kind) return;
       const before = getClusterIPs(old);
-      const after = getClusterIPs(now);
-      for (const address of after) if (!before.includes(address)) take(kind, address, now as Service, services);
+      const after = getClusterIPs(service);
+      for (const address of after)
+        if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
       for (const address of before) if (!after.includes(address)) release(kind, address, services);
     },
     // the name may be taken again before the endpoints controller gets to it (storage.afterDelete)
@@ -199,12 +200,12 @@ class ServiceAllocation {
   }
   private readonly object: Service;
 
-  private refuse(field: string, value: unknown, why: string): Error {
-    return invalid(SUBJECT, this.name, [invalidField(field, value, why)]);
+  private invalidError(field: string, value: unknown, reason: string): Error {
+    return invalid(SUBJECT, this.name, [invalidField(field, value, reason)]);
   }
 
   /** Whether an address, in its canonical text, is a Service's or reserved by hand. */
-  private takenness(): (address: string) => boolean {
+  private allocatedPredicate(): (address: string) => boolean {
     const kind = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
     if (!kind) return () => false;
     const prefix = storagePrefix(kind);
@@ -224,43 +225,45 @@ class ServiceAllocation {
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
     const wanted = spec.clusterIPs?.[0] ?? "";
     if (wanted) {
-      const why = this.ctx.dryRun ? validateDryRunAddress(wanted, ranges) : this.fault(wanted, ranges);
-      if (why !== undefined)
-        throw this.refuse("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${why}`);
+      const reason = this.ctx.dryRun ? validateDryRunAddress(wanted, ranges) : this.allocationError(wanted, ranges);
+      if (reason !== undefined)
+        throw this.invalidError("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${reason}`);
       spec.clusterIP = wanted;
       return;
     }
     const address = this.ctx.dryRun
-      ? this.pretended(ranges)
-      : pickFreeAddress(ranges, this.takenness(), () => this.services.random());
+      ? this.dryRunAddress(ranges)
+      : pickFreeAddress(ranges, this.allocatedPredicate(), () => this.services.random());
     if (address === undefined)
       throw internalError(`failed to allocate a serviceIP for Service ${quote(this.name)}: range is full`);
-    const why = this.ctx.dryRun ? undefined : this.unfit(address);
-    if (why !== undefined)
-      throw this.refuse("spec.clusterIPs", spec.clusterIPs ?? [""], `failed to allocate IP: ${why}`);
+    const reason = this.ctx.dryRun ? undefined : this.validateAddressObject(address);
+    if (reason !== undefined)
+      throw this.invalidError("spec.clusterIPs", spec.clusterIPs ?? [""], `failed to allocate IP: ${reason}`);
     spec.clusterIP = address;
     spec.clusterIPs = [address];
   }
 
   /** Why the IPAddress object would be invalid: it contains the Service's name, which is not validated yet. */
-  private unfit(address: string): string | undefined {
+  private validateAddressObject(address: string): string | undefined {
     const object = addressObject(address, this.object);
     const errors = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses")?.validate?.(object) ?? [];
     if (errors.length === 0) return undefined;
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
   }
 
-  private fault(wanted: string, ranges: readonly AddressRange[]): string | undefined {
+  private allocationError(wanted: string, ranges: readonly AddressRange[]): string | undefined {
     const n = addressNumber(wanted);
     if (n === undefined || !ranges.some((range) => range.ready && rangeContains(range, n))) return MISMATCHED;
-    return this.unfit(wanted) ?? (this.takenness()(addressName(wanted)) ? ALLOCATED : undefined);
+    return (
+      this.validateAddressObject(wanted) ?? (this.allocatedPredicate()(addressName(wanted)) ? ALLOCATED : undefined)
+    );
   }
 
   /** A dry run takes no address: it shows the network's own. */
-  private pretended(ranges: readonly AddressRange[]): string {
+  private dryRunAddress(ranges: readonly AddressRange[]): string {
     const range = ranges[0];
     if (!range?.ready)
-      throw this.refuse("spec.clusterIPs", this.spec.clusterIPs ?? [""], `failed to allocate IP: ${NOT_READY}`);
+      throw this.invalidError("spec.clusterIPs", this.spec.clusterIPs ?? [""], `failed to allocate IP: ${NOT_READY}`);
     return range.cidr.slice(0, range.cidr.indexOf("/"));
   }
 
@@ -278,11 +281,11 @@ class ServiceAllocation {
   }
 
   private allocate(port: number, i: number): void {
-    const why = this.ports().allocate(port);
-    if (why !== undefined) throw this.refuse(`spec.ports[${i}].nodePort`, port, why);
+    const reason = this.ports().allocate(port);
+    if (reason !== undefined) throw this.invalidError(`spec.ports[${i}].nodePort`, port, reason);
   }
 
-  private anyPort(): number {
+  private allocateAnyPort(): number {
     const port = this.ports().next();
     if (port === undefined) throw internalError("failed to allocate a nodePort: range is full");
     return port;
@@ -300,7 +303,7 @@ class ServiceAllocation {
         if (shared === undefined) {
           const wanted = requested.get(port.port) ?? 0;
           if (wanted) this.allocate(wanted, i);
-          port.nodePort = wanted || this.anyPort();
+          port.nodePort = wanted || this.allocateAnyPort();
           byPort.set(port.port, port.nodePort);
         } else if (!port.nodePort) port.nodePort = shared;
         else if (port.nodePort !== shared) this.allocate(port.nodePort, i);
@@ -317,14 +320,14 @@ class ServiceAllocation {
       const seen = new Set<string>();
       for (const [i, port] of (spec.ports ?? []).entries()) {
         if (!port.nodePort && !needsNodePort(spec)) continue;
-        if (!port.nodePort) port.nodePort = this.anyPort();
+        if (!port.nodePort) port.nodePort = this.allocateAnyPort();
         else if (!own.has(port.nodePort)) {
           this.allocate(port.nodePort, i);
           own.add(port.nodePort);
         }
-        const shown = `{${port.protocol ?? ""} ${port.nodePort}}`;
-        if (seen.has(shown)) throw bareError(`duplicate nodePort: ${shown}`);
-        seen.add(shown);
+        const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
+        if (seen.has(key)) throw bareError(`duplicate nodePort: ${key}`);
+        seen.add(key);
       }
     }
     if (needsHealthCheckNodePort(spec) && !needsHealthCheckNodePort(old)) this.healthCheckPort();
@@ -333,8 +336,9 @@ class ServiceAllocation {
   private healthCheckPort(): void {
     const wanted = this.spec.healthCheckNodePort;
     if (wanted) {
-      const why = this.ports().allocate(wanted);
-      if (why !== undefined) throw internalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${why}`);
+      const reason = this.ports().allocate(wanted);
+      if (reason !== undefined)
+        throw internalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${reason}`);
       return;
     }
     const port = this.ports().next();
@@ -346,7 +350,7 @@ class ServiceAllocation {
 /** A dry run asks one range only, and not whether the address is taken. */
 function validateDryRunAddress(wanted: string, ranges: readonly AddressRange[]): string | undefined {
   const n = addressNumber(wanted);
-  const range = ranges.find((one) => n !== undefined && rangeContains(one, n)) ?? ranges[0];
+  const range = ranges.find((candidate) => n !== undefined && rangeContains(candidate, n)) ?? ranges[0];
   if (!range?.ready) return NOT_READY;
   return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(wanted), range);
 }

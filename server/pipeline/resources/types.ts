@@ -37,7 +37,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    * For kinds that are not stored (with the verb create only): the answer to a POST. The object is defaulted and
    * admitted, and may be edited.
    */
-  answer?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
+  review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
   /** The current objects of a computed kind: all, or only the selected ones. */
   computed?(query: ComputedQuery): readonly T[];
   /**
@@ -108,12 +108,12 @@ export function getResourceHook(
   { resources }: ReadServices,
   kind: Pick<Kind, "group" | "resource">,
 ): ResourceHook | undefined {
-  let place = hookKeys.get(kind);
-  if (place === undefined) {
-    place = `${kind.group}/${kind.resource}`;
-    hookKeys.set(kind, place);
+  let key = hookKeys.get(kind);
+  if (key === undefined) {
+    key = `${kind.group}/${kind.resource}`;
+    hookKeys.set(kind, key);
   }
-  return resources.get(place);
+  return resources.get(key);
 }
 
 /** Hooks by `group/resource` (`/pods`, `apps/statefulsets`). */

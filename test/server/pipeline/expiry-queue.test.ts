@@ -20,7 +20,7 @@ describe("ExpiryQueue", () => {
   it("drops stale entries on tidy()", () => {
     const line = filled(100);
     line.shift();
-    line.tidy((_, revision) => revision % 10 === 0);
+    line.cleanUp((_, revision) => revision % 10 === 0);
     expect([line.length, line.first]).toEqual([9, { key: "/10", revision: 10, due: 100 }]);
   });
   it("keeps the order of compressed entries and drops stale ones incrementally", async () => {
@@ -30,7 +30,7 @@ describe("ExpiryQueue", () => {
     for (let i = 0; i < 5; i++) await promisify(deflateRaw)("x".repeat(100_000));
     for (let i = 0; i < 700; i++) line.shift();
     const isLive = (_: string, revision: number): boolean => revision % 7 === 0;
-    for (let i = 0; i < 20; i++) line.tidy(isLive);
+    for (let i = 0; i < 20; i++) line.cleanUp(isLive);
     expect(line.length).toBe(615);
     for (let revision = 700; revision < 5000; revision += 7) {
       expect(line.first).toEqual({ key: `/${revision}`, revision, due: 10 * revision });

@@ -18,19 +18,19 @@ export function evaluatePodsInNamespace(
   { deadline }: RequestContext,
   services: DecisionServices,
 ): string[] {
-  const began = performance.now();
+  const startTime = performance.now();
   // at most half of the time that the client still waits
-  const limit = Math.min(MAX_MS, deadline ? (deadline.until - began) / 2 : MAX_MS);
-  const named = new Map<string, string[]>();
+  const limit = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
+  const podsByReason = new Map<string, string[]>();
   let checked = 0;
-  const goesOn = (share: number): boolean => checked < MAX_PODS && performance.now() - began < limit * share;
+  const hasBudget = (share: number): boolean => checked < MAX_PODS && performance.now() - startTime < limit * share;
   const check = ({ metadata, spec }: Pod): void => {
     checked++;
     const reasons = reasonsOf(findingsOf(standard, metadata, spec));
     if (!reasons) return;
-    const names = named.get(reasons) ?? [];
+    const names = podsByReason.get(reasons) ?? [];
     names.push(metadata.name ?? "");
-    named.set(reasons, names);
+    podsByReason.set(reasons, names);
   };
 
   const { entries } = services.store.list(`${storagePrefix(pods)}${namespace}/`);
@@ -39,7 +39,7 @@ export function evaluatePodsInNamespace(
   // the other pods of a controller are probably like its first, so they are checked last
   const others: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
-    if (i > 0 && !goesOn(others.length > 0 ? 0.5 : 1)) break;
+    if (i > 0 && !hasBudget(others.length > 0 ? 0.5 : 1)) break;
     const pod = decodeEntry(entry, pods);
     const controller = pod.metadata.ownerReferences?.find((owner) => owner.controller)?.uid;
     if (pod.spec.runtimeClassName !== undefined && rules.runtimeClasses.has(pod.spec.runtimeClassName)) total--;
@@ -49,16 +49,16 @@ export function evaluatePodsInNamespace(
       check(pod);
     }
   }
-  for (const pod of others) if (goesOn(1)) check(pod);
+  for (const pod of others) if (hasBudget(1)) check(pod);
 
   return [
     ...(checked < total
       ? [`new PodSecurity enforce level only checked against the first ${checked} of ${total} existing pods`]
       : []),
-    ...(named.size > 0
+    ...(podsByReason.size > 0
       ? [`existing pods in namespace "${namespace}" violate the new PodSecurity enforce level "${nameOf(standard)}"`]
       : []),
-    ...[...named].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`).sort(),
+    ...[...podsByReason].map(([reasons, names]) => `${summarizePodNames(names)}: ${reasons}`).sort(),
   ];
 }
 

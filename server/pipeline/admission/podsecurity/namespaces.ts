@@ -57,8 +57,8 @@ function ignoredPolicy(
   labels: Readonly<Record<string, string>>,
 ): string | undefined {
   if (isFullyPrivileged(policy) || isEquivalent(policy, defaults)) return undefined;
-  const said = MODES.filter(
+  const labeledModes = MODES.filter(
     (mode) => policy[mode].level !== "privileged" && (LABELS[mode].level in labels || LABELS[mode].version in labels),
   );
-  return said.map((mode) => `${mode}=${nameOf(policy[mode])}`).join(", ");
+  return labeledModes.map((mode) => `${mode}=${nameOf(policy[mode])}`).join(", ");
 }

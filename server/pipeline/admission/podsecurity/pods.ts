@@ -57,11 +57,11 @@ export function validatePod(
   if (IGNORED.has(a.subresource) || !isWriteOf(a, PODS, a.subresource) || isExempt(rules, a, ctx)) return;
   const namespace = lookupObject(services, NAMESPACES, a.namespace);
   if (!namespace) throw internalError(`failed to lookup namespace "${a.namespace}"`);
-  const wanted = policyOf(namespace.metadata.labels, rules.defaults);
+  const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
   const pod = a.object;
-  if (wanted.errors.length === 0 && isFullyPrivileged(wanted.policy))
+  if (namespacePolicy.errors.length === 0 && isFullyPrivileged(namespacePolicy.policy))
     addAuditAnnotation(ctx, "enforce-policy", "privileged:latest");
-  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, wanted, ctx);
+  else if (!a.old || isSignificantPodUpdate(pod.spec, a.old.spec)) evaluatePod(rules, a, pod, namespacePolicy, ctx);
 }
 
 /** Warns of a template whose pods will be refused. */
@@ -82,10 +82,10 @@ export function validatePodController(
       `failed to lookup namespace "${a.namespace}": namespaces "${a.namespace}" not found`,
     );
   if (!namespace || !template) return;
-  const wanted = policyOf(namespace.metadata.labels, rules.defaults);
-  const { audit, warn } = wanted.policy;
-  if (wanted.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
-    evaluatePod(rules, a, template, wanted, ctx);
+  const namespacePolicy = policyOf(namespace.metadata.labels, rules.defaults);
+  const { audit, warn } = namespacePolicy.policy;
+  if (namespacePolicy.errors.length > 0 || audit.level !== "privileged" || warn.level !== "privileged")
+    evaluatePod(rules, a, template, namespacePolicy, ctx);
 }
 
 function isExempt(
@@ -93,19 +93,19 @@ function isExempt(
   { namespace }: AdmissionAttributes,
   ctx: RequestContext,
 ): boolean {
-  const why = namespaces.has(namespace) ? "namespace" : users.has(ctx.user.name) ? "user" : undefined;
-  if (why) addAuditAnnotation(ctx, "exempt", why);
-  return why !== undefined;
+  const reason = namespaces.has(namespace) ? "namespace" : users.has(ctx.user.name) ? "user" : undefined;
+  if (reason) addAuditAnnotation(ctx, "exempt", reason);
+  return reason !== undefined;
 }
 
 /** Of what can change in a pod, only images and new ephemeral containers count. */
 function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
-  const isOther = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
+  const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
   const known = (name: string | undefined) => old.ephemeralContainers?.find((container) => container.name === name);
   return (
-    isOther(now.containers, old.containers) ||
-    isOther(now.initContainers, old.initContainers) ||
+    imagesDiffer(now.containers, old.containers) ||
+    imagesDiffer(now.initContainers, old.initContainers) ||
     (now.ephemeralContainers ?? []).some(({ name, image }) => !known(name) || known(name)?.image !== image)
   );
 }
@@ -134,7 +134,7 @@ function evaluatePod(
     );
   const known = new Map<string, string>();
   /** What a standard has against the pod; "" for nothing. */
-  const against = (standard: Standard): string => {
+  const violationsOf = (standard: Standard): string => {
     const name = nameOf(standard);
     let found = known.get(name);
     if (found === undefined) {
@@ -146,7 +146,8 @@ function evaluatePod(
   };
   const { enforce, audit, warn } = policy;
   if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
-  if (ctx.annotate && against(audit)) addAuditAnnotation(ctx, "audit-violations", `would violate ${against(audit)}`);
-  if (isEnforced && against(enforce)) throw admissionForbidden(a, `violates ${against(enforce)}`);
-  if (!ctx.trusted && against(warn)) ctx.warn(`would violate ${against(warn)}`);
+  if (ctx.annotate && violationsOf(audit))
+    addAuditAnnotation(ctx, "audit-violations", `would violate ${violationsOf(audit)}`);
+  if (isEnforced && violationsOf(enforce)) throw admissionForbidden(a, `violates ${violationsOf(enforce)}`);
+  if (!ctx.trusted && violationsOf(warn)) ctx.warn(`would violate ${violationsOf(warn)}`);
 }

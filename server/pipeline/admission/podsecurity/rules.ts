@@ -15,9 +15,9 @@ export interface PodSecurityRules {
 
 /** Throws an error for invalid settings, with upstream's text. */
 export function compilePodSecurityRules(settings: PodSecuritySettings): PodSecurityRules {
-  const fault = validatePodSecuritySettings(settings);
-  if (fault)
-    throw new Error(`failed to apply admission: failed to initialize admission plugin "PodSecurity": ${fault}`);
+  const error = validatePodSecuritySettings(settings);
+  if (error)
+    throw new Error(`failed to apply admission: failed to initialize admission plugin "PodSecurity": ${error}`);
   const { namespaces, usernames, runtimeClasses } = settings.exemptions ?? {};
   return {
     defaults: defaultPolicy(settings),

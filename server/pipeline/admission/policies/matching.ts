@@ -35,14 +35,14 @@ export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest
  */
 export function matchConstraints(
   constraints: MatchConstraints,
-  asked: WebhookRequest,
+  request: WebhookRequest,
   services: DecisionServices,
 ): Kind | undefined {
-  const { object, kind } = asked.attributes;
+  const { object, kind } = request.attributes;
   const { resourceRules = [], excludeResourceRules = [], matchPolicy } = constraints.resources;
-  const form = resourceRules.length === 0 ? kind : matchRules(resourceRules, matchPolicy, asked, services);
-  if (!form || matchRules(excludeResourceRules, matchPolicy, asked, services)) return undefined;
-  return matchesSelectors(constraints, asked, object, services) ? form : undefined;
+  const matchedKind = resourceRules.length === 0 ? kind : matchRules(resourceRules, matchPolicy, request, services);
+  if (!matchedKind || matchRules(excludeResourceRules, matchPolicy, request, services)) return undefined;
+  return matchesSelectors(constraints, request, object, services) ? matchedKind : undefined;
 }
 
 /** The namespace that a request is about something in. A Namespace is in none. */

@@ -35,11 +35,11 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
   return {
     name: NAME,
     hasWebhooks: () => policies().length > 0,
-    admit(attributes, ctx, services, rounds) {
+    admit(attributes, ctx, services, reinvocation) {
       const all = policies();
       if (all.length === 0 || ctx.starting || attributes.operation === "DELETE") return;
-      const asked = toPolicyRequest(attributes);
-      if (asked) new PolicyDispatch(asked, ctx, services, rounds).run(all);
+      const request = toPolicyRequest(attributes);
+      if (request) new PolicyDispatch(request, ctx, services, reinvocation).run(all);
     },
   };
 }
@@ -48,56 +48,58 @@ export function mutatingPolicies(store: Store): AdmissionPlugin {
 interface Invocation {
   readonly policy: MutatingPolicy;
   readonly binding: PolicyBinding;
-  readonly form: Kind;
+  readonly matchedKind: Kind;
   readonly param: ApiObject | undefined;
 }
 
 /** One round of policies for one request. */
 class PolicyDispatch {
-  readonly #changing: VersionedAccessor;
+  readonly #versioned: VersionedAccessor;
   /** Why the request is refused. Only errors in mutations have a reason. */
-  readonly #faults: { readonly message: string; readonly reason: string }[] = [];
+  readonly #errors: { readonly message: string; readonly reason: string }[] = [];
 
   constructor(
-    private readonly asked: WebhookRequest,
+    private readonly request: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
-    private readonly rounds: ReinvocationContext,
+    private readonly reinvocation: ReinvocationContext,
   ) {
-    this.#changing = new VersionedAccessor(services, asked.attributes, rounds.isReinvoke, (text) => ctx.warn(text));
+    this.#versioned = new VersionedAccessor(services, request.attributes, reinvocation.isReinvoke, (text) =>
+      ctx.warn(text),
+    );
   }
 
   run(policies: readonly MutatingPolicy[]): void {
     const invocations = policies.flatMap((policy) => this.#invocations(policy));
     if (invocations.length > 0) this.#mutate(invocations);
-    if (this.#faults.length > 0) throw policyErrorsToStatus(this.asked.attributes, this.#faults);
+    if (this.#errors.length > 0) throw policyErrorsToStatus(this.request.attributes, this.#errors);
   }
 
   /** All invocations are determined before the first policy changes the object. */
   #invocations(policy: MutatingPolicy): Invocation[] {
     const { definition, bindings } = policy;
     const { paramKind } = definition.spec;
-    const found = this.#configured(policy, undefined, () => {
-      const form = matchConstraints(definition.constraints, this.asked, this.services);
-      return form && { form, params: paramKind && resolveParamKind(paramKind, this.services) };
+    const found = this.#catchConfigError(policy, undefined, () => {
+      const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
+      return matchedKind && { form: matchedKind, params: paramKind && resolveParamKind(paramKind, this.services) };
     });
     if (!found) return [];
     return bindings.flatMap((binding) => {
-      const params = this.#configured(policy, binding, () =>
-        !binding.constraints || matchConstraints(binding.constraints, this.asked, this.services)
-          ? collectParams(found.params, binding.paramRef, this.asked.subject.namespace, this.services)
+      const params = this.#catchConfigError(policy, binding, () =>
+        !binding.constraints || matchConstraints(binding.constraints, this.request, this.services)
+          ? collectParams(found.params, binding.paramRef, this.request.subject.namespace, this.services)
           : [],
       );
       return (params ?? []).map((param) => ({ policy, binding, form: found.form, param }));
     });
   }
 
-  #configured<T>(policy: MutatingPolicy, binding: PolicyBinding | undefined, find: () => T): T | undefined {
+  #catchConfigError<T>(policy: MutatingPolicy, binding: PolicyBinding | undefined, find: () => T): T | undefined {
     try {
       return find();
     } catch (error) {
       if (!(error instanceof PolicyConfigError || error instanceof ApiError)) throw error;
-      this.#fault(
+      this.#addError(
         policy,
         binding,
         `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`,
@@ -107,63 +109,66 @@ class PolicyDispatch {
     }
   }
 
-  #fault(
+  #addError(
     { definition: { name, spec } }: MutatingPolicy,
     binding: PolicyBinding | undefined,
-    why: string,
+    detail: string,
     reason: string,
   ): void {
-    const who = binding ? `'${name}' with binding '${binding.name}'` : `"${name}"`;
-    if (spec.failurePolicy !== "Ignore") this.#faults.push({ message: `policy ${who} denied request: ${why}`, reason });
+    const policyLabel = binding ? `'${name}' with binding '${binding.name}'` : `"${name}"`;
+    if (spec.failurePolicy !== "Ignore")
+      this.#errors.push({ message: `policy ${policyLabel} denied request: ${detail}`, reason });
   }
 
   #mutate(invocations: readonly Invocation[]): void {
-    const { attributes } = this.asked;
-    const memory = this.rounds.kept(NAME, () => new ReinvocationState());
-    if (this.rounds.isReinvoke) memory.checkOutputChanged(attributes);
+    const { attributes } = this.request;
+    const state = this.reinvocation.pluginState(NAME, () => new ReinvocationState());
+    if (this.reinvocation.isReinvoke) state.checkOutputChanged(attributes);
     let isMutated = false;
     for (const invocation of invocations) {
       const { policy, binding, param } = invocation;
       const { spec, name, evaluator } = policy.definition;
-      const wanted = evaluator.judge(createMatchConditionScope(this.#told(invocation), attributes.kind, param));
-      if (typeof wanted === "string") this.#fault(policy, binding, wanted, "Invalid");
+      const matches = evaluator.judge(
+        createMatchConditionScope(this.#requestValues(invocation), attributes.kind, param),
+      );
+      if (typeof matches === "string") this.#addError(policy, binding, matches, "Invalid");
       const id = `${name}/${binding.name}/${param?.metadata.namespace ?? ""}/${param?.metadata.name ?? ""}`;
       // the second round only repeats calls of the first one
-      if (wanted !== true || (this.rounds.isReinvoke && !memory.shouldReinvoke(id))) continue;
+      if (matches !== true || (this.reinvocation.isReinvoke && !state.shouldReinvoke(id))) continue;
       for (let i = 0; i < evaluator.count; i++) if (this.#patch(invocation, i)) isMutated = true;
-      if (spec.reinvocationPolicy === "IfNeeded") memory.markInvoked(id);
+      if (spec.reinvocationPolicy === "IfNeeded") state.markInvoked(id);
     }
     if (isMutated) {
       // a patch counts as a change, even if it changes nothing
-      memory.requireReinvocation();
-      this.rounds.setShouldReinvoke();
-      this.rounds.markMutated();
-      this.#changing.finish();
+      state.requireReinvocation();
+      this.reinvocation.setShouldReinvoke();
+      this.reinvocation.markMutated();
+      this.#versioned.finish();
     }
-    if (!this.rounds.isReinvoke) memory.saveOutput(attributes);
+    if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
   }
 
   /** The request with the changes of earlier policies. */
-  #told({ form }: Invocation): RequestValues {
+  #requestValues({ matchedKind }: Invocation): RequestValues {
     return new RequestValues(
-      this.asked,
+      this.request,
       this.ctx,
       this.services,
-      this.#changing.as(webhookObjectType(this.asked.attributes, form)),
+      this.#versioned.as(webhookObjectType(this.request.attributes, matchedKind)),
     );
   }
 
   /** Applies one mutation; returns whether this succeeded. */
   #patch(invocation: Invocation, index: number): boolean {
-    const { policy, binding, form, param } = invocation;
-    const { attributes } = this.asked;
-    const told = this.#told(invocation);
-    const { type, object } = told.shown;
+    const { policy, binding, matchedKind, param } = invocation;
+    const { attributes } = this.request;
+    const values = this.#requestValues(invocation);
+    const { type, object } = values.versioned;
     if (!object) return false;
     try {
       const patch = policy.definition.evaluator.patch(
         index,
-        createExpressionScope(told, form, () => getRequestNamespace(this.asked, this.services), param),
+        createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
       );
       const next = applyPolicyPatch(patch, type, object, this.services);
       const { type: own = attributes.kind } = attributes;
@@ -172,11 +177,11 @@ class PolicyDispatch {
         throw new MutationError(
           `converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`,
         );
-      this.#changing.change(next);
+      this.#versioned.change(next);
       return true;
     } catch (error) {
       if (!(error instanceof MutationError)) throw error;
-      this.#fault(policy, binding, error.message, "Invalid");
+      this.#addError(policy, binding, error.message, "Invalid");
       return false;
     }
   }
@@ -185,13 +190,13 @@ class PolicyDispatch {
 /** A 403 with the error of the first policy, and those of all others as causes. */
 function policyErrorsToStatus(
   attributes: AdmissionAttributes,
-  faults: readonly { readonly message: string; readonly reason: string }[],
+  errors: readonly { readonly message: string; readonly reason: string }[],
 ): ApiError {
   const { status } = admissionForbidden(attributes, "");
-  const [first] = faults;
+  const [first] = errors;
   return new ApiError({
     ...status,
     ...first,
-    details: { ...status.details, causes: faults.map(({ message }) => ({ message })) },
+    details: { ...status.details, causes: errors.map(({ message }) => ({ message })) },
   });
 }

@@ -47,17 +47,17 @@ function applyMutation(
   { kinds }: DecisionServices,
 ): ApiObject {
   const { group, version, kind, schema } = type;
-  const fault = (why: string): MutationError => new MutationError(`error applying patch: ${why}`);
+  const patchError = (reason: string): MutationError => new MutationError(`error applying patch: ${reason}`);
   // OpenAPI has no types that are only subresources of another group
   if (!kinds.findKind(group, version, kind))
-    throw fault(
+    throw patchError(
       `failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`,
     );
   try {
     const next = mergeConfiguration(schema, object, { ...configuration, apiVersion: apiVersionOf(type), kind });
     return schema.builtIn ? decodeLoosely(schema, next) : next;
   } catch (error) {
-    if (error instanceof Unfit) throw fault(error.message);
+    if (error instanceof Unfit) throw patchError(error.message);
     throw error instanceof DecodeError ? new MutationError(error.message) : error;
   }
 }
@@ -73,9 +73,9 @@ function applyPatchOperations(operations: Operations, type: ObjectType, object: 
   try {
     checkType(type, next);
     if (!type.schema.builtIn) return next;
-    const { object: read, strictErrors } = decodeValue(type.schema, next);
+    const { object: decoded, strictErrors } = decodeValue(type.schema, next);
     if (strictErrors.length > 0) throw internalError(`strict decoding error: ${strictErrors.toSorted().join(", ")}`);
-    return read;
+    return decoded;
   } catch (error) {
     throw error instanceof DecodeError ? internalError(error.message) : error;
   }

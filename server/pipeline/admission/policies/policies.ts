@@ -69,12 +69,12 @@ function compilePolicy<S extends PolicySpec, E>(
   kind: Kind<ApiObject & { spec: S }>,
   compile: (spec: S) => E,
 ): PolicyDefinition<S, E> {
-  const known = definitions.get(entry) as PolicyDefinition<S, E> | undefined;
-  if (known) return known;
+  const cached = definitions.get(entry) as PolicyDefinition<S, E> | undefined;
+  if (cached) return cached;
   const { metadata, spec } = decodeEntry(entry, kind);
-  const made = new PolicyDefinition(metadata.name ?? "", spec, compile);
-  definitions.set(entry, made);
-  return made;
+  const definition = new PolicyDefinition(metadata.name ?? "", spec, compile);
+  definitions.set(entry, definition);
+  return definition;
 }
 
 /** Policies without bindings have no effect. Upstream has no order for policies; here they are sorted by name. */

@@ -42,11 +42,11 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
     validate(attributes, ctx, services) {
       const all = policies();
       if (all.length === 0 || ctx.starting) return;
-      const asked = toPolicyRequest(attributes);
-      if (!asked) return;
-      const inquiry = new ValidatingPolicyDispatch(asked, ctx, services);
-      for (const policy of all) inquiry.ask(policy);
-      if (inquiry.refused) throw inquiry.refused;
+      const request = toPolicyRequest(attributes);
+      if (!request) return;
+      const dispatch = new ValidatingPolicyDispatch(request, ctx, services);
+      for (const policy of all) dispatch.evaluatePolicy(policy);
+      if (dispatch.denial) throw dispatch.denial;
     },
   };
 }
@@ -54,10 +54,10 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
 /** The 403 of a policy, or the code and reason that the policy sets. */
 function policyDeniedError(
   attributes: AdmissionAttributes,
-  who: string,
+  policyLabel: string,
   { message, reason }: Pick<PolicyViolation, "message" | "reason">,
 ): ApiError {
-  const text = `ValidatingAdmissionPolicy ${who} denied request: ${message}`;
+  const text = `ValidatingAdmissionPolicy ${policyLabel} denied request: ${message}`;
   const { status } = admissionForbidden(attributes, text);
   const code = { Forbidden: 403, RequestEntityTooLarge: 413 }[reason] ?? 422;
   return new ApiError({
@@ -70,30 +70,35 @@ function policyDeniedError(
 
 /** One request that all policies check. */
 class ValidatingPolicyDispatch {
-  refused: ApiError | undefined;
-  readonly #told = new Map<string, RequestValues>();
+  denial: ApiError | undefined;
+  readonly #valuesByVersion = new Map<string, RequestValues>();
 
   constructor(
-    private readonly asked: WebhookRequest,
+    private readonly request: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
   ) {}
 
-  ask(policy: ValidatingPolicy): void {
+  evaluatePolicy(policy: ValidatingPolicy): void {
     const { definition, bindings } = policy;
     const { spec, name } = definition;
-    this.#configured(policy, undefined, () => {
-      const form = matchConstraints(definition.constraints, this.asked, this.services);
-      if (!form) return;
+    this.#catchConfigError(policy, undefined, () => {
+      const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
+      if (!matchedKind) return;
       const paramKind = spec.paramKind && resolveParamKind(spec.paramKind, this.services);
       const annotations = new Map<string, Set<string>>();
       for (const binding of bindings)
-        this.#configured(policy, binding, () => {
-          if (binding.constraints && !matchConstraints(binding.constraints, this.asked, this.services)) return;
-          for (const param of collectParams(paramKind, binding.paramRef, this.asked.subject.namespace, this.services)) {
-            const judgement = this.#judge(definition.evaluator, form, param);
-            this.#act(name, binding, judgement);
-            for (const [key, value] of judgement.annotations)
+        this.#catchConfigError(policy, binding, () => {
+          if (binding.constraints && !matchConstraints(binding.constraints, this.request, this.services)) return;
+          for (const param of collectParams(
+            paramKind,
+            binding.paramRef,
+            this.request.subject.namespace,
+            this.services,
+          )) {
+            const result = this.#evaluate(definition.evaluator, matchedKind, param);
+            this.#applyActions(name, binding, result);
+            for (const [key, value] of result.annotations)
               annotations.set(key, (annotations.get(key) ?? new Set()).add(shortenValue(value)));
           }
         });
@@ -104,52 +109,52 @@ class ValidatingPolicyDispatch {
   /**
    * A policy or binding with an invalid configuration refuses matching requests, unless its failurePolicy is Ignore.
    */
-  #configured({ definition }: ValidatingPolicy, binding: PolicyBinding | undefined, run: () => void): void {
+  #catchConfigError({ definition }: ValidatingPolicy, binding: PolicyBinding | undefined, run: () => void): void {
     try {
       run();
     } catch (error) {
       if (!(error instanceof PolicyConfigError || error instanceof ApiError)) throw error;
       const message = `failed to configure ${binding ? "binding" : "policy"}: ${error.message}`;
-      if (definition.spec.failurePolicy !== "Ignore") this.#refuse(definition.name, binding, { message, reason: "" });
+      if (definition.spec.failurePolicy !== "Ignore") this.#deny(definition.name, binding, { message, reason: "" });
     }
   }
 
-  #judge(validator: PolicyValidator, form: Kind, param: ApiObject | undefined): PolicyResult {
-    const told = this.#toldAs(webhookObjectType(this.asked.attributes, form));
+  #evaluate(validator: PolicyValidator, matchedKind: Kind, param: ApiObject | undefined): PolicyResult {
+    const values = this.#valuesFor(webhookObjectType(this.request.attributes, matchedKind));
     return validator.judge(
-      createExpressionScope(told, form, () => getRequestNamespace(this.asked, this.services), param),
-      createMatchConditionScope(told, this.asked.attributes.kind, param),
+      createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
+      createMatchConditionScope(values, this.request.attributes.kind, param),
     );
   }
 
   /** The request in another version, converted once. */
-  #toldAs(type: ObjectType): RequestValues {
+  #valuesFor(type: ObjectType): RequestValues {
     const key = `${type.group}/${type.version}`;
-    let told = this.#told.get(key);
-    if (told) return told;
+    let values = this.#valuesByVersion.get(key);
+    if (values) return values;
     try {
-      const { attributes } = this.asked;
+      const { attributes } = this.request;
       // the object of a resource itself is in its final form by now
-      const shown =
+      const versioned =
         type === attributes.kind
           ? { type, object: attributes.object, old: attributes.old }
           : toVersionedAttributes(this.services, attributes, type);
-      told = new RequestValues(this.asked, this.ctx, this.services, shown);
+      values = new RequestValues(this.request, this.ctx, this.services, versioned);
     } catch (error) {
       throw error instanceof ApiError
         ? new PolicyConfigError(`failed to convert object version: ${error.message}`)
         : error;
     }
-    this.#told.set(key, told);
-    return told;
+    this.#valuesByVersion.set(key, values);
+    return values;
   }
 
   /** Executes the binding's actions for refusals. */
-  #act(policy: string, binding: PolicyBinding, { refusals, faults }: PolicyResult): void {
-    for (const refused of refusals)
+  #applyActions(policy: string, binding: PolicyBinding, { refusals, faults }: PolicyResult): void {
+    for (const violation of refusals)
       for (const action of binding.validationActions) {
-        const { message, index } = refused;
-        if (action === "Deny") this.#refuse(policy, binding, refused);
+        const { message, index } = violation;
+        if (action === "Deny") this.#deny(policy, binding, violation);
         else if (action === "Warn")
           this.ctx.warn(
             `Validation failed for ValidatingAdmissionPolicy '${policy}' with binding '${binding.name}': ${message}`,
@@ -169,14 +174,18 @@ class ValidatingPolicyDispatch {
             ]),
           );
       }
-    for (const message of faults) this.#refuse(policy, binding, { message, reason: "" });
+    for (const message of faults) this.#deny(policy, binding, { message, reason: "" });
   }
 
-  #refuse(policy: string, binding: PolicyBinding | undefined, why: Pick<PolicyViolation, "message" | "reason">): void {
-    this.refused ??= policyDeniedError(
-      this.asked.attributes,
+  #deny(
+    policy: string,
+    binding: PolicyBinding | undefined,
+    violation: Pick<PolicyViolation, "message" | "reason">,
+  ): void {
+    this.denial ??= policyDeniedError(
+      this.request.attributes,
       binding ? `'${policy}' with binding '${binding.name}'` : `'${policy}'`,
-      why,
+      violation,
     );
   }
 }

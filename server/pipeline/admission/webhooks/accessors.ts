@@ -29,7 +29,7 @@ export class WebhookAccessor extends WebhookSelectors {
   }
 
   /** Whether the request continues without an answer. */
-  get isOptional(): boolean {
+  get failsOpen(): boolean {
     return this.webhook.failurePolicy === "Ignore";
   }
 

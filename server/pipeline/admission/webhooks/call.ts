@@ -65,23 +65,23 @@ function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: R
   const { operation } = attributes;
   if (operation === "CONNECT") return undefined;
   const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
-  const given = operation === "DELETE" ? attributes.options : options;
+  const input = operation === "DELETE" ? attributes.options : options;
   const type = { kind, apiVersion: "meta.k8s.io/v1" };
   // a body of DeleteOptions may say that it is of another group
-  return storedText({ ...type, ...given, ...type, ...(dryRun ? { dryRun: ["All"] } : {}) });
+  return storedText({ ...type, ...input, ...type, ...(dryRun ? { dryRun: ["All"] } : {}) });
 }
 
-/** What a webhook is asked. `form` is the resource as its rules have it. */
+/** What a webhook is asked. `matchedKind` is the resource as its rules have it. */
 export function createAdmissionRequest(
-  asked: WebhookRequest,
+  request: WebhookRequest,
   ctx: RequestContext,
-  form: Kind,
+  matchedKind: Kind,
   { type, object, old }: VersionedAttributes,
 ): AdmissionQuestion {
-  const { attributes, name, subject } = asked;
+  const { attributes, name, subject } = request;
   return {
     kind: type,
-    resource: form,
+    resource: matchedKind,
     requestKind: attributes.type ?? attributes.kind,
     requestResource: attributes.kind,
     subresource: subject.subresource,
@@ -92,7 +92,7 @@ export function createAdmissionRequest(
     object: serializeObject(type, object),
     old: serializeObject(type, old),
     dryRun: ctx.dryRun,
-    options: serializeOptions(asked, ctx),
+    options: serializeOptions(request, ctx),
   };
 }
 
@@ -105,16 +105,16 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
 /** `round` is for mutating webhooks, which are asked twice on purpose. */
 export function callWebhook(
   hook: WebhookAccessor,
-  asked: AdmissionQuestion,
+  request: AdmissionQuestion,
   ctx: RequestContext,
-  asking: WebhookCaller,
+  caller: WebhookCaller,
   round?: number,
 ): ExternalCall<WebhookOutcome> {
   const mutating = round !== undefined;
-  const { client, uid, counts } = asking;
+  const { client, uid, counts } = caller;
   const { clientConfig, admissionReviewVersions, timeoutSeconds } = hook.webhook;
-  const question = questionText(asked);
-  const answer = async (): Promise<WebhookOutcome> => {
+  const requestText = questionText(request);
+  const send = async (): Promise<WebhookOutcome> => {
     const version = knownReviewVersion(admissionReviewVersions);
     if (!version)
       return {
@@ -125,7 +125,7 @@ export function callWebhook(
     try {
       const review = await decodeReview(
         await withDeadline(ctx, timeoutSeconds ?? 10, (seconds) =>
-          client.post(clientConfig, reviewText(version, id, question), seconds),
+          client.post(clientConfig, reviewText(version, id, requestText), seconds),
         ),
         version,
       );
@@ -141,11 +141,11 @@ export function callWebhook(
     }
   };
   return {
-    text: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${question}`,
+    text: `${hook.uid} ${round ?? 0} ${JSON.stringify(clientConfig)} ${requestText}`,
     async run() {
-      const began = performance.now();
-      const outcome = await answer();
-      counts?.webhook(hook, mutating, asked.operation, outcome, performance.now() - began);
+      const startTime = performance.now();
+      const outcome = await send();
+      counts?.webhook(hook, mutating, request.operation, outcome, performance.now() - startTime);
       return outcome;
     },
   };
@@ -157,19 +157,19 @@ async function withDeadline<T>(
   seconds: number,
   send: (seconds: number) => Promise<T>,
 ): Promise<T> {
-  const left = deadline ? deadline.until - performance.now() : Number.POSITIVE_INFINITY;
-  if (!deadline || left >= seconds * 1000) return send(seconds);
+  const remainingMs = deadline ? deadline.until - performance.now() : Number.POSITIVE_INFINITY;
+  if (!deadline || remainingMs >= seconds * 1000) return send(seconds);
   let timer: NodeJS.Timeout | undefined;
-  const over = new Promise<never>((_, reject) => {
-    timer = setTimeout(() => reject(deadline.over()), left);
+  const expiry = new Promise<never>((_, reject) => {
+    timer = setTimeout(() => reject(deadline.timeoutError()), remainingMs);
   });
-  return Promise.race([send(Math.max(1, Math.ceil(left / 1000))), over]).finally(() => clearTimeout(timer));
+  return Promise.race([send(Math.max(1, Math.ceil(remainingMs / 1000))), expiry]).finally(() => clearTimeout(timer));
 }
 
 async function decodeReview(text: string, version: ReviewVersion): Promise<Reviewed> {
   const value = await parseWebhookResponse(text);
-  const fault = validateReviewType(value, ADMISSION_GROUP, "AdmissionReview", version);
-  if (fault !== undefined) throw new WebhookError(fault);
+  const error = validateReviewType(value, ADMISSION_GROUP, "AdmissionReview", version);
+  if (error !== undefined) throw new WebhookError(error);
   try {
     return decodeLoosely(REVIEW, value);
   } catch (error) {
@@ -193,8 +193,8 @@ export class WebhookCallError extends Error {
 }
 
 /** The end of a request whose webhook gave no answer. */
-export const failedCallError = ({ name }: WebhookAccessor, why: string): ApiError =>
-  internalError(`failed calling webhook ${quote(name)}: ${why}`);
+export const failedCallError = ({ name }: WebhookAccessor, reason: string): ApiError =>
+  internalError(`failed calling webhook ${quote(name)}: ${reason}`);
 
 /** Whether two objects have the same type, such as `apps/v1, Kind=Deployment`. */
 export const isSameType = (a: ObjectType, b: ObjectType): boolean =>

@@ -11,16 +11,16 @@ import type { WebhookRequest } from "./matching.js";
  * decides.
  */
 export function matchesConditions(
-  { conditions, isOptional }: WebhookAccessor,
-  asked: WebhookRequest,
+  { conditions, failsOpen: isOptional }: WebhookAccessor,
+  request: WebhookRequest,
   ctx: RequestContext,
   services: DecisionServices,
-  shown: VersionedAttributes,
+  versioned: VersionedAttributes,
 ): boolean {
-  const { kind } = asked.attributes;
-  const judgement =
-    conditions?.judge(createMatchConditionScope(new RequestValues(asked, ctx, services, shown), kind)) ?? true;
-  if (typeof judgement === "boolean") return judgement;
+  const { kind } = request.attributes;
+  const result =
+    conditions?.judge(createMatchConditionScope(new RequestValues(request, ctx, services, versioned), kind)) ?? true;
+  if (typeof result === "boolean") return result;
   if (isOptional) return false;
-  throw forbidden(resourceName(kind), asked.name, judgement);
+  throw forbidden(resourceName(kind), request.name, result);
 }

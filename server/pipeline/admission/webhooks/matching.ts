@@ -61,12 +61,12 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
 /** The other versions and groups in which the resource is there, too. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
   // also those that are not served
-  const forms = kind.versions
+  const versions = kind.versions
     ? kind.versions.all
     : kinds.hasForms(kind)
       ? kinds.all.filter((other) => storedKind(other) === storedKind(kind))
       : [];
-  return forms.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
+  return versions.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
 }
 
 /** The form of the resource that rules are about; earlier rules win. Those of policies may name objects. */
@@ -134,7 +134,7 @@ const matchesObjectSelector = (
   matchSelector(
     () => selectors.objects,
     (selector) =>
-      [object, old].some((each) => each?.metadata !== undefined && selector.matches(each.metadata.labels ?? {})),
+      [object, old].some((item) => item?.metadata !== undefined && selector.matches(item.metadata.labels ?? {})),
   );
 
 /** Whether both selectors match. Throws where one cannot be evaluated and the other one matches. */
@@ -144,12 +144,12 @@ export function matchesSelectors(
   object: ApiObject | undefined,
   services: DecisionServices,
 ): boolean {
-  const answers = [
+  const results = [
     matchesNamespaceSelector(selectors, webhookRequest, object, services),
     matchesObjectSelector(selectors, object, webhookRequest.attributes.old),
   ];
-  if (answers.includes(false)) return false;
-  for (const answer of answers) if (answer instanceof ApiError) throw answer;
+  if (results.includes(false)) return false;
+  for (const result of results) if (result instanceof ApiError) throw result;
   return true;
 }
 
@@ -163,6 +163,6 @@ export function matchWebhook(
   object: ApiObject | undefined,
   services: DecisionServices,
 ): Kind | undefined {
-  const form = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
-  return form && matchesSelectors(hook, webhookRequest, object, services) ? form : undefined;
+  const matchedKind = matchRules(hook.webhook.rules ?? [], hook.webhook.matchPolicy, webhookRequest, services);
+  return matchedKind && matchesSelectors(hook, webhookRequest, object, services) ? matchedKind : undefined;
 }

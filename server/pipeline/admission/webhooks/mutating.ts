@@ -38,102 +38,110 @@ export function mutatingWebhooks(store: Store, caller: WebhookCaller): Admission
   return {
     name: NAME,
     hasWebhooks: () => hooks().length > 0,
-    admit(attributes, ctx, services, rounds) {
+    admit(attributes, ctx, services, reinvocation) {
       const all = hooks();
       if (all.length === 0 || ctx.starting) return;
-      const asked = toNonExemptRequest(attributes);
-      if (asked) new WebhookDispatch(asked, ctx, services, rounds, caller).run(all);
+      const request = toNonExemptRequest(attributes);
+      if (request) new WebhookDispatch(request, ctx, services, reinvocation, caller).run(all);
     },
   };
 }
 
 /** One round of questions about one request. */
 class WebhookDispatch {
-  private readonly memory: ReinvocationState;
-  private readonly changing: VersionedAccessor;
+  private readonly state: ReinvocationState;
+  private readonly accessor: VersionedAccessor;
   private readonly round: number;
 
   constructor(
-    private readonly asked: WebhookRequest,
+    private readonly request: WebhookRequest,
     private readonly ctx: RequestContext,
     private readonly services: DecisionServices,
-    private readonly rounds: ReinvocationContext,
+    private readonly reinvocation: ReinvocationContext,
     private readonly caller: WebhookCaller,
   ) {
-    this.memory = rounds.kept(NAME, () => new ReinvocationState());
-    this.changing = new VersionedAccessor(services, asked.attributes, rounds.isReinvoke, (text) => ctx.warn(text));
-    this.round = rounds.isReinvoke ? 1 : 0;
+    this.state = reinvocation.pluginState(NAME, () => new ReinvocationState());
+    this.accessor = new VersionedAccessor(services, request.attributes, reinvocation.isReinvoke, (text) =>
+      ctx.warn(text),
+    );
+    this.round = reinvocation.isReinvoke ? 1 : 0;
   }
 
   run(hooks: readonly WebhookAccessor[]): void {
-    const { attributes } = this.asked;
-    if (this.rounds.isReinvoke) this.memory.checkOutputChanged(attributes);
+    const { attributes } = this.request;
+    if (this.reinvocation.isReinvoke) this.state.checkOutputChanged(attributes);
     for (const [index, hook] of hooks.entries()) this.dispatch(hook, index);
-    this.changing.finish();
-    if (!this.rounds.isReinvoke) this.memory.saveOutput(attributes);
+    this.accessor.finish();
+    if (!this.reinvocation.isReinvoke) this.state.saveOutput(attributes);
   }
 
   private dispatch(hook: WebhookAccessor, index: number): void {
-    const { ctx, memory, round } = this;
-    const form = matchWebhook(hook, this.asked, this.changing.object, this.services);
-    if (!form) return;
-    const type = webhookObjectType(this.asked.attributes, form);
-    if (hook.conditions && !matchesConditions(hook, this.asked, ctx, this.services, this.changing.as(type))) return;
+    const { ctx, state, round } = this;
+    const matchedKind = matchWebhook(hook, this.request, this.accessor.object, this.services);
+    if (!matchedKind) return;
+    const type = webhookObjectType(this.request.attributes, matchedKind);
+    if (hook.conditions && !matchesConditions(hook, this.request, ctx, this.services, this.accessor.as(type))) return;
     // the second round calls only webhooks that were called in the first
-    if (this.rounds.isReinvoke && !memory.shouldReinvoke(hook.uid)) return;
-    const shown = this.changing.as(type);
-    const place = annotationKeySuffix(round, index);
-    const noteMutation = (mutated: boolean): void =>
+    if (this.reinvocation.isReinvoke && !state.shouldReinvoke(hook.uid)) return;
+    const versioned = this.accessor.as(type);
+    const keySuffix = annotationKeySuffix(round, index);
+    const annotateMutation = (mutated: boolean): void =>
       addAuditAnnotation(
         ctx,
-        MUTATION + place,
+        MUTATION + keySuffix,
         goJson({ configuration: hook.configuration, webhook: hook.name, mutated }),
       );
     try {
-      const isChanged = this.call(hook, form, shown, place);
-      noteMutation(isChanged);
+      const isChanged = this.call(hook, matchedKind, versioned, keySuffix);
+      annotateMutation(isChanged);
       if (isChanged) {
-        memory.requireReinvocation();
-        this.rounds.setShouldReinvoke();
+        state.requireReinvocation();
+        this.reinvocation.setShouldReinvoke();
       }
     } catch (error) {
       if (error instanceof PendingDecision) throw error;
-      noteMutation(false);
+      annotateMutation(false);
       if (!(error instanceof WebhookCallError)) throw error;
-      if (!hook.isOptional && error.warning === undefined) throw failedCallError(hook, error.message);
+      if (!hook.failsOpen && error.warning === undefined) throw failedCallError(hook, error.message);
       if (error.warning !== undefined) ctx.warn(error.warning);
-      addAuditAnnotation(ctx, `failed-open.${MUTATION}${place}`, hook.name);
+      addAuditAnnotation(ctx, `failed-open.${MUTATION}${keySuffix}`, hook.name);
     }
-    if (hook.webhook.reinvocationPolicy === "IfNeeded") memory.markInvoked(hook.uid);
+    if (hook.webhook.reinvocationPolicy === "IfNeeded") state.markInvoked(hook.uid);
   }
 
   /** Asks a webhook and does what it says. Whether the object is another now. */
-  private call(hook: WebhookAccessor, form: Kind, shown: VersionedAttributes, place: string): boolean {
+  private call(hook: WebhookAccessor, matchedKind: Kind, versioned: VersionedAttributes, keySuffix: string): boolean {
     const { ctx } = this;
     checkDryRun(hook, ctx);
     const [outcome] = this.services.callExternal([
-      callWebhook(hook, createAdmissionRequest(this.asked, ctx, form, shown), ctx, this.caller, this.round),
+      callWebhook(
+        hook,
+        createAdmissionRequest(this.request, ctx, matchedKind, versioned),
+        ctx,
+        this.caller,
+        this.round,
+      ),
     ]) as [WebhookOutcome];
     if ("failure" in outcome) throw new WebhookCallError(outcome.failure, outcome.warning);
     const { verdict } = outcome;
     addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
     for (const warning of verdict.warnings) ctx.warn(warning);
     if (!verdict.allowed) throw webhookDeniedError(hook.name, verdict.result);
-    const change = applyWebhookPatch(hook.name, shown, verdict, this.changing.hasExactTimes);
+    const change = applyWebhookPatch(hook.name, versioned, verdict, this.accessor.hasExactTimes);
     if (!change) return false;
     const patch = {
       configuration: hook.configuration,
       webhook: hook.name,
-      patch: change.operations.map(inOrder),
+      patch: change.operations.map(sortKeys),
       patchType: "JSONPatch",
     };
-    addAuditAnnotation(ctx, PATCH + place, goJson(patch), "Request");
-    this.changing.change(change.object);
-    this.rounds.markMutated();
+    addAuditAnnotation(ctx, PATCH + keySuffix, goJson(patch), "Request");
+    this.accessor.change(change.object);
+    this.reinvocation.markMutated();
     return change.isChanged;
   }
 }
 
 /** An operation as Go writes it, which has it in a map. */
-const inOrder = (operation: object | null): object | null =>
+const sortKeys = (operation: object | null): object | null =>
   operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));

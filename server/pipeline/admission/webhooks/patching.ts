@@ -31,8 +31,8 @@ interface WebhookPatchResult {
 
 /** Source: jsonpatch.DecodePatch. */
 function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
-  const undecodable = (why: string): WebhookCallError =>
-    new WebhookCallError(`received undecodable patch in webhook response: ${why}`);
+  const undecodable = (reason: string): WebhookCallError =>
+    new WebhookCallError(`received undecodable patch in webhook response: ${reason}`);
   let value: unknown;
   try {
     value = parsePatch(text);
@@ -42,9 +42,9 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
   if (value === null) return [];
   if (!Array.isArray(value))
     throw undecodable(`json: cannot unmarshal ${jsonKind(value)} into Go value of type jsonpatch.Patch`);
-  const odd = value.find((each) => each !== null && !isObject(each));
-  if (odd !== undefined)
-    throw undecodable(`json: cannot unmarshal ${jsonKind(odd)} into Go value of type jsonpatch.Operation`);
+  const invalidItem = value.find((item) => item !== null && !isObject(item));
+  if (invalidItem !== undefined)
+    throw undecodable(`json: cannot unmarshal ${jsonKind(invalidItem)} into Go value of type jsonpatch.Operation`);
   return value;
 }
 
@@ -89,10 +89,10 @@ export function applyWebhookPatch(
     const next = applyOperations(object, operations);
     checkType(type, next);
     // upstream drops unknown fields of custom objects only when it reads them from storage
-    const read = canonicalize(type, type.schema.builtIn ? decodeLoosely(type.schema, next) : next);
-    const isChanged = hasExactTimes || !equalIgnoringEmpty(object, read);
-    type.defaults?.(read);
-    return { object: read, operations, isChanged };
+    const decoded = canonicalize(type, type.schema.builtIn ? decodeLoosely(type.schema, next) : next);
+    const isChanged = hasExactTimes || !equalIgnoringEmpty(object, decoded);
+    type.defaults?.(decoded);
+    return { object: decoded, operations, isChanged };
   } catch (error) {
     throw error instanceof JsonPatchError || error instanceof DecodeError ? internalError(error.message) : error;
   }

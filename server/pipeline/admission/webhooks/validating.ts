@@ -31,27 +31,27 @@ export function validatingWebhooks(store: Store, caller: WebhookCaller): Admissi
     validate(attributes, ctx, services) {
       const all = hooks();
       if (all.length === 0 || ctx.starting) return;
-      const asked = toNonExemptRequest(attributes);
-      if (!asked) return;
+      const request = toNonExemptRequest(attributes);
+      if (!request) return;
       const versions = new Map<string, VersionedAttributes>();
-      const concerned = all.flatMap((hook) => {
-        const form = matchWebhook(hook, asked, attributes.object, services);
-        if (!form) return [];
-        const type = webhookObjectType(attributes, form);
+      const matching = all.flatMap((hook) => {
+        const matchedKind = matchWebhook(hook, request, attributes.object, services);
+        if (!matchedKind) return [];
+        const type = webhookObjectType(attributes, matchedKind);
         const key = `${type.group}/${type.version}`;
-        const shown = versions.get(key) ?? toVersionedAttributes(services, attributes, type);
-        versions.set(key, shown);
-        return matchesConditions(hook, asked, ctx, services, shown)
-          ? [{ hook, question: createAdmissionRequest(asked, ctx, form, shown) }]
+        const versioned = versions.get(key) ?? toVersionedAttributes(services, attributes, type);
+        versions.set(key, versioned);
+        return matchesConditions(hook, request, ctx, services, versioned)
+          ? [{ hook, question: createAdmissionRequest(request, ctx, matchedKind, versioned) }]
           : [];
       });
-      if (concerned.length === 0) return;
-      for (const { hook } of concerned) checkDryRun(hook, ctx);
+      if (matching.length === 0) return;
+      for (const { hook } of matching) checkDryRun(hook, ctx);
       const outcomes = services.callExternal(
-        concerned.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)),
+        matching.map(({ hook, question }) => callWebhook(hook, question, ctx, caller)),
       );
-      const refusals = outcomes.map((outcome, i) => outcomeToError(concerned[i]?.hook, outcome, i, ctx));
-      for (const refusal of refusals) if (refusal) throw refusal;
+      const errors = outcomes.map((outcome, i) => outcomeToError(matching[i]?.hook, outcome, i, ctx));
+      for (const error of errors) if (error) throw error;
     },
   };
 }
@@ -63,7 +63,7 @@ function outcomeToError(
   ctx: RequestContext,
 ): ApiError | undefined {
   if ("failure" in outcome) {
-    if (outcome.warning === undefined && !hook.isOptional) return failedCallError(hook, outcome.failure);
+    if (outcome.warning === undefined && !hook.failsOpen) return failedCallError(hook, outcome.failure);
     if (outcome.warning !== undefined) ctx.warn(outcome.warning);
     addAuditAnnotation(ctx, `failed-open.${PREFIX}${annotationKeySuffix(0, index)}`, hook.name);
     return undefined;

@@ -27,16 +27,19 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
 /**
  * The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource.
  */
-export const webhookObjectType = ({ type }: AdmissionAttributes, form: Kind): ObjectType => type ?? form;
+export const webhookObjectType = ({ type }: AdmissionAttributes, matchedKind: Kind): ObjectType => type ?? matchedKind;
 
 /** The objects of a request in another type. */
 export function toVersionedAttributes(
   services: DecisionServices,
-  { kind, type: own = kind, object, old }: AdmissionAttributes,
+  { kind, type: requestType = kind, object, old }: AdmissionAttributes,
   type: ObjectType,
 ): VersionedAttributes {
-  const inType = (one: ApiObject | undefined): ApiObject | undefined =>
-    one && (isSameType(own, type) ? canonicalize(type, one) : convertForWebhook(services, one, kind, type as Kind));
+  const inType = (value: ApiObject | undefined): ApiObject | undefined =>
+    value &&
+    (isSameType(requestType, type)
+      ? canonicalize(type, value)
+      : convertForWebhook(services, value, kind, type as Kind));
   return { type, object: inType(object), old: inType(old) };
 }
 
@@ -47,7 +50,7 @@ const CAUSE = "an outdated mutating admission controller";
  * mutating.versionedAttributeAccessor and admission.ConvertVersionedAttributes.
  */
 export class VersionedAccessor {
-  #shown: VersionedAttributes | undefined;
+  #versioned: VersionedAttributes | undefined;
   #isChanged = false;
   /**
    * Whether the first patch counts as a change even if it changes nothing: upstream's managedFields have the time of
@@ -71,19 +74,19 @@ export class VersionedAccessor {
 
   /** The object with all changes so far. */
   get object(): ApiObject | undefined {
-    return this.#shown?.object ?? this.attributes.object;
+    return this.#versioned?.object ?? this.attributes.object;
   }
 
   as(type: ObjectType): VersionedAttributes {
-    if (!this.#shown || !isSameType(this.#shown.type, type)) {
+    if (!this.#versioned || !isSameType(this.#versioned.type, type)) {
       this.finish();
-      this.#shown = toVersionedAttributes(this.services, this.attributes, type);
+      this.#versioned = toVersionedAttributes(this.services, this.attributes, type);
     }
-    return this.#shown;
+    return this.#versioned;
   }
 
   change(object: ApiObject): void {
-    if (this.#shown) this.#shown = { ...this.#shown, object };
+    if (this.#versioned) this.#versioned = { ...this.#versioned, object };
     this.#isChanged = true;
     this.hasExactTimes = false;
   }
@@ -93,20 +96,20 @@ export class VersionedAccessor {
    * Source: fieldmanager/admission.go.
    */
   finish(): void {
-    const { kind, type: own = kind, object } = this.attributes;
-    if (!this.#isChanged || !object || !this.#shown?.object) return;
-    const { type, object: changed } = this.#shown;
+    const { kind, type: requestType = kind, object } = this.attributes;
+    if (!this.#isChanged || !object || !this.#versioned?.object) return;
+    const { type, object: changed } = this.#versioned;
     const { managedFields } = object.metadata;
     overwriteObject(
       object,
-      isSameType(own, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind),
+      isSameType(requestType, type) ? changed : convertForWebhook(this.services, changed, type as Kind, kind),
     );
     this.#isChanged = false;
-    const fault = validateManagedFields(object.metadata.managedFields);
-    if (fault === undefined) return;
+    const error = validateManagedFields(object.metadata.managedFields);
+    if (error === undefined) return;
     object.metadata.managedFields = managedFields;
     this.warn(
-      `.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${fault}`,
+      `.metadata.managedFields was in an invalid state after admission; this could be caused by ${CAUSE}; please fix your requests: ${error}`,
     );
   }
 }

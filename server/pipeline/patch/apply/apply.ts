@@ -110,8 +110,8 @@ interface ApplyState {
 
 /** The live object in its struct's form, and its managers; an object without managers gets one that owns all fields. */
 function start(context: ApplyContext, type: MergeType, kind: string): ApplyState {
-  const seen = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
-  const live = seen(context.live ?? createEmptyObject(context.apiVersion, kind));
+  const toGoView = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
+  const live = toGoView(context.live ?? createEmptyObject(context.apiVersion, kind));
   let managed: ManagedFields;
   try {
     managed = decodeManaged(context.live?.metadata?.managedFields);
@@ -119,16 +119,16 @@ function start(context: ApplyContext, type: MergeType, kind: string): ApplyState
     throw bareError(`failed to decode managed fields: ${expectedMessage(error)}`);
   }
   if (managed.size === 0 && context.live) {
-    const wrong = findTypeMismatches(type, live);
-    if (wrong.length) {
+    const mismatches = findTypeMismatches(type, live);
+    if (mismatches.length) {
       throw bareError(
-        `failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(wrong)}`,
+        `failed to create manager for existing fields: failed to convert new object (${describeObject(live)}) to smd typed: ${formatTypeErrors(mismatches)}`,
       );
     }
     trackUpdate(
       { ...context, manager: BEFORE_FIRST_APPLY },
       type,
-      seen(createEmptyObject(context.apiVersion, kind)),
+      toGoView(createEmptyObject(context.apiVersion, kind)),
       live,
       managed,
     );
@@ -165,14 +165,16 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
-  const findings = validate(plain, patchObject, false, unknownFieldPredicate(context));
-  if (findings.length)
+  const errors = validate(plain, patchObject, false, unknownFieldPredicate(context));
+  if (errors.length)
     throw bareError(
-      `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(findings)}`,
+      `failed to create typed patch object (${describeObject(patchObject)}): ${formatTypeErrors(errors)}`,
     );
-  const wrong = findTypeMismatches(type, state.live);
-  if (wrong.length)
-    throw bareError(`failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(wrong)}`);
+  const mismatches = findTypeMismatches(type, state.live);
+  if (mismatches.length)
+    throw bareError(
+      `failed to create typed live object (${describeObject(state.live)}): ${formatTypeErrors(mismatches)}`,
+    );
   const managed: ManagedFields = new Map(state.managed);
   try {
     reconcileManaged(context, type, state.live, managed);
@@ -183,7 +185,7 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
   const subresource = context.subresource ?? "";
   // versions of built-in kinds have nearly the same fields
   const to =
-    type.go || ![...managed.values()].some((each) => each.apiVersion !== apiVersion)
+    type.go || ![...managed.values()].some((item) => item.apiVersion !== apiVersion)
       ? undefined
       : createManagerConverter(context);
   let next: ApiObject | undefined;
@@ -204,7 +206,7 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
     }) as ApiObject | undefined;
   } catch (error) {
     if (error instanceof VersionConversionError) throw bareError(error.message);
-    if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.findings)}`);
+    if (error instanceof MergeError) throw bareError(`failed to merge config: ${formatTypeErrors(error.errors)}`);
     throw error;
   }
   const id = managerIdentifier(manager, "Apply", apiVersion, subresource);

@@ -112,9 +112,9 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   }
   let children: Map<string, FieldSet> | undefined;
   for (const [pe, child] of b.children) {
-    const mine = a.children.get(pe);
-    const merged = mine ? union(mine, child) : child;
-    if (merged === mine) continue;
+    const existing = a.children.get(pe);
+    const merged = existing ? union(existing, child) : child;
+    if (merged === existing) continue;
     children ??= new Map(a.children);
     children.set(pe, merged);
   }
@@ -144,9 +144,9 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   for (const m of b.members) if (a.members.has(m)) members.add(m);
   const children = new Map<string, FieldSet>();
   for (const [pe, child] of b.children) {
-    const mine = a.children.get(pe);
-    if (!mine) continue;
-    const both = intersection(mine, child);
+    const existing = a.children.get(pe);
+    if (!existing) continue;
+    const both = intersection(existing, child);
     if (!isEmpty(both)) children.set(pe, both);
   }
   return members.size || children.size ? { members, children } : EMPTY;
@@ -177,10 +177,10 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
     }
   }
   for (const [pe, child] of b.children) {
-    const mine = (children ?? a.children).get(pe);
-    if (!mine) continue;
-    const rest = subtract(mine, child, recursive);
-    if (rest === mine) continue;
+    const existing = (children ?? a.children).get(pe);
+    if (!existing) continue;
+    const rest = subtract(existing, child, recursive);
+    if (rest === existing) continue;
     children ??= new Map(a.children);
     if (isEmpty(rest)) children.delete(pe);
     else children.set(pe, rest);
@@ -249,8 +249,8 @@ const MAX_PARSED = 4096;
 
 /** The fields of a `k:` element, sorted by name. Throws an Error when it is invalid. */
 export function keyFields(element: string): KeyFields {
-  const known = parsedKeys.get(element);
-  if (known) return known;
+  const cached = parsedKeys.get(element);
+  if (cached) return cached;
   // most have one key with a simple string
   const simple = /^k:\{"(\w+)":"([^"\\]*)"\}$/.exec(element);
   if (simple) return [[simple[1], simple[2]]];

@@ -8,8 +8,8 @@ import { equal, type FieldSet, union } from "./field-set.js";
  * (the pods of one ReplicaSet, Events, a repeated manifest) share one field set, cached by the shape of the object,
  * which is faster to compute.
  */
-const known = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
-const MAX_KNOWN = 64;
+const cache = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
+const MAX_CACHE_SIZE = 64;
 /** Longer texts are not cached. */
 const MAX_TEXT = 8192;
 
@@ -36,32 +36,32 @@ function shapeKey(value: unknown): string | undefined {
   if (Array.isArray(value) || value instanceof RawText || value instanceof NumberText) return jsonText(value).text;
   let text = "{";
   for (const key in value) {
-    const each = (value as Record<string, unknown>)[key];
-    if (each === undefined) continue;
-    const shape = shapeKey(each);
+    const item = (value as Record<string, unknown>)[key];
+    if (item === undefined) continue;
+    const shape = shapeKey(item);
     if (shape === undefined || text.length > MAX_TEXT) return undefined;
     text += `${JSON.stringify(key)}:${shape},`;
   }
   return `${text}}`;
 }
 
-/** The field set of a new object: cached, or made by `make`, which must depend on nothing else. */
+/** The field set of a new object: cached, or made by `compute`, which must depend on nothing else. */
 export function cachedFieldSet(
   schema: KindSchema,
   subresource: string,
   object: ApiObject,
-  make: () => FieldSet,
+  compute: () => FieldSet,
 ): FieldSet {
   const shape = shapeKey(object);
-  if (shape === undefined) return make();
+  if (shape === undefined) return compute();
   const text = `${schema.name} ${subresource} ${shape}`;
-  const before = known.get(text);
+  const cached = cache.get(text);
   // a custom kind may have another schema by now
-  if (before?.schema === schema) return before.fields;
-  const fields = make();
+  if (cached?.schema === schema) return cached.fields;
+  const fields = compute();
   if (text.length > MAX_TEXT) return fields;
-  if (known.size >= MAX_KNOWN) known.clear();
-  known.set(text, { schema, fields });
+  if (cache.size >= MAX_CACHE_SIZE) cache.clear();
+  cache.set(text, { schema, fields });
   return fields;
 }
 
@@ -76,9 +76,9 @@ const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly al
  * result and its encoded form.
  */
 export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
-  const before = unionCache.get(owned);
-  const known = before && equal(before.taken, taken) ? before.all.deref() : undefined;
-  if (known) return known;
+  const cached = unionCache.get(owned);
+  const cache = cached && equal(cached.taken, taken) ? cached.all.deref() : undefined;
+  if (cache) return cache;
   const all = union(owned, taken);
   if (all !== owned) unionCache.set(owned, { taken, all: new WeakRef(all) });
   return all;

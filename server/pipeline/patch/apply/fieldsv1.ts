@@ -41,8 +41,8 @@ const encoded = new WeakMap<FieldSet, FieldsV1>();
  */
 export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
   if (fields === undefined || fields === null) return EMPTY;
-  const known = decoded.get(fields)?.deref();
-  if (known) return known;
+  const cached = decoded.get(fields)?.deref();
+  if (cached) return cached;
   const state = { canonical: true };
   const set = decodeNode(fields, state) ?? EMPTY;
   decoded.set(fields, new WeakRef(set));
@@ -105,8 +105,8 @@ function canonicalElement(key: string): string | undefined {
     case "v":
       return valueElement(parseJson(key.slice(2)));
     case "k": {
-      const known = canonicalKeys.get(key);
-      if (known) return known;
+      const cached = canonicalKeys.get(key);
+      if (cached) return cached;
       const pe = keyElement(keyFields(key));
       if (canonicalKeys.size >= MAX_KEYS) canonicalKeys.clear();
       canonicalKeys.set(key, pe);
@@ -122,8 +122,8 @@ function canonicalElement(key: string): string | undefined {
 
 /** Encodes a set; keys have upstream's order, the dot first. The result is shared: do not modify it. */
 export function encodeFields(set: FieldSet): FieldsV1 {
-  const known = encoded.get(set);
-  if (known) return known;
+  const cached = encoded.get(set);
+  if (cached) return cached;
   const node = encodeNode(set, false);
   const out = isLarge(set) ? node : reuseRecent(node);
   plainFields.add(out);
@@ -151,8 +151,8 @@ const MAX_RECENT = 128;
 
 function reuseRecent(fields: FieldsV1): FieldsV1 {
   const text = JSON.stringify(fields);
-  const known = recent.get(text);
-  if (known) return known;
+  const cached = recent.get(text);
+  if (cached) return cached;
   if (recent.size >= MAX_RECENT) recent.clear();
   recent.set(text, fields);
   return fields;

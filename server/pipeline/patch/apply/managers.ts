@@ -97,15 +97,15 @@ export function otherVersions(
   next: ApiObject,
   own: Comparison,
 ): (apiVersion: string) => Comparison | undefined {
-  const known = new Map<string, Comparison | undefined>();
+  const cache = new Map<string, Comparison | undefined>();
   // for custom objects each version resets only its own status (customResourceStrategy.GetResetFields)
   const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
   return (apiVersion) => {
-    if (!known.has(apiVersion)) {
+    if (!cache.has(apiVersion)) {
       const found = compareIn(context, apiVersion, live, next, own);
-      known.set(apiVersion, found && filterComparison(found, filter));
+      cache.set(apiVersion, found && filterComparison(found, filter));
     }
-    return known.get(apiVersion);
+    return cache.get(apiVersion);
   };
 }
 
@@ -287,14 +287,14 @@ export function ignoreTimestamps(live: ApiObject, next: ApiObject): ApiObject {
   const before = live.metadata?.managedFields;
   const after = next.metadata?.managedFields;
   if (before === after || !before?.length || before.length !== after?.length) return next;
-  let moved = false;
+  let timeChanged = false;
   for (let i = 0; i < after.length; i++) {
-    const { time: was, ...old } = before[i];
-    const { time: is, ...now } = after[i];
-    if (was !== is) moved = true;
+    const { time: oldTime, ...old } = before[i];
+    const { time: newTime, ...now } = after[i];
+    if (oldTime !== newTime) timeChanged = true;
     if (!sameJson(old, now)) return next;
   }
-  if (!moved) return next;
+  if (!timeChanged) return next;
   const reverted = withManagedFields(next, before);
   return sameJson(live, reverted) ? reverted : next;
 }

@@ -22,8 +22,8 @@ function findAtomicPaths(type: MergeType | undefined, value: unknown, path: stri
     return list.atomic ? [path, ...below] : below;
   }
   if (!isObject(value) || !map) return [];
-  const below = Object.entries(value).flatMap(([name, each]) =>
-    findAtomicPaths(map.fields.get(name)?.type, each, `${path}.${name}`),
+  const below = Object.entries(value).flatMap(([name, item]) =>
+    findAtomicPaths(map.fields.get(name)?.type, item, `${path}.${name}`),
   );
   return map.atomic ? [path, ...below] : below;
 }
@@ -36,19 +36,19 @@ export function mergeConfiguration(
 ): ApiObject {
   const type = getMergeType(schema);
   const plain = withoutViews(type);
-  const findings = validate(plain, configuration, false);
-  if (findings.length > 0)
-    throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(findings)}`);
-  const whole = findAtomicPaths(plain, configuration, "");
-  if (whole.length > 0)
+  const errors = validate(plain, configuration, false);
+  if (errors.length > 0)
+    throw new ApplyConfigurationError(`failed to convert patch object to typed object: ${formatTypeErrors(errors)}`);
+  const atomicPaths = findAtomicPaths(plain, configuration, "");
+  if (atomicPaths.length > 0)
     throw new ApplyConfigurationError(
-      `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${whole.join(", ")}`,
+      `invalid ApplyConfiguration: may not mutate atomic arrays, maps or structs: ${atomicPaths.join(", ")}`,
     );
   try {
     return merge(plain, type.go ? goView(type, object) : object, configuration) as ApiObject;
   } catch (error) {
     throw error instanceof MergeError
-      ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.findings)}`)
+      ? new ApplyConfigurationError(`failed to merge patch: ${formatTypeErrors(error.errors)}`)
       : error;
   }
 }

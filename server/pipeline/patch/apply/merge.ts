@@ -14,7 +14,7 @@ import { checkScalar, type TypeValidationError } from "./walks.js";
 
 /** A configuration that cannot be merged. */
 export class MergeError extends Error {
-  constructor(readonly findings: readonly TypeValidationError[]) {
+  constructor(readonly errors: readonly TypeValidationError[]) {
     super("cannot be merged");
   }
 }
@@ -26,7 +26,7 @@ export class MergeError extends Error {
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
   const merging = new MergeWalker();
   const { out } = merging.mergeValue(type, lhs, rhs, "");
-  if (merging.findings.length) throw new MergeError(merging.findings);
+  if (merging.errors.length) throw new MergeError(merging.errors);
   return out;
 }
 
@@ -47,7 +47,7 @@ interface IndexedItems {
 
 /** Merges, and collects what is wrong on the way. */
 class MergeWalker {
-  readonly findings: TypeValidationError[] = [];
+  readonly errors: TypeValidationError[] = [];
 
   mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): MergeResult {
     if (rhs === undefined) return this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
@@ -62,7 +62,7 @@ class MergeWalker {
     if (form === "scalar") {
       const left = checkScalar(type.scalar ?? "untyped", lhs);
       const right = checkScalar(type.scalar ?? "untyped", rhs);
-      if (left && right) this.findings.push({ path, message: `lhs: ${left}` }, { path, message: `rhs: ${right}` });
+      if (left && right) this.errors.push({ path, message: `lhs: ${left}` }, { path, message: `rhs: ${right}` });
       return keep(lhs, rhs);
     }
     if (form === "list") {
@@ -109,11 +109,11 @@ class MergeWalker {
       try {
         pe = itemElement(list, item);
       } catch (error) {
-        this.findings.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
+        this.errors.push({ path, message: `element ${i}: ${expectedMessage(error)}` });
         return;
       }
       if (byName.has(pe) && !allowDuplicates) {
-        this.findings.push({ path, message: `duplicate entries for key ${printElement(pe)}` });
+        this.errors.push({ path, message: `duplicate entries for key ${printElement(pe)}` });
         return;
       }
       byName.set(pe, byName.has(pe) ? null : item);
@@ -127,10 +127,10 @@ class MergeWalker {
    * configuration's order, and new items come after the item they follow there.
    */
   private mergeItems(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], path: string): unknown[] {
-    const before = this.findings.length;
+    const before = this.errors.length;
     const right = this.indexItems(list, rhs, false, path);
     const left = this.indexItems(list, lhs, true, path);
-    if (this.findings.length > before) return [];
+    if (this.errors.length > before) return [];
     const out: unknown[] = [];
     const shared = right.names.filter((pe) => left.items.has(pe));
     let next = 0;

@@ -7,11 +7,11 @@ import { DEDUCED, type MapType, type MergeType } from "./types.js";
 
 /** The set for the current type; the same set when nothing changes. */
 export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
-  const whole: string[][] = [];
-  walk(type, set, [], false, whole);
-  if (whole.length === 0) return set;
+  const atomicPaths: string[][] = [];
+  walk(type, set, [], false, atomicPaths);
+  if (atomicPaths.length === 0) return set;
   const paths = new FieldSetBuilder();
-  for (const path of whole) paths.insert(path);
+  for (const path of atomicPaths) paths.insert(path);
   return union(recursiveDifference(set, paths), paths);
 }
 
@@ -19,22 +19,28 @@ export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
  * Collects paths that are owned partly, but can now only be owned as a whole. `leaf`: the path itself is owned, nothing
  * below it.
  */
-function walk(type: MergeType, set: FieldSet | undefined, path: string[], leaf: boolean, whole: string[][]): void {
+function walk(
+  type: MergeType,
+  set: FieldSet | undefined,
+  path: string[],
+  leaf: boolean,
+  atomicPaths: string[][],
+): void {
   if (type.map) {
     if (isFree(type.map)) return;
     if (!leaf && type.map.atomic) {
-      if (set && !isEmpty(set)) whole.push(path.slice());
+      if (set && !isEmpty(set)) atomicPaths.push(path.slice());
       return;
     }
     const { fields, of } = type.map;
-    descend(set, (pe) => (pe.startsWith("f:") ? fields.get(pe.slice(2))?.type : undefined) ?? of, path, whole);
+    descend(set, (pe) => (pe.startsWith("f:") ? fields.get(pe.slice(2))?.type : undefined) ?? of, path, atomicPaths);
   } else if (type.list && !type.scalar) {
     if (!leaf && type.list.atomic) {
-      whole.push(path.slice());
+      atomicPaths.push(path.slice());
       return;
     }
     const { of } = type.list;
-    descend(set, () => of, path, whole);
+    descend(set, () => of, path, atomicPaths);
   }
 }
 
@@ -42,7 +48,7 @@ function descend(
   set: FieldSet | undefined,
   typeAt: (pe: string) => MergeType | undefined,
   path: string[],
-  whole: string[][],
+  atomicPaths: string[][],
 ): void {
   if (!set) return;
   const visit = (pe: string, member: boolean): void => {
@@ -50,7 +56,7 @@ function descend(
     if (!type) return;
     const child = set.children.get(pe);
     path.push(pe);
-    walk(type, child, path, member && !child, whole);
+    walk(type, child, path, member && !child, atomicPaths);
     path.pop();
   };
   for (const pe of set.children.keys()) if (!set.members.has(pe)) visit(pe, false);

@@ -11,8 +11,8 @@ const mayMismatchCache = new WeakMap<MergeType, boolean>();
 
 /** Go structs always fit, except for lists whose items may lack their keys: `secrets: [{}]` of a ServiceAccount. */
 function mayMismatch(type: MergeType): boolean {
-  const known = mayMismatchCache.get(type);
-  if (known !== undefined) return known;
+  const cached = mayMismatchCache.get(type);
+  if (cached !== undefined) return cached;
   // types may be recursive
   mayMismatchCache.set(type, false);
   const { list, map } = type;
@@ -60,10 +60,10 @@ function matchesType(type: MergeType, v: unknown): boolean {
       return checkScalar(type.scalar as MergeScalar, v) === undefined;
     case "list": {
       const { atomic, keys, of } = type.list as ListType;
-      const isTold = (item: unknown): boolean =>
+      const isIdentifiable = (item: unknown): boolean =>
         atomic ||
         (keys.length > 0 ? isObject(item) && getOwnValue(item, keys[0]) !== undefined : typeof item !== "object");
-      return Array.isArray(v) && v.every((item) => isTold(item) && matchesType(of, item));
+      return Array.isArray(v) && v.every((item) => isIdentifiable(item) && matchesType(of, item));
     }
     case "map": {
       if (!isObject(v)) return false;
@@ -85,8 +85,8 @@ function matchesType(type: MergeType, v: unknown): boolean {
  */
 export function findTypeMismatches(type: MergeType, object: ApiObject): TypeValidationError[] {
   if (!type.go) {
-    const judged = { ...object, metadata: undefined };
-    return matchesType(type, judged) ? [] : validate(type, judged, true);
+    const content = { ...object, metadata: undefined };
+    return matchesType(type, content) ? [] : validate(type, content, true);
   }
   return hasItemWithoutKey(type, object) ? validate(type, goView(type, object), true) : [];
 }

@@ -96,8 +96,8 @@ const structs = new Map<string, MergeType>();
  * unknown names.
  */
 export function typeOfStruct(struct: string): MergeType {
-  const known = structs.get(struct);
-  if (known) return known;
+  const cached = structs.get(struct);
+  if (cached) return cached;
   const fact = structFact(struct);
   if (!fact) throw new Error(`no schema facts of ${struct}`);
   const fields = new Map<string, StructField>();
@@ -212,8 +212,8 @@ const plain = new WeakMap<MergeType, MergeType>();
  */
 export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;
-  const known = plain.get(type);
-  if (known) return known;
+  const cached = plain.get(type);
+  if (cached) return cached;
   const out: { -readonly [K in keyof MergeType]: MergeType[K] } = { name: type.name, scalar: type.scalar };
   plain.set(type, out);
   if (type.list) out.list = { ...type.list, of: withoutViews(type.list.of) };

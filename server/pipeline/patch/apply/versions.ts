@@ -45,8 +45,8 @@ export const checkedConverter =
       } catch (error) {
         throw error instanceof ApiError ? new VersionConversionError(error.message) : error;
       }
-      const wrong = found && !found.type.go ? validate(found.type, found.object, false) : [];
-      if (wrong.length > 0) throw new VersionConversionError(formatTypeErrors(wrong));
+      const errors = found && !found.type.go ? validate(found.type, found.object, false) : [];
+      if (errors.length > 0) throw new VersionConversionError(formatTypeErrors(errors));
       return found;
     });
 
@@ -56,17 +56,17 @@ interface PruneState {
 }
 
 const fieldsOf = ({ type, object }: VersionedObject): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
-const without = ({ type, object }: VersionedObject, gone: FieldSet): VersionedObject => ({
+const without = ({ type, object }: VersionedObject, removed: FieldSet): VersionedObject => ({
   type,
-  object: removeItems(type, object, gone) as ApiObject,
+  object: removeItems(type, object, removed) as ApiObject,
 });
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
-function addBack(now: PruneState, apiVersion: string, owned: FieldSet, to: VersionConverter): PruneState {
-  const merged = to(now.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
+function addBack(state: PruneState, apiVersion: string, owned: FieldSet, to: VersionConverter): PruneState {
+  const merged = to(state.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
   const pruned =
-    merged && to(now.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
-  if (!pruned) return now;
+    merged && to(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
+  if (!pruned) return state;
   const kept = union(fieldsOf(pruned), ensureNamedFields(owned, merged.type));
   return { merged, pruned: without(merged, difference(fieldsOf(merged), kept)) };
 }
@@ -92,7 +92,7 @@ export function pruneAcrossVersions(
   const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
   const applied = ensureNamedFields(last.set, start.type);
   const { pruned } = withErrorContext("failed add back owned items", () =>
-    versions.reduce((now, version) => addBack(now, version, owned.get(version) as FieldSet, to), {
+    versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, to), {
       merged: start,
       pruned: without(start, applied),
     }),

@@ -70,8 +70,8 @@ export interface TypeValidationError {
 /**
  * Findings as one text: a single finding unchanged, several as a list with a heading. Source: ValidationErrors.Error.
  */
-export function formatTypeErrors(findings: readonly TypeValidationError[]): string {
-  const texts = findings.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
+export function formatTypeErrors(errors: readonly TypeValidationError[]): string {
+  const texts = errors.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
   return texts.length === 1 ? texts[0] : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
 }
 
@@ -174,7 +174,7 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
  * A value without the items and fields in a set; parts that become empty are null, as upstream. Source:
  * typed/remove.go.
  */
-export function removeItems(type: MergeType, v: unknown, gone: FieldSet): unknown {
+export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unknown {
   switch (pick(type, v)) {
     case "scalar":
       return v;
@@ -187,8 +187,8 @@ export function removeItems(type: MergeType, v: unknown, gone: FieldSet): unknow
       const out: unknown[] = [];
       for (const item of v) {
         const pe = itemElement(list, item);
-        if (gone.members.has(pe)) continue;
-        const inner = below(gone, pe);
+        if (removed.members.has(pe)) continue;
+        const inner = below(removed, pe);
         out.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
       }
       return out.length ? out : null;
@@ -201,8 +201,8 @@ export function removeItems(type: MergeType, v: unknown, gone: FieldSet): unknow
       for (const [name, child] of Object.entries(v)) {
         if (child === undefined) continue;
         const pe = fieldElement(name);
-        if (gone.members.has(pe)) continue;
-        const inner = below(gone, pe);
+        if (removed.members.has(pe)) continue;
+        const inner = below(removed, pe);
         const of = fieldType(map, name);
         define(out, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
       }
