@@ -29,7 +29,7 @@ interface RequestSeries {
   readonly labels: MetricLabels;
   readonly dryRun: string;
   readonly codes: Map<number, number>;
-  /** Requests that were refused because too many wait. */
+  /** The number of requests that flow control rejected. */
   dropped: number;
   open: number;
   readonly durations: Histogram;
@@ -66,7 +66,7 @@ function cleanDryRun(query: URLSearchParams): string {
 
 export class RequestMetrics {
   private readonly resources = new Map<string, ResourceSeries>();
-  /** The same by kind, which is found without putting a key together. */
+  /** The same series by kind, which avoids building a key for each request. */
   private readonly byKind = new WeakMap<Kind, ResourceSeries>();
   /** By kind of request: how many are in progress, and their maximum in the last second. */
   private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
@@ -74,8 +74,8 @@ export class RequestMetrics {
   constructor(private readonly kinds: KindCatalogue) {}
 
   /**
-   * Follows a request until it is answered. `startTime`: by `performance.now()`. Requests for unknown resources are not
-   * counted, as upstream.
+   * Tracks a request until its response ends. The start time comes from `performance.now()`. As upstream, requests for
+   * unknown resources are not counted.
    */
   track({ request, reply, parsed, query }: ApiRequest, startTime: number): void {
     const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
@@ -94,7 +94,7 @@ export class RequestMetrics {
     (getUpgradeConnection(request.raw)?.socket ?? reply.raw).once("close", end);
   }
 
-  /** Counts a request that was refused because too many wait. */
+  /** Counts a request that flow control rejected. */
   dropped({ request, parsed, query }: ApiRequest): void {
     const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
     if (!series) return;
@@ -122,7 +122,7 @@ export class RequestMetrics {
     durations.observe(seconds);
     sliDurations?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
     const size = reply.getHeader("content-length");
-    // an answer that is generated while it is sent has no length
+    // a response that is generated while it is sent has no length
     if (size !== undefined) sizes?.observe(Number(size));
   }
 

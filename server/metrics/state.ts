@@ -1,4 +1,4 @@
-/** Metrics of the present state, computed when a client requests /metrics. */
+/** Metrics of the current state, computed when a client requests /metrics. */
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import { storagePrefix, storedKind } from "../../api/kinds/kind.js";
@@ -143,7 +143,7 @@ function processMetrics(): readonly MetricFamily[] {
   ];
 }
 
-/** Every metric of the present state. */
+/** Every metric of the current state. */
 export const collectStateMetrics = (
   kinds: KindCatalogue,
   store: Store,

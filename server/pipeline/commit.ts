@@ -7,13 +7,10 @@ import { getResourceHook } from "./resources/types.js";
 import { encodeWithinLimit } from "./size-limit.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
 
-/**
- * The decision of a verb about one key. `value` is passed to the verb's caller, and is the answer when nothing is
- * stored.
- */
+/** What a verb has decided to do with one key. `object` becomes the response if nothing is stored. */
 export type CommitDecision =
   | { readonly action: "put"; readonly object: ApiObject }
-  /** `response`: returned to the client instead of the deleted object. */
+  /** `response` is returned to the client instead of the deleted object. */
   | { readonly action: "delete"; readonly object: ApiObject; readonly response?: ApiObject }
   | { readonly action: "none"; readonly object: ApiObject };
 

@@ -1,4 +1,4 @@
-/** What is asked below an object by something else than a view of it: `pods/binding`, `pods/exec`. */
+/** Admission for subresources that are not views of their object, such as `pods/binding` and `pods/exec`. */
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
@@ -9,10 +9,7 @@ import { dedupOwnerReferences, ensureNamespace } from "./metadata.js";
 import { copyToEdit } from "./objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services } from "./types.js";
 
-/**
- * What the body of such a subresource is: `pods/eviction` takes an Eviction. The type of the resource itself where it
- * has none of its own.
- */
+/** The type of a subresource's request body, such as Eviction for `pods/eviction`. Defaults to the resource's type. */
 export function subresourceBodyType(kind: Kind, subresource: string): ObjectType {
   const found = kind.connect?.find(({ name }) => name === subresource);
   if (!found) return kind;
@@ -22,9 +19,9 @@ export function subresourceBodyType(kind: Kind, subresource: string): ObjectType
 }
 
 interface AdmittedBody<T> {
-  /** As the mutating part of admission has left it. */
+  /** The body after mutating admission. */
   readonly body: T;
-  /** Runs the other part: to be called as soon as nothing but admission stands against the body. */
+  /** Runs validating admission. Call it after all other checks of the body. */
   validate(): void;
 }
 
@@ -60,7 +57,7 @@ export function admitBody<T extends ApiObject>(
   return { body, validate: () => services.admission.validate(attributes, ctx, services) };
 }
 
-/** Admits a connection to what is behind an object, as for `kubectl exec`. Source: handlers.ConnectResource. */
+/** Runs admission for a CONNECT request, such as `kubectl exec`. Source: handlers.ConnectResource. */
 export async function admitConnection(
   services: Services,
   ctx: RequestContext,

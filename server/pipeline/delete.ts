@@ -31,28 +31,26 @@ export interface DeleteParameters {
 const ORPHAN = "orphan";
 const FOREGROUND = "foregroundDeletion";
 
-/** How a deletion came about that is not that of an object by its name. */
+/** Set when a deletion is part of another request. */
 interface DeletionOrigin {
-  /** Of all that a selection finds: what goes is not named. */
+  /** Part of a deletecollection, for which admission gets no name. */
   readonly collection?: true;
-  /** Admission has been asked about what it is part of. */
+  /** The enclosing request, such as an eviction, has already passed admission. */
   readonly skipAdmission?: true;
 }
 
-/** What is to be deleted, and how. */
 interface Deletion {
   readonly target: RequestTarget;
   readonly options: DeleteParameters;
   readonly origin: DeletionOrigin;
 }
 
-/** What became of the object: gone, marked, or already on its way. */
+/** "pending": the object was already terminating. "zero-grace": it was marked, and a second write removes it. */
 type DeletionOutcome = "gone" | "marked" | "pending" | "zero-grace";
 
 /**
  * DELETE on one object. Source: registry.Store.Delete, rest.BeforeDelete. An object with finalizers, or with a grace
- * period, is only marked; a grace period that is
- * over is first written (watchers see it) and then the object is removed.
+ * period, is only marked. With a grace period of zero, it is first marked (which watchers see) and then removed.
  */
 export async function remove(
   services: Services,
@@ -62,7 +60,7 @@ export async function remove(
   origin: DeletionOrigin = {},
 ): Promise<VerbResponse> {
   if (!origin.collection) getResourceHook(services, target.kind)?.beforeDelete?.(target);
-  // deletion looks at metadata only: it works on the stored form, whichever form was asked for
+  // deletion needs only metadata, so it works on the storage version
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
   if (!ctx.trusted && isConvertedOutside(target.kind)) await readOne(services, target, () => {});
@@ -96,7 +94,7 @@ export async function remove(
   const last = await commit(services, ctx, kind, key, (current, attempt) => {
     if (!current || current.metadata.uid !== result.object.metadata.uid)
       return { action: "none", object: result.object };
-    // upstream asks again, about the object as it has been marked
+    // upstream runs admission again, on the marked object
     admit(attempt, ctx, deletion, { ...options, gracePeriodSeconds: 0 }, current);
     return { action: "delete", object: current };
   });
@@ -104,7 +102,7 @@ export async function remove(
   return deletionResponse(target.kind, last.object, 200);
 }
 
-/** Says what becomes of dependents where the kind's answer surprises and the client did not ask. */
+/** Warns about a kind's surprising default propagation policy, unless the client chose a policy. */
 export function warnOfPropagation(kind: Kind, ctx: RequestContext, options: DeleteParameters): void {
   if (kind.deleteWarning && options.propagationPolicy === undefined && options.orphanDependents === undefined)
     ctx.warn(kind.deleteWarning);
@@ -150,7 +148,7 @@ function decide(
   };
   const grace = applyGracePeriod(services, kind, object.metadata, object, options);
   if (grace === "pending") return [{ action: "none", object: current }, "pending"];
-  // the kind has a say in how long it takes, and writes it into the options
+  // admission sees the grace period that the kind's strategy chose
   const decided = grace !== undefined && !current.metadata.deletionTimestamp;
   admit(services, ctx, deletion, decided ? { ...options, gracePeriodSeconds: grace } : options, current);
   object.metadata.finalizers = deletionFinalizers(kind, object.metadata, options);
@@ -180,7 +178,7 @@ function admit(
     namespace,
     name: origin.collection ? "" : target.name,
     object: undefined,
-    // made for those who look: most have nothing to say about deletions
+    // converted lazily, because most plugins ignore deletions
     get old() {
       return toServedVersion(kind, current, services);
     },
@@ -206,9 +204,8 @@ export function checkPreconditions(
 }
 
 /**
- * Sets deletion time and grace on `meta`. Returns the grace in seconds, undefined where the kind knows none, "pending"
- * when a deletion with the same or a shorter grace
- * is under way. Source: rest.BeforeDelete.
+ * Sets deletion time and grace on `meta`. Returns the grace in seconds, undefined if the kind has no graceful deletion,
+ * "pending" when a deletion with the same or a shorter grace is under way. Source: rest.BeforeDelete.
  */
 function applyGracePeriod(
   services: DecisionServices,
@@ -250,7 +247,10 @@ function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
   meta.deletionGracePeriodSeconds = 0;
 }
 
-/** The garbage collector's finalizers as the options want them. Source: deletionFinalizersForGarbageCollection. */
+/**
+ * The finalizers with `orphan` and `foregroundDeletion` set according to the options. Source:
+ * deletionFinalizersForGarbageCollection.
+ */
 export function deletionFinalizers(
   kind: Pick<Kind, "defaultPropagation">,
   meta: ObjectMeta,
@@ -269,7 +269,7 @@ export function deletionFinalizers(
   return same ? meta.finalizers : rest;
 }
 
-/** Explicit options first, then what an earlier delete left on the object. Undefined when neither speaks. */
+/** Explicit options take precedence over existing finalizers. Undefined if there are neither. */
 function shouldSetFinalizer(
   options: DeleteParameters,
   policy: string,

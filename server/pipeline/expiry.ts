@@ -17,9 +17,9 @@ interface ExpiryOptions {
   readonly clock: ExpiryClock;
   /** How long an Event lives after its last write, in milliseconds; default: one hour, as in --event-ttl. */
   readonly ttlMs?: number;
-  /** With more Events than this, a start does not wait until they are in their order. Default: 20,000. */
+  /** With more Events than this, they are sorted in the background after startup. Default: 20,000. */
   readonly sortedAtOnce?: number;
-  /** So many Events are not sorted before this resolves, because other work is more urgent. */
+  /** Background sorting waits for this promise, because other startup work is more urgent. */
   readonly sortsAfter?: Promise<void> | undefined;
   /** Gets the errors of failed deletions. */
   onError?(error: unknown): void;
@@ -48,7 +48,7 @@ export function startEventExpiry(
   if (!kind) return { stop() {} };
   const prefix = storagePrefix(kind);
   const startTime = clock.now();
-  /** The Events from before the start; undefined until they are in their order. */
+  /** The Events that existed at startup. Undefined until they are sorted. */
   let existing: ExpiryQueue | undefined;
   // in the order of writes; an Event that was written again is added again
   const queue = new ExpiryQueue();
@@ -127,7 +127,7 @@ export function startEventExpiry(
   };
 }
 
-/** Adds the entries up to a revision to a line, the oldest first. It pauses after each step. */
+/** Adds the entries up to a revision to a queue, the oldest first. It pauses after each step. */
 function* enqueueExisting(
   store: Services["store"],
   prefix: string,

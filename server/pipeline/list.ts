@@ -10,7 +10,7 @@ import { parseResourceVersion } from "./resource-version.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { Services } from "./types.js";
 
-/** The parameters of a list, as they stand in the URL. */
+/** The query parameters of a list request. */
 export interface ListParameters {
   readonly limit: number;
   readonly continue: string;
@@ -36,10 +36,12 @@ export interface ListPage {
 }
 
 /**
- * LIST. Versions: unset and "0" read now; a version with match NotOlderThan, or without match and limit, reads now but
- * not before that version exists; Exact, or a
- * version with a limit, reads that very state; a continue token reads the state its first page read. Source: etcd3
- * store.GetList, storage.ListOptions.
+ * LIST. The revision that is read depends on resourceVersion:
+ * - unset or "0": the latest
+ * - with NotOlderThan, or with neither match nor limit: the latest, which must not be older
+ * - with Exact, or with a limit: exactly that revision
+ *
+ * A continue token reads the revision of its first page. Source: etcd3 store.GetList, storage.ListOptions.
  */
 export function list(
   services: Services,
@@ -81,7 +83,7 @@ export function list(
     if (error instanceof FutureRevisionError) throw tooLargeResourceVersion(error.requested, error.current);
     if (!(error instanceof CompactedError)) throw error;
     if (from === undefined) throw expired("The resourceVersion for the provided list is too old.");
-    // the client may go on from the key it had reached, in today's state
+    // the new token continues from the same key at the latest revision
     const fresh = encodeContinue(from.slice(prefix.length), -1);
     throw expired(
       "The provided continue parameter is too old to display a consistent list result. You can start a new list without the continue parameter, or use the continue token in this response to retrieve the remainder of the results. Continuing with the provided token results in an inconsistent list - objects that were created, modified, or deleted between the time the first chunk was returned and now may show up in the list.",
@@ -90,10 +92,7 @@ export function list(
   }
 }
 
-/**
- * The key a list is about when its selector pins a name: that one is read, and no page made. Source:
- * registry.Store.ListPredicate.
- */
+/** The only key to read if the field selector requires one name. Source: registry.Store.ListPredicate. */
 function singleKey(kind: Kind, namespace: string, name: string | undefined): string | undefined {
   const isInvalid =
     name === undefined ||
@@ -137,8 +136,7 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
     const found = finish(kind, prefix, result.entries, result, hasMore);
     return hasMore ? { ...found, remainingItemCount: result.remaining } : found;
   }
-  // a selective page is filled from as many stored keys as it takes; whether more follow is a question of keys, not of
-  // matches
+  // scan until the page is full; it gets a continue token if any keys remain, even if none of them match
   const matching: KeyValue[] = [];
   const result = store.list(prefix, { from: range.from, at: range.at });
   ensureConverted(result.entries, kind);
@@ -166,11 +164,11 @@ function finish(
   };
 }
 
-/** Behind an entry. The watch cache knows its key from the slash behind the resource on, the store without. */
+/** The start key of the next page. Tokens from upstream's watch cache have a leading slash; those from etcd do not. */
 const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string =>
   `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
 
-/** Source: storage.EncodeContinue. `rv` -1: today's state (inconsistent continuation). */
+/** Source: storage.EncodeContinue. An `rv` of -1 means the latest revision (inconsistent continuation). */
 function encodeContinue(start: string, rv: number): string {
   const token = JSON.stringify({ v: "meta.k8s.io/v1", rv, start });
   return Buffer.from(token).toString("base64url");
@@ -191,7 +189,7 @@ function decodeContinue(token: string): { rv: number; start: string } {
   if (token.length % 4 === 1) throw badContinue(`illegal base64 data at input byte ${token.length - 1}`);
   const bytes = Buffer.from(token, "base64url");
   const [first = 0] = bytes;
-  // Go's scanner names the byte, whatever text it may be part of
+  // Go's scanner reports the single byte, even if it starts a UTF-8 sequence
   if (first >= 0x80)
     throw badContinue(
       `invalid character '${first < 0xa0 ? `\\u00${first.toString(16)}` : String.fromCharCode(first)}' looking for beginning of value`,
@@ -204,7 +202,7 @@ function decodeContinue(token: string): { rv: number; start: string } {
   const kindOfValue = jsonKind(value);
   if (value !== null && kindOfValue !== "object")
     throw badContinue(`json: cannot unmarshal ${kindOfValue} into Go value of type storage.continueToken`);
-  // names match whatever their case
+  // field names are case-insensitive
   value = Object.fromEntries(
     Object.entries(value ?? {}).map(([key, part]) => [key.toLowerCase(), part]),
   ) as typeof value;

@@ -17,8 +17,8 @@ export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager
 export const printKind = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
 
 /**
- * What is applied may hold values of the wrong type; here is where it is read first. Source: Scheme.unstructuredToTyped
- * by way of merge.Updater.
+ * Canonicalizes an applied object, which may still have values of the wrong type. Source: Scheme.unstructuredToTyped,
+ * called by merge.Updater.
  */
 function readApplied(kind: Kind, object: ApiObject): ApiObject {
   try {
@@ -31,13 +31,13 @@ function readApplied(kind: Kind, object: ApiObject): ApiObject {
   }
 }
 
-/** How managers that wrote another form of the kind see a write. Source: managedfields versionConverter. */
+/** Converts objects to the API versions that other managers wrote. Source: managedfields versionConverter. */
 export function createVersionConverter(
   services: ReadServices | DecisionServices,
   kind: Kind,
 ): Pick<WriteContext, "convert" | "isForm"> {
   const { kinds } = services;
-  // a form that is no longer served has the fields of the one that is
+  // a version that is no longer served is assumed to have the current version's fields
   const isForm = (apiVersion: string): boolean => isRetiredForm(kind, apiVersion);
   if (!kind.versions && !kinds.hasForms(kind)) return { isForm };
   return {
@@ -85,7 +85,7 @@ export function trackUpdate<T extends ApiObject>(
   return updateManagedFields({
     schema: kind.schema,
     live,
-    // the cluster's own controllers write what the newest version has
+    // the built-in controllers may write fields that an older Kubernetes version lacks
     next: knownIn(services.kinds.release, kind.schema, next).object,
     manager: getFieldManager(ctx),
     subresource,

@@ -13,7 +13,9 @@ const SYSTEM_FIELDS = [
   "selfLink",
 ] as const;
 
-/** Copies the object of a POST without what only the server may say. Source: rest.WipeObjectMetaSystemFields. */
+/**
+ * Copies the object of a POST without the fields that only the server may set. Source: rest.WipeObjectMetaSystemFields.
+ */
 export function wipeSystemFields(input: ApiObject, { kind, namespace }: RequestTarget): ApiObject {
   const object = copyToEdit(input);
   for (const field of SYSTEM_FIELDS) delete object.metadata[field];
@@ -48,13 +50,12 @@ export function checkNameOnly({ metadata: { name } }: ApiObject, target: Request
     throw badRequest(`the name of the object (${name}) does not match the name on the URL (${target.name})`);
 }
 
-/** kind and apiVersion as the kind has them. */
 export function setTypeMeta(object: ApiObject, kind: Kind): void {
   object.kind = kind.kind;
   object.apiVersion = apiVersionOf(kind);
 }
 
-/** Folds equal ownerReferences, with upstream's warning. Source: handlers.dedupOwnerReferencesAndAddWarning. */
+/** Removes duplicate ownerReferences, with upstream's warning. Source: handlers.dedupOwnerReferencesAndAddWarning. */
 export function dedupOwnerReferences(object: ApiObject, ctx: RequestContext, afterAdmission: boolean): void {
   const refs = object.metadata.ownerReferences;
   if (!refs || refs.length < 2) return;

@@ -22,20 +22,20 @@ import { getResourceHook } from "./resources/types.js";
 import { getSubresourceView, prepareForUpdate, validateUpdate } from "./strategy.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** How a write gets from the object that is there to the one that shall be. */
+/** How a write derives the new object from the current one. */
 export interface ObjectChange {
   /**
-   * The new object, which will be edited, with its managedFields already up to date; a new one for each decision.
-   * `current` is shared and must not be written into; it is undefined when nothing is there and `allowCreate` holds.
+   * Returns a fresh, editable object with up-to-date managedFields. `current` is shared and must not be modified. It is
+   * undefined if the object is missing and `allowCreate` is set.
    */
   transform(current: ApiObject | undefined, services: DecisionServices): ApiObject;
-  /** A missing name is created. */
+  /** Whether a missing object is created. */
   readonly allowCreate: boolean;
-  /** The uid the body names, if it names one: another uid is a conflict (PUT only). */
+  /** The UID precondition from the body of a PUT. */
   readonly uid?: string;
   /**
-   * What admission is shown of an object where that is a type of its own, as a Scale is. Then `transform` has the new
-   * one admitted before it is written into the object.
+   * Set if admission sees another type than the object's, such as Scale. `transform` must then run mutating admission
+   * itself.
    */
   readonly admissionView?: { readonly type: ObjectType; of(object: ApiObject): ApiObject };
 }
@@ -65,9 +65,7 @@ export async function mutate(
     : objectResponse(code, result.object);
 }
 
-/**
- * The same as part of another write: stored with it or not at all, and admitted, prepared and validated all the same.
- */
+/** Like `mutate`, but commits atomically with the enclosing write. */
 export function mutateInTransaction(
   services: DecisionServices,
   ctx: RequestContext,
@@ -122,17 +120,16 @@ function decide(
   services.admission.validate({ ...attributes, ...viewAttributes }, ctx, services);
 
   if (shouldDeleteDuringUpdate(next, current) && (hook?.canDelete?.(next) ?? true)) {
-    // what goes is what was stored; the client is shown what it sent
+    // watchers see the stored object deleted, while the client gets its updated object back
     return { action: "delete", object: current, response: next };
   }
   if (!sameContent(next, current)) return { action: "put", object: isMutated ? pruneUnknownFields(kind, next) : next };
-  // a custom object may be stored otherwise than it is read; then it is stored anew
+  // a custom object is rewritten if its storage version or schema has changed
   return { action: kind.schema.builtIn ? "none" : "put", object: current };
 }
 
 /**
- * Source: storage.Preconditions.Check by way of storeerr.InterpretUpdateError; a dry run does not know where etcd's
- * keys begin.
+ * Source: storage.Preconditions.Check and storeerr.InterpretUpdateError. In a dry run, the key lacks the etcd prefix.
  */
 function uidPrecondition(
   target: RequestTarget,
@@ -162,7 +159,7 @@ function checkVersion(target: RequestTarget, object: ApiObject, current: ApiObje
           message: "Invalid value: 0: must be specified for an update",
         },
       ]);
-    // unconditional: validation wants a version all the same
+    // validation requires a resourceVersion even for an unconditional update
     object.metadata.resourceVersion = current.metadata.resourceVersion;
     return;
   }
@@ -186,7 +183,7 @@ function beforeUpdate(
   const old = current.metadata;
   meta.uid ||= old.uid;
   meta.creationTimestamp = old.creationTimestamp;
-  // what is stored has none (PrepareObjectForStorage); a dry run shows what was sent
+  // selfLink is never stored (PrepareObjectForStorage), but a dry run echoes it
   if (!ctx.dryRun) meta.selfLink = undefined;
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
@@ -212,7 +209,7 @@ function beforeUpdate(
   return ignoreTimestamps(current, next);
 }
 
-/** The deletion that was held up may finish. Source: registry.ShouldDeleteDuringUpdate. */
+/** Whether the update removes the last finalizer of a terminating object. Source: registry.ShouldDeleteDuringUpdate. */
 function shouldDeleteDuringUpdate(next: ApiObject, current: ApiObject): boolean {
   if ((next.metadata.finalizers?.length ?? 0) > 0 || !current.metadata.deletionTimestamp) return false;
   return (current.metadata.deletionGracePeriodSeconds ?? 0) === 0;

@@ -16,7 +16,7 @@ export function generateName(base: string, random: () => number): string {
   return name;
 }
 
-/** How often a generated name is drawn anew when it is taken. Source: registry.Store.Create (RetryGenerateName). */
+/** The number of generated names to try before giving up. Source: registry.Store.Create (RetryGenerateName). */
 const MAX_NAME_ATTEMPTS = 8;
 
 /** Runs a create with names made of `base`, until one is free. */

@@ -20,7 +20,7 @@ interface NewObjectAttributes extends AdmissionAttributes {
   readonly object: ApiObject;
 }
 
-/** Makes of a POST's body an object to be edited, with defaults and managed fields. */
+/** Turns the body of a POST into an editable object with defaults and managed fields. */
 export function initializeNewObject(
   services: DecisionServices,
   ctx: RequestContext,

@@ -103,7 +103,7 @@ const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
 
 /**
  * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such
- * entries. Throws Waiting if a webhook has to convert it first.
+ * entries. Throws PendingDecision if a webhook has to convert it first.
  */
 export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
@@ -185,7 +185,7 @@ function convertEntry(entry: KeyValue, kind: Kind): Promise<void> {
   return done;
 }
 
-/** The same without the cached result. */
+/** Like `convertEntry`, but always calls the webhook. */
 export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void> {
   const version = writtenVersion(readWrittenObject(entry, kind), kind);
   if (version !== kind)
@@ -195,7 +195,9 @@ export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void
     });
 }
 
-/** Converts all these entries at the same time if a webhook does this. Throws Waiting while some are missing. */
+/**
+ * Converts all these entries at the same time if a webhook does this. Throws PendingDecision while some are missing.
+ */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!isConvertedOutside(kind)) return;
   const isMissing = (entry: KeyValue): boolean =>
@@ -282,7 +284,8 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
 }
 
 /**
- * The same for the tombstone of an unchanged object, whose text differs from the entry's only in the resourceVersion.
+ * Like `encodeAt`, for the tombstone of an unchanged object, whose text differs from the entry's only in the
+ * resourceVersion.
  */
 export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
@@ -394,7 +397,7 @@ export function timestamp(ms: number): string {
   return cachedTimestamp;
 }
 
-/** An answer from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */
+/** A response from the store. Its object is parsed only if code reads it: stored bytes can be sent without parsing. */
 class StoredResponse<T extends ApiObject> implements VerbResponse<T> {
   readonly apiVersion: string;
   readonly kind: string;
@@ -421,7 +424,7 @@ export const entryResponse = <T extends ApiObject>(
   entry: KeyValue,
 ): VerbResponse<T> => new StoredResponse(code, kind, entry);
 
-/** An answer that is not stored (dry run, Scale, …). */
+/** A response that is not stored (dry run, Scale, …). */
 export const objectResponse = <T extends ApiObject>(code: VerbResponse["code"], object: T): VerbResponse<T> => ({
   code,
   apiVersion: object.apiVersion ?? "",

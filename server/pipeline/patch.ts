@@ -36,20 +36,17 @@ export type PatchType =
 
 export interface PatchBody {
   readonly type: PatchType;
-  /** The body as it came, or its value; for apply the decoded value. */
+  /** The raw bytes or the parsed value. Always parsed for apply. */
   readonly body: unknown;
-  /** Strict findings of the body itself (duplicate fields), by the wire. */
+  /** Strict decoding errors in the body itself, such as duplicate fields. */
   readonly strictErrors?: readonly string[];
-  /** Apply only: take over what others own. */
+  /** Apply only: take ownership of conflicting fields. */
   readonly force?: boolean;
   /** Apply only: the manager the client must name. */
   readonly manager?: string;
 }
 
-/**
- * What custom kinds take. Their schemas say nothing of strategic merging. Source: customresource_handler.go
- * supportedTypes.
- */
+/** Custom resources do not support strategic merge patch. Source: customresource_handler.go supportedTypes. */
 export const CUSTOM_PATCH_TYPES: readonly PatchType[] = [
   "application/json-patch+json",
   "application/merge-patch+json",
@@ -65,7 +62,7 @@ export function patch(
 ): Promise<VerbResponse> {
   const { kind, subresource } = target;
   const applying = request.type === "application/apply-patch+yaml";
-  // clients in this process come past the wire
+  // in-process clients bypass this check in the HTTP layer
   if (request.type === "application/strategic-merge-patch+json" && !kind.schema.builtIn)
     throw unsupportedMediaType(CUSTOM_PATCH_TYPES);
   if (subresource === "scale")
@@ -96,7 +93,7 @@ export function patch(
   });
 }
 
-/** What a patch made of an object that may have become one in another form of its kind, which is read as such. */
+/** Decodes a patched object, and converts it back if the patch changed its apiVersion. */
 function decodeInVersion(kind: Kind, version: Kind, input: ApiObject): Decoded {
   checkTypeMeta(kind, input);
   const decoded = decodeValue(version.schema, input);
@@ -108,8 +105,8 @@ function decodeInVersion(kind: Kind, version: Kind, input: ApiObject): Decoded {
 }
 
 /**
- * The object after a json, merge or strategic patch, decoded (by `decode`, if it is not strategic) strictly as the
- * request asks.
+ * Applies a JSON, merge or strategic patch, and decodes the result according to fieldValidation. Strategic patches do
+ * not use `decode`.
  */
 function applyPatch(
   ctx: RequestContext,
@@ -139,12 +136,12 @@ function applyPatch(
   const strategic = type === "application/strategic-merge-patch+json";
   let decoded: Decoded;
   try {
-    // a strategic patch is merged into the very type, whatever it says it is
+    // a strategic patch keeps the object's type, whatever its apiVersion and kind say
     if (strategic) decoded = fromUnstructured(schema, value);
     else if (checkPatched(value, { ...gvkOf(current), schema }) === "versioned")
       decoded = decodeInOrder(decode, value, quoted);
     else {
-      // read into a type that knows none of these names: what is left has no name either
+      // upstream decodes into a type that has none of these fields, so even the name is lost
       const unknown = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
       decoded = { object: { metadata: {} }, strictErrors: unknown.sort().map((key) => `unknown field ${quote(key)}`) };
     }
@@ -229,7 +226,7 @@ function applyServerSide(
     );
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
-  // an object that stays as it is gets no defaults either: what comes of another version may lack some
+  // an unchanged object is not defaulted, although one converted from another version may lack defaults
   if (merged || !current) kind.defaults?.(decoded);
   return decoded;
 }
@@ -280,7 +277,7 @@ function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): A
 function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: ApiObject): void {
   const expected = apiVersionOf(kind);
   if ((object.apiVersion ?? expected) === expected && (object.kind ?? kind.kind) === kind.kind) return;
-  // what is no text is none
+  // a value that is not a string counts as empty
   const text = (value: unknown): string => (typeof value === "string" ? value : "");
   const apiVersion = text(object.apiVersion);
   const parts = apiVersion.split("/");
@@ -294,7 +291,7 @@ function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: Ap
 
 type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
 
-/** Which objects of the document a patch went into: upstream's library reads only those into maps. */
+/** The nested objects that a patch descends into. Upstream's library decodes only those into maps. */
 function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   if (type === "application/merge-patch+json") return patch as TouchedPaths;
   const empty = (): NonNullable<TouchedPaths> => Object.create(null);
@@ -308,9 +305,11 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   return root;
 }
 
-/** The patched document as Go prints it: keys sorted where the patch went, as they were stored everywhere else. */
+/**
+ * The patched document as Go prints it: keys are sorted in the touched objects, and keep their stored order elsewhere.
+ */
 function patchedText(value: unknown, touched: TouchedPaths): string {
-  // a list that a merge patch brought was read by upstream's library all the way down
+  // upstream's library fully decodes a list that comes from a merge patch
   if (Array.isArray(touched) && Array.isArray(value)) return stringify(sortedDeep(value));
   if (!isObject(touched) || !isObject(value)) return stringify(value);
   const fields = Object.entries(value)

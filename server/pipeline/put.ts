@@ -43,7 +43,7 @@ export const modify = <T extends ApiObject>(
   edit: Edit<T>,
 ): Promise<VerbResponse> => mutate(services, ctx, target, editToChange(ctx, target, edit));
 
-/** The same as part of another write. */
+/** Like `modify`, but commits atomically with the enclosing write. */
 export const modifyInTransaction = <T extends ApiObject>(
   services: DecisionServices,
   ctx: RequestContext,

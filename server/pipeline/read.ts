@@ -47,9 +47,9 @@ export function read<T>(
 }
 
 /**
- * The same for one object, which is converted again each time: upstream caches converted objects for lists and watches,
- * but reads a single object from etcd, also before it deletes one. So a developer of a webhook sees its current
- * behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
+ * Like `read`, for one object, which is converted again each time: upstream caches converted objects for lists and
+ * watches, but reads a single object from etcd, also before it deletes one. So a developer of a webhook sees its
+ * current behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
  */
 export function readOne<T>(
   services: Services,

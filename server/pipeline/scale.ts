@@ -14,7 +14,7 @@ import { objectResponse, timestamp } from "./objects.js";
 import { fromScaleManagedFields, toScaleManagedFields, updateManagedFields } from "./patch/apply/index.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** The schema of autoscaling/v1 Scale, which every /scale speaks. */
+/** The schema of autoscaling/v1 Scale, which every /scale subresource uses. */
 export const SCALE_SCHEMA = scaleKind.schema;
 
 export const SCALE_KIND: Kind = scaleKind;
@@ -58,8 +58,8 @@ const NO_REPLICAS = -(2 ** 31);
 /** How a request changes a Scale. */
 interface ScaleChange {
   /**
-   * Makes the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current one
-   * has the managers of the replicas.
+   * Creates the new Scale from the current one: PUT returns a copy of the body, PATCH applies the patch. The current
+   * one has the managers of the replicas.
    */
   next(scale: ApiObject, services: DecisionServices): ApiObject;
   /** Whether the change is an apply, which updates the managers itself. */

@@ -25,7 +25,7 @@ export interface SelectedCollection {
 export const EVERYTHING: Selection = { everything: true, matches: () => true };
 
 /**
- * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's text for a syntax error or an
+ * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's message for a syntax error or an
  * unsupported field. `name` is set for a watch of a single object.
  */
 export function parseSelection(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {

@@ -82,8 +82,8 @@ export function prepareForUpdate(
 }
 
 /**
- * Takes over the parts of the stored object that have not changed: what follows sees by identity that they are the
- * same. Nothing may write into them any more.
+ * Reuses the unchanged parts of the stored object, so that later steps can compare by identity. They must not be
+ * modified afterwards.
  */
 function shareUnchanged(object: Unstructured, old: Unstructured): void {
   for (const name in old)
@@ -101,8 +101,8 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Uns
 }
 
 /**
- * Findings on a new object, first those of its resource's hook (`hookErrors`). The generic ones on metadata are added only
- * if the strategy found nothing (rest.BeforeCreate).
+ * Validates a new object; the hook's errors come first. Generic metadata errors are added only if the strategy found
+ * none (rest.BeforeCreate).
  */
 export const validateCreate = (kind: Kind, object: ApiObject, hookErrors: readonly FieldError[] = []): FieldError[] =>
   findSome(() => collectCreateErrors(kind, object, hookErrors));
@@ -121,8 +121,8 @@ function collectCreateErrors(kind: Kind, object: ApiObject, hookErrors: readonly
 }
 
 /**
- * Findings on a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which for many
- * kinds validates metadata again.
+ * Validation errors of a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which
+ * for many kinds validates metadata again.
  */
 export const validateUpdate = (
   kind: Kind,

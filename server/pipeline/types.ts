@@ -33,7 +33,7 @@ export interface ReadServices {
 
 /** Objects that are brought up to date only for clients that look at them. */
 export interface LazyObjects {
-  /** Before a client reads objects of this kind; `namespace`: "" for all. Undefined: they are up to date. */
+  /** Before a client reads objects of this kind; `namespace`: "" for all. Undefined if they are up to date. */
   read(kind: Kind, namespace: string): Promise<void> | undefined;
   /** A client watches them until the returned function is called. */
   watch(kind: Kind, namespace: string): (() => void) | undefined;
@@ -45,10 +45,11 @@ export interface Services extends ReadServices {
   readonly lazyObjects?: LazyObjects;
   /** Throws an ApiError if there is no capacity for a new object with this key. */
   readonly checkCapacity?: (key: string) => void;
-  /** Absent: all writes are decided in this thread. */
+  /** If absent, all writes are decided in this thread. */
   readonly replicas?: PipelineReplicas;
   /**
-   * Runs a wait for a webhook or another server, within the limits of priority and fairness. Absent: without a limit.
+   * Runs a wait for a webhook or another server, within the limits of priority and fairness. If absent: without a
+   * limit.
    */
   readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
@@ -60,7 +61,7 @@ export interface OffloadedWrite {
   /** The media type of the body. */
   readonly type: string;
   readonly body: string;
-  /** Whether the whole answer is needed, because it is not stored. */
+  /** Whether the whole response is needed, because it is not stored. */
   readonly isWhole?: boolean;
   readonly user: UserInfo;
   readonly userAgent: string;
@@ -78,8 +79,8 @@ export interface PipelineReplicas {
 }
 
 /**
- * The same for a decision, with the latest state. Admission, hooks and strategies read everything from here, including
- * the user's rights.
+ * The services for deciding a write, on the latest state. Admission, hooks and strategies read everything from here,
+ * including the user's permissions.
  */
 export interface DecisionServices extends ReadServices {
   readonly store: Draft;
@@ -116,15 +117,15 @@ export interface RequestContext {
   readonly fieldManager: string;
   readonly dryRun: boolean;
   readonly fieldValidation: FieldValidation;
-  /** The request's verb for authorizers; absent where no right is checked. */
+  /** The request's verb for authorizers; absent if authorization is skipped. */
   readonly verb?: string;
-  /** Whether the process itself makes the request: it has all rights, like upstream's loopback client. */
+  /** Whether the process itself makes the request: it has all permissions, like upstream's loopback client. */
   readonly trusted?: boolean;
   /** Adds a `Warning: 299 - "…"` header; duplicates are dropped. */
   warn(text: string): void;
   /** The client's parameters: CreateOptions and the like without their type. Webhooks get them. */
   readonly options?: { readonly fieldManager?: string; readonly fieldValidation?: string };
-  /** Absent: the request waits without a limit. */
+  /** If absent, the request waits without a limit. */
   readonly deadline?: RequestDeadline;
   /** Whether it is part of the server's start: then no webhook is called, because it may need the server. */
   readonly starting?: true;
@@ -146,7 +147,7 @@ export interface RequestTarget<T extends ApiObject = ApiObject> {
 }
 
 /**
- * The answer of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and
+ * The response of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and
  * apiVersion), which can be sent without parsing.
  */
 export interface VerbResponse<T extends ApiObject = ApiObject> {

@@ -8,7 +8,7 @@ const MAX_BACKOFF_MS = 1000;
 
 interface WatchStep {
   readonly bytes: number;
-  /** Throws Waiting before it has any effect. */
+  /** Throws PendingDecision before it has any effect. */
   run(): void;
 }
 

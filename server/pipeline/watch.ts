@@ -11,7 +11,7 @@ import { WatchConversionQueue, type WatchReader } from "./watch-conversion-queue
 export interface WatchItem {
   readonly type: "ADDED" | "MODIFIED" | "DELETED";
   readonly entry: KeyValue;
-  /** Encodings that all watchers of this event share; absent where the event is only for this watcher. */
+  /** Encodings that all watchers of this event share; absent if the event is only for this watcher. */
   readonly encoded: Map<string, Buffer> | undefined;
 }
 

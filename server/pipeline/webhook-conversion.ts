@@ -1,4 +1,4 @@
-/** Conversions by webhooks: how requests call them. The callers cache the answers. */
+/** Conversions by webhooks: how requests call them. The callers cache the responses. */
 import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../api/kinds/kind.js";
 import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { storedText } from "../codec/encode.js";
@@ -40,7 +40,7 @@ export async function convertByWebhook(object: ApiObject, to: Kind): Promise<Api
     : { ...converted, metadata: { ...converted.metadata, resourceVersion } };
 }
 
-/** The same for a decision, which ends here when it has no answer yet. */
+/** Converts an object within a write decision. Throws PendingDecision until the webhook has responded. */
 export function convertInDecision(
   services: Pick<DecisionServices, "callExternal">,
   object: ApiObject,

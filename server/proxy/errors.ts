@@ -1,4 +1,4 @@
-/** Errors of connections to proxied servers, with Go's text. Sources: net, net/http. */
+/** Errors of connections to proxied servers, with Go's message. Sources: net, net/http. */
 import { quote } from "../../api/machinery/field.js";
 import type { ProxyLocation } from "./location.js";
 
@@ -37,7 +37,7 @@ function malformed(line: string): string {
     : `malformed HTTP status code ${quote(code)}`;
 }
 
-/** The error of a connection without a valid answer. */
+/** The error of a connection without a valid response. */
 export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
   if (code.startsWith("HPE_"))
     return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;

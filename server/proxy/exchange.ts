@@ -13,7 +13,7 @@ const MAX_PORT = 65535;
 /** An error with Go's message. */
 export class ProxyDialError extends Error {}
 
-/** Connects to a server in a pod, or to the kubelet. Throws DialError. */
+/** Connects to a server in a pod, or to the kubelet. Throws ProxyDialError. */
 async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Duplex> {
   const port = portOf(location);
   const failed = (error: Error): never => {
@@ -29,13 +29,13 @@ async function dial(pods: StreamingRuntime, location: ProxyLocation): Promise<Du
 export interface ProxyTransport {
   /** The address and port. */
   readonly host: string;
-  /** Throws DialError. */
+  /** Throws ProxyDialError. */
   connect(): Promise<Duplex>;
   /** Changes the headers of the request. */
   addHeaders?(headers: ProxyHeaders): void;
   /** Whether redirects are forbidden. */
   readonly rejectsRedirects?: boolean;
-  /** The timeout for the answer, in milliseconds. */
+  /** The timeout for the response, in milliseconds. */
   readonly timeoutMs?: number;
 }
 
@@ -49,7 +49,7 @@ interface ProxyRequest {
   /** The path and query. */
   readonly target: string;
   readonly headers: ProxyHeaders;
-  /** Whether the answer may be compressed, whatever the client accepts. */
+  /** Whether the response may be compressed, whatever the client accepts. */
   readonly addsGzip?: boolean;
 }
 

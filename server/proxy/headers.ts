@@ -96,7 +96,7 @@ export const sortHeaders = (headers: ProxyHeaders): [string, string[]][] => {
 /** Only the API server decides about CORS. Source: removeCORSHeaders. */
 const CORS = ["Credentials", "Headers", "Methods", "Origin"].map((what) => `Access-Control-Allow-${what}`);
 
-/** The headers of an answer that are passed back to the client. */
+/** The headers of a response that are passed back to the client. */
 export function toClientHeaders(raw: readonly string[]): ProxyHeaders {
   const headers = parseRawHeaders(raw);
   removeHopByHop(headers);

@@ -1,11 +1,11 @@
 /**
- * Rewrites links in an answer, so that they lead through the proxy. Source: apimachinery pkg/util/proxy,
+ * Rewrites links in a response, so that they lead through the proxy. Source: apimachinery pkg/util/proxy,
  * Transport.rewriteURL.
  */
 import path from "node:path";
 import { escapedPath, escapePath, type GoURL, parseURL, percent } from "../../api/machinery/url.js";
 
-/** The origin of an answer. */
+/** The origin of a response. */
 export interface ProxyOrigin {
   /** The pod's host: `10.244.0.5:80`. */
   readonly host: string;

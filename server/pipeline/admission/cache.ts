@@ -3,7 +3,7 @@ import type { Store } from "../../../storage/store.js";
 
 /**
  * Caches a value that is computed from all objects of some kinds. The store reports changes in the turn of the commit,
- * so the next request gets a new value. The first question begins to read and watch.
+ * so the next request gets a new value. The watch starts with the first call.
  */
 export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], compute: () => T): () => T {
   let cached: { readonly value: T } | undefined;

@@ -9,7 +9,7 @@ import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 /**
- * Whether the user has a right on a signer, or on all signers of its domain. Source: pkg/certauthorization
+ * Whether the user has a permission on a signer, or on all signers of its domain. Source: pkg/certauthorization
  * IsAuthorizedForSignerName.
  */
 function isAuthorizedForSigner(
@@ -28,8 +28,8 @@ function isAuthorizedForSigner(
 }
 
 /**
- * To approve or deny a request, a user needs a right on its signer. The signer is that of the stored request. Source:
- * plugin/pkg/admission/certificates/approval.
+ * To approve or deny a request, a user needs a permission on its signer. The signer is that of the stored request.
+ * Source: plugin/pkg/admission/certificates/approval.
  */
 export const certificateApproval: AdmissionPlugin = {
   name: "CertificateApproval",

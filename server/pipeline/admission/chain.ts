@@ -28,12 +28,12 @@ import type {
 
 /** The plugins before policies and webhooks. */
 const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[] => [
-  definitionTerminating, // refuses new objects of a kind that is being deleted
-  namespaceLifecycle, // refuses objects in a namespace that is missing or being deleted, before any other check
+  definitionTerminating, // rejects new objects of a kind that is being deleted
+  namespaceLifecycle, // rejects objects in a namespace that is missing or being deleted, before any other check
   limitRanger, // containers get the namespace's defaults, and must respect its limits
   serviceAccount, // every pod gets a service account and its token
   taintNodesByCondition, // a new node gets a taint, so that no pods run on it before it is ready
-  podSecurity(settings.podSecurity), // refuses pods that their namespace does not allow
+  podSecurity(settings.podSecurity), // rejects pods that their namespace does not allow
   priority, // sets the priority of the pod's class
   defaultTolerationSeconds, // pods tolerate short node outages
   defaultStorageClass, // a claim without a class gets the default one
@@ -41,12 +41,12 @@ const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[]
   ownerReferencesPermissionEnforcement, // off by default: setting owner references needs extra permissions
   claimResize, // claims can only grow, and only if their class allows it
   runtimeClass, // adds the overhead and the node selector of a pod's runtime class
-  certificateApproval, // approving and signing certificate requests needs rights on the signer
+  certificateApproval, // approving and signing certificate requests needs permissions on the signer
   certificateSigning,
-  certificateSubjectRestriction, // refuses certificates for administrators
+  certificateSubjectRestriction, // rejects certificates for administrators
   defaultIngressClass, // an Ingress without a class gets the default one
   podTopologyLabels, // a pod with a node gets the node's zone and region as labels
-  nodeDeclaredFeatures, // refuses changes of a pod that its node does not support
+  nodeDeclaredFeatures, // rejects changes of a pod that its node does not support
   podResize, // refuses to resize a pod beyond its node's capacity
 ];
 
@@ -86,11 +86,11 @@ class Reinvocation implements ReinvocationContext {
   }
 }
 
-/** Gets the progress of the plugins in each step. */
+/** Receives the timings and the outcome of each admission step. */
 interface ChainMetrics {
   /** Whether this step is measured: then `times` gets the time, in milliseconds, after each plugin. */
   beginStep(step: AdmissionStep, operation: string): boolean;
-  /** `rejectedIndex`: the plugin that refused the request; undefined when all plugins ran. */
+  /** `rejectedIndex` is the index of the plugin that rejected the request, if any. */
   endStep(
     step: AdmissionStep,
     operation: string,
@@ -101,7 +101,7 @@ interface ChainMetrics {
 }
 export type AdmissionStep = "admit" | "validate";
 
-/** Makes the chain for a list of plugins. */
+/** Creates the chain for a list of plugins. */
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
   // most plugins have only one of the two parts, and handle few operations
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
@@ -130,7 +130,7 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
         times?.push(performance.now());
       }
     } catch (error) {
-      // when the write waits for an answer from outside, it is decided again
+      // a write that waits for an external call is retried, and counted then
       if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, at);
       throw error;
     }

@@ -40,8 +40,8 @@ const CONFIGURABLE = [
 ];
 
 /**
- * Adds the file's settings to the switches. `read` returns the text of another file that it names. Throws errors with
- * upstream's text, or for settings that mockube does not support.
+ * Adds the file's settings to the flags. `read` returns the text of another file that it names. Throws errors with
+ * upstream's message, or for settings that mockube does not support.
  */
 export async function readConfiguration(
   text: string,

@@ -23,7 +23,7 @@ import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const ANNOTATION = "kubernetes.io/limit-ranger";
-/** Amounts up to here are compared in thousandths; above, 64 bits would not hold them. */
+/** Quantities up to this value are compared as milli-values. Larger ones would overflow 64 bits. */
 const MAX_MILLI = Number((1n << 63n) / 1000n);
 
 /** Source: plugin/pkg/admission/limitranger. */
@@ -50,9 +50,7 @@ function validateLimits(item: LimitRangeItem, a: AdmissionAttributes): string[] 
   return isWriteOf(a, CLAIMS) ? validateClaimLimits(item, a.object) : [];
 }
 
-/**
- * Claims whenever they are written; pods when they are made and when they are resized. Nothing that is on its way out.
- */
+/** Limits apply to every write of a claim and to the creation and resize of a pod, unless the object is terminating. */
 function applies({ kind, operation, subresource, old }: AdmissionAttributes): boolean {
   if (kind.group !== "" || old?.metadata.deletionTimestamp) return false;
   if (kind.resource === "persistentvolumeclaims") return subresource === "";
@@ -63,7 +61,7 @@ const listLimitRanges = (a: AdmissionAttributes, services: DecisionServices): Li
   lookupObjects(services, LIMIT_RANGES, a.namespace);
 const itemsOf = (range: LimitRange): LimitRangeItem[] => range.spec?.limits ?? [];
 
-/** What containers leave out they get, and the pod says so in an annotation. */
+/** Sets missing requests and limits to their defaults, and records this in an annotation. */
 function setDefaults(pod: Pod, items: readonly LimitRangeItem[]): void {
   const defaults: Record<"requests" | "limits", Record<string, string>> = { requests: {}, limits: {} };
   for (const item of items) {
@@ -104,8 +102,8 @@ function validatePodLimits(item: LimitRangeItem, pod: Pod): string[] {
 }
 
 /**
- * Overhead does not count here, and of what a pod asks for itself only cpu and memory go before its containers'.
- * Source: podRequests, podLimits.
+ * Sums a pod's resources without overhead. Pod-level cpu and memory override the containers' sums. Source: podRequests,
+ * podLimits.
  */
 function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList {
   const podLevel = Object.entries(spec.resources?.[field] ?? {}).filter(
@@ -114,7 +112,7 @@ function sumPodResources(spec: PodSpec, field: "requests" | "limits"): SomeList 
   return { ...aggregateContainers(spec, field), ...Object.fromEntries(podLevel) };
 }
 
-/** Claims are judged by what they request alone. */
+/** Only the requests of a claim are checked. */
 function validateClaimLimits(item: LimitRangeItem, claim: PersistentVolumeClaim): string[] {
   if (item.type !== "PersistentVolumeClaim") return [];
   const requests: SomeList = claim.spec?.resources?.requests;
@@ -145,7 +143,7 @@ function canonicalAmount(list: SomeList, name: string): string | undefined {
   return amount === undefined ? undefined : canonicalQuantity(amount);
 }
 
-/** A rule about one resource: what is wrong, or nothing. Amounts are texts as Go writes them. */
+/** Returns the violations of one resource's constraint. Quantities are in canonical form. */
 type LimitRule = (
   type: string,
   name: string,
@@ -183,7 +181,7 @@ const aboveRatio: LimitRule = (type, name, bound, request, limit) => {
   const ratio = fitsMilli
     ? quantityMilliValue(limit) / quantityMilliValue(request)
     : quantityValue(limit) / quantityValue(request);
-  // Compared in thousandths: so rounds upstream.
+  // Compare milli-values, to round as upstream does.
   const above =
     quantityValue(bound) <= MAX_MILLI ? ratio * 1000 > quantityMilliValue(bound) : ratio > quantityValue(bound);
   return above ? [`${start}, but provided ratio is ${ratio.toFixed(6)}`] : [];

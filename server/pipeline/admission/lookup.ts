@@ -7,8 +7,8 @@ import { decodeEntry } from "../objects.js";
 import type { ReadServices } from "../types.js";
 
 /**
- * Another object, as a plugin sees it: shared, never written into. Undefined when it is not there (or its kind is not
- * served).
+ * Returns a stored object, which is shared and must not be modified. Undefined if it is missing or its kind is not
+ * served.
  */
 export function lookupObject<T extends ApiObject>(
   services: ReadServices,
@@ -35,8 +35,8 @@ export function lookupObjects<T extends ApiObject>(
 }
 
 /**
- * Why an object that is not in the cache cannot be requested either: upstream's plugins then ask the API server, and
- * its client refuses names that are no path segment. Source: client-go rest.Request.Name.
+ * The error for a name that is not a valid path segment. On a cache miss, upstream's plugins query the API server, and
+ * their client rejects such names. Source: client-go rest.Request.Name.
  */
 export function lookupNameError(name: string): string | undefined {
   if (name === "") return "resource name may not be empty";

@@ -13,7 +13,7 @@ export const namespaceLifecycle: AdmissionPlugin = {
   admit(a, _ctx, services) {
     if (a.operation === "DELETE" && a.kind.group === "" && a.kind.resource === "namespaces" && IMMORTAL.has(a.name))
       throw forbidden(resourceName(a.kind), a.name, "this namespace may not be deleted");
-    // validation wants a namespace where there is none
+    // a missing namespace name is reported by validation
     if (!a.namespace || !a.kind.namespaced || a.operation === "DELETE") return;
     if (a.kind.group === "authorization.k8s.io" && a.kind.kind === "LocalSubjectAccessReview") return;
     const namespace = lookupObject(services, NAMESPACES, a.namespace);

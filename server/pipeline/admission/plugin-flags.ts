@@ -74,7 +74,7 @@ const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
 export const unimplementedPlugins = (names: readonly string[]): string[] =>
   names.filter((name) => !IMPLEMENTED.includes(name) && DEFAULT_OFF.includes(name));
 
-/** The error in the switches, with upstream's text. Source: apiserver pkg/server/options/admission.go Validate. */
+/** The errors in the flags, with upstream's message. Source: apiserver pkg/server/options/admission.go Validate. */
 export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
   const unknown = (flag: string, names: readonly string[]): string[] =>
     names.filter((name) => !isKnown(name)).map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);

@@ -9,7 +9,10 @@ import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
-/** What a node would have to be able to do. Source: component-helpers/nodedeclaredfeatures/features, InferForUpdate. */
+/**
+ * The node features that a pod update can require. Source: component-helpers/nodedeclaredfeatures/features,
+ * InferForUpdate.
+ */
 const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: Pod) => boolean])[] = [
   [
     "InPlacePodLevelResourcesVerticalScaling",
@@ -21,7 +24,7 @@ const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: P
   ],
 ];
 
-/** Of init containers that end, and are no sidecars. */
+/** The resources of the init containers that are not sidecars. */
 const initContainerResources = ({ spec }: Pod): unknown[] =>
   (spec.initContainers ?? []).flatMap((c) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
 
@@ -36,7 +39,10 @@ function getNode(a: AdmissionAttributes, services: DecisionServices, name: strin
   return node;
 }
 
-/** A pod changes only into what its node can run. Source: plugin/pkg/admission/nodedeclaredfeatures. */
+/**
+ * Rejects pod updates that need features which the node does not declare. Source:
+ * plugin/pkg/admission/nodedeclaredfeatures.
+ */
 export const nodeDeclaredFeatures: AdmissionPlugin = {
   name: "NodeDeclaredFeatureValidator",
   operations: ["UPDATE"],
@@ -62,7 +68,7 @@ const AMOUNTS = [
   ["memory", quantityValue],
 ] as const;
 
-/** A pod that is resized still fits into its node. Source: plugin/pkg/admission/podresize. */
+/** Rejects a resize beyond the node's allocatable resources. Source: plugin/pkg/admission/podresize. */
 export const podResize: AdmissionPlugin = {
   name: "PodResizeValidator",
   operations: ["UPDATE"],

@@ -15,7 +15,7 @@ function topologyLabels(services: DecisionServices, node: string): Record<string
 }
 
 /**
- * A pod made with a node gets the node's zone and region; one that is bound later gets them with its binding.
+ * A pod created with a nodeName gets the node's zone and region; one that is bound later gets them with its binding.
  * Source: plugin/pkg/admission/podtopologylabels.
  */
 export const podTopologyLabels: AdmissionPlugin = {

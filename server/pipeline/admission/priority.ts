@@ -6,7 +6,7 @@ import { lookupObject, lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** The class of pods that name none: the lowest of those that say so. */
+/** The global default class. If there are several, the lowest priority wins. */
 const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
     .filter((c) => c.globalDefault)
@@ -27,7 +27,7 @@ export const priority: AdmissionPlugin = {
     const { operation, object, old } = a;
     const spec = object.spec;
     if (operation === "UPDATE") {
-      // a pod keeps what it was given
+      // an update keeps the values that were set at creation
       spec.priority ??= old?.spec.priority;
       spec.preemptionPolicy ??= old?.spec.preemptionPolicy;
       return;

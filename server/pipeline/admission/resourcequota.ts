@@ -9,7 +9,7 @@ import { admissionForbidden } from "./errors.js";
 import { lookupObject, lookupObjects } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** What a quota is charged with is written by the server itself. */
+/** The API server itself updates the usage of quotas. */
 const SERVER_CONTEXT: RequestContext = {
   user: { name: "system:apiserver", groups: ["system:authenticated", "system:masters"] },
   userAgent: "kube-apiserver",
@@ -20,10 +20,9 @@ const SERVER_CONTEXT: RequestContext = {
 };
 
 /**
- * Charges the quotas of a namespace with what is written into it, or refuses what does not fit. The charge is part of
- * the same commit as the object: upstream writes it before, and makes up for writes that fail afterwards with the next
- * recount.
- * Source: apiserver pkg/admission/plugin/resourcequota.
+ * Charges a write to the namespace's quotas, or rejects it if it exceeds one. The usage is updated in the same commit
+ * as the object. (Upstream updates it first, and corrects failed writes at the next resync.) Source: apiserver
+ * pkg/admission/plugin/resourcequota.
  */
 export const resourceQuota: AdmissionPlugin = {
   name: "ResourceQuota",

@@ -11,7 +11,9 @@ import { lookupNameError, lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
-/** What a pod's runtime costs, and where it runs, comes from its class. Source: plugin/pkg/admission/runtimeclass. */
+/**
+ * Applies the overhead and scheduling constraints of a pod's RuntimeClass. Source: plugin/pkg/admission/runtimeclass.
+ */
 export const runtimeClass: AdmissionPlugin = {
   name: "RuntimeClass",
   operations: ["CREATE"],
@@ -62,7 +64,7 @@ function getRuntimeClass(a: AdmissionAttributes, services: DecisionServices, nam
 }
 
 /**
- * Both lists, without what another of them tolerates as well; of equals the first stays. Source: pkg/util/tolerations
+ * Merges two lists, dropping duplicates and tolerations that another one covers. Source: pkg/util/tolerations
  * MergeTolerations.
  */
 export function mergeTolerations(first: readonly Toleration[], second: readonly Toleration[]): Toleration[] {
@@ -86,7 +88,7 @@ function isSuperset(ss: Toleration, t: Toleration): boolean {
     seconds: x.tolerationSeconds,
   });
   const [wide, narrow] = [of(ss), of(t)];
-  // no key and Exists: everything
+  // an empty key with Exists matches all keys
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;
   if (

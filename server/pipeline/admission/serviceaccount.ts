@@ -82,7 +82,7 @@ function getServiceAccount(a: AdmissionAttributes, services: DecisionServices, n
   throw admissionForbidden(a, `error looking up service account ${a.namespace}/${name}: ${reason}`);
 }
 
-/** The projected volume with token, CA and namespace, mounted where a container has nothing at that path yet. */
+/** Mounts the projected token volume in each container that has no mount at the token path. */
 function mountToken(spec: PodSpec, services: DecisionServices): void {
   spec.volumes ??= [];
   const { volumes } = spec;

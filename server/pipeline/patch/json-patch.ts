@@ -34,11 +34,11 @@ export interface PatchDecoding {
   readonly fieldValidation?: string;
 }
 
-/** The answer to an operation that cannot be applied: NewGenericServerResponse(422). */
+/** The response to an operation that cannot be applied: NewGenericServerResponse(422). */
 const rejectedError = () =>
   customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
 
-/** Refuses a patch with a number that is too large for Go. */
+/** Rejects a patch with a number that is too large for Go. */
 export function checkNumbers(patch: unknown, prefix: string, into: string): void {
   const number = findFloatOverflow(patch);
   if (number !== undefined)
@@ -128,7 +128,7 @@ export function applyJsonPatch<T>(doc: T, patch: unknown, options: PatchDecoding
   }
 }
 
-/** The same for operations that are already validated. Throws Failed. */
+/** Applies operations that are already validated. Throws JsonPatchError. */
 export function applyOperations<T>(doc: T, operations: readonly (Readonly<Record<string, unknown>> | null)[]): T {
   const state = new JsonPatcher(doc as PatchContainer);
   for (const op of operations) state.run(op ?? {});
@@ -244,7 +244,7 @@ class JsonPatcher {
   }
 
   /**
-   * The object or list around a pointer's last token, undefined where there is none. Text before the first slash is
+   * The object or list around a pointer's last token, undefined if there is none. Text before the first slash is
    * ignored, as upstream.
    */
   private locate(path: string, write: boolean): [PatchContainer, string] | undefined {
@@ -322,7 +322,7 @@ function get(container: PatchContainer, key: string): unknown {
       : undefined;
 }
 
-/** The same for a part on the way to the target. */
+/** Like `get`, but returns undefined for an invalid index. */
 function find(container: PatchContainer, key: string): unknown {
   try {
     return get(container, key);

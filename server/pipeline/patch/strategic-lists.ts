@@ -39,14 +39,13 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
 }
 
 /**
- * Both lists' scalars without repetitions; the order is made later. Source: deduplicateScalars, which fills a gap with
- * the last item. Where a value stands is written down, because comparing each with each takes minutes for the longest
- * lists.
+ * The union of two scalar lists, which the caller orders. Like upstream's deduplicateScalars, it replaces a duplicate
+ * with the last item. Positions are indexed, because pairwise comparison takes minutes for the longest lists.
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const all = [...original, ...patch];
   const first = new Map<PatchItem, number>();
-  /** Of what stands there more than once. */
+  /** The positions of the values that occur more than once. */
   const positions = new Map<PatchItem, Set<number>>();
   all.forEach((item, i) => {
     const before = first.get(item);
@@ -59,7 +58,7 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
     if (!own) continue;
     const duplicates = [...own].filter((at) => at > i).sort((a, b) => a - b);
     for (const at of duplicates) {
-      // what comes into the gap may be the same once more
+      // the item that fills the gap may be another duplicate
       while (at <= last && all[at] === all[i]) {
         const moved = positions.get(all[last]);
         moved?.delete(last);
@@ -107,7 +106,7 @@ function notMap(i: number): never {
   throw bareError(`value for key ${i} is not a map`);
 }
 
-/** Tells the index of an item in a list, by merge key for maps; -1 when it is not there. */
+/** Returns a function that finds the index of an item in a list, by merge key for maps; -1 when it is not there. */
 function indexIn(list: readonly PatchItem[], mergeKey: string, kind: ItemKind): (item: PatchItem) => number {
   const nameOf = (item: PatchItem): unknown => (kind === "map" ? keyOf(item, mergeKey) : item);
   const first = new Map<unknown, number>();
@@ -142,7 +141,7 @@ function sortBy(
   return [...positioned.map(({ item }) => item), ...deleted];
 }
 
-/** Insertion, because upstream's comparison is no order for items that have no place, and only insertion repeats it. */
+/** Upstream's comparison is inconsistent for items without a position, so only insertion sort reproduces its result. */
 function insertionSort(positioned: { readonly at: number }[]): void {
   const less = (a: { readonly at: number }, b: { readonly at: number }): boolean => a.at < 0 || b.at < 0 || a.at < b.at;
   for (let i = 1; i < positioned.length; i++) {

@@ -23,15 +23,15 @@ const RETAIN_KEYS = "$retainKeys";
 const DELETE_PRIMITIVES = "$deleteFromPrimitiveList";
 const ELEMENT_ORDER = "$setElementOrder";
 
-/** What a patch may know of the type it stands in; undefined inside free-form values, where no struct fields exist. */
+/** The type of the value being patched. Undefined inside free-form values. */
 type PatchSchema = TypeRef | undefined;
 
 /**
  * Applies a strategic merge patch to an object of a built-in kind, and returns the patched object; the given one is not
  * written to and shares what did not change. Fields the struct does not have are taken over (strict decoding of the
  * result finds them). Throws 400 for malformed directives, 422 for lists of lists, and bare 500s elsewhere, with
- * upstream's texts. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping of its errors
- * (interpretStrategicMergePatchError).
+ * upstream's messages. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping of its
+ * errors (interpretStrategicMergePatchError).
  */
 export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch: unknown): T {
   const p = patchValue(patch, "");
@@ -92,8 +92,7 @@ function set(out: PatchDocument, key: string, v: unknown): void {
 }
 
 /**
- * Honours `$retainKeys`: everything the directive does not list goes. Takes the directive out of the patch; returns the
- * map to merge into.
+ * Applies `$retainKeys`: returns a copy of the map with only the listed keys, and removes the directive from the patch.
  */
 function retainKeys(original: PatchDocument, patch: PatchDocument): PatchDocument {
   if (!Object.hasOwn(patch, RETAIN_KEYS)) return { ...original };
@@ -116,7 +115,7 @@ function listName(key: string, prefix: string, what: string): string {
 }
 
 /**
- * Honours `$setElementOrder/x` together with the patch's own list `x`; both leave the patch. Source:
+ * Honours `$setElementOrder/x` together with the patch's own list `x`; both are removed from the patch. Source:
  * mergePatchIntoOriginal.
  */
 function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
@@ -165,7 +164,7 @@ interface ListMeta {
   readonly mergeKey: string;
 }
 
-/** Merges a patch list into a list; items of the result are in the order the design of strategic merge gives them. */
+/** Merges a patch list into a list, in the order that `normalizeOrder` defines. */
 function mergeList(
   original: readonly PatchItem[],
   patch: readonly PatchItem[],

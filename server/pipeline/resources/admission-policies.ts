@@ -21,7 +21,7 @@ type PolicyPermissionCheck<T> = (
   services: DecisionServices,
 ) => string | undefined;
 
-/** Rights are looked at last, when nothing else is wrong with the object. */
+/** Permissions are reported only if the object is otherwise valid. */
 const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>): ResourceHook<T> => ({
   validate(
     object: T,
@@ -38,7 +38,7 @@ const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>
   },
 });
 
-/** Which resource a kind of parameters is: everything, as far as it is not known. */
+/** The resource of a paramKind, or "*" if the kind is unknown. */
 function resolveParamResource(
   { apiVersion = "", kind = "" }: ParamKind,
   { kinds }: DecisionServices,
@@ -60,7 +60,7 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
   const [kind, before]: readonly (ParamKind | undefined)[] = [object.spec?.paramKind, old?.spec?.paramKind];
   if (!kind || (before?.kind === kind.kind && before?.apiVersion === kind.apiVersion)) return undefined;
   const { group, resource } = resolveParamResource(kind, services);
-  // all of them: a right in a namespace, or on some names, is not enough
+  // a permission for one namespace or for some names is not enough
   if (
     services.authorizer.authorize({ user, verb: "get", group, resource, subresource: "", namespace: "*", name: "*" })
       .allowed
@@ -69,7 +69,7 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
   return `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 };
 
-/** A binding is asked about at every change: upstream compares addresses of what is in its reference. */
+/** Every update of a binding is checked, because upstream compares the pointers in paramRef instead of their values. */
 const checkBinding =
   (
     policies: string,
@@ -120,7 +120,7 @@ export const admissionPolicyHooks: readonly (readonly [string, ResourceHook])[] 
   ],
   [
     "admissionregistration.k8s.io/mutatingadmissionpolicybindings",
-    // the two stand the other way around in this text
+    // upstream swaps the user and the verb in this message
     bindings("mutatingadmissionpolicies", (user, verb) => `user ${verb} does not have "${user}" ${ON_OBJECT}`),
   ],
 ];

@@ -38,7 +38,7 @@ const tokenReview: ResourceHook<TokenReview> = {
 };
 
 const selfSubjectReview: ResourceHook = {
-  // a new object, because the answer does not repeat the question
+  // the response does not echo the request
   review: (_object, _target, { user }, services) => ({
     metadata: { creationTimestamp: timestamp(services.now()) },
     status: { userInfo: toApiUserInfo(user) },

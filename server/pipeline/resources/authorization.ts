@@ -54,7 +54,7 @@ function attributesFromSpec(
   return { user, verb, group, resource, subresource, name, namespace };
 }
 
-/** Invalid selectors restrict nothing; the answer contains their errors. Source: BuildEvaluationError. */
+/** Invalid selectors restrict nothing; the response contains their errors. Source: BuildEvaluationError. */
 function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes = {}): string {
   const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");
@@ -101,7 +101,7 @@ const rulesReview: ResourceHook<v1.SelfSubjectRulesReview> = {
       .filter((r) => r.nonResourceURLs?.length)
       .map(({ verbs, nonResourceURLs }) => ({ verbs, nonResourceURLs }));
     const evaluationError = errors.length ? { evaluationError: aggregate(errors) } : {};
-    // a new object, because the answer does not repeat the question
+    // the response does not echo the request
     return {
       metadata: {},
       spec: {},

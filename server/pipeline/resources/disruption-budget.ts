@@ -16,13 +16,12 @@ import { modify } from "../put.js";
 import type { RequestContext, Services } from "../types.js";
 
 /**
- * What a disruption budget has to say about an eviction. Source: pkg/registry/core/pod/storage/eviction.go
- * checkAndDecrement.
+ * Checks evictions against PodDisruptionBudgets. Source: pkg/registry/core/pod/storage/eviction.go checkAndDecrement.
  */
 
 const RESOURCE = { group: "policy", resource: "poddisruptionbudget" };
 const TOO_MANY = "Cannot evict pod as it would violate the pod's disruption budget.";
-/** As many evictions may be approved that the controller has not seen yet. */
+/** The maximum number of approved evictions that the controller has not observed yet. */
 const MAX_DISRUPTED_PODS = 2000;
 
 const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError =>
@@ -31,7 +30,7 @@ const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError 
     ...(retryAfterSeconds ? { retryAfterSeconds } : {}),
   });
 
-/** The budget, or the pod, is about to be seen otherwise: come again. */
+/** Tells the client to retry, because the budget's status is out of date. */
 export const createBudgetBusyError = (name: string): ApiError =>
   tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
 
@@ -62,7 +61,7 @@ function budgetViolationError(
   return tooManyRequests(`The disruption budget ${name} does not allow evicting pods currently${reason}`);
 }
 
-/** The status with one disruption less, or why there is none. */
+/** Returns the status with one allowed disruption less. Throws if the budget allows none. */
 function checkAndDecrement(budget: PodDisruptionBudget, pod: string, now: string): PodDisruptionBudgetStatus {
   const { name = "" } = budget.metadata;
   const status: PodDisruptionBudgetStatus = budget.status ?? emptyStruct();
@@ -81,7 +80,7 @@ function checkAndDecrement(budget: PodDisruptionBudget, pod: string, now: string
   };
 }
 
-/** Takes one disruption off the budget for the pod, as the server itself. On a dry run it is only asked for. */
+/** Decrements the budget for the pod, as the API server's own user. A dry run only checks it. */
 export async function takeDisruption(
   services: Services,
   ctx: RequestContext,

@@ -17,7 +17,7 @@ import { withPodCondition } from "./pod-conditions.js";
 type EvictionOptions = DeleteParameters & { readonly dryRun?: readonly string[] };
 
 const SUBJECT = { group: "policy", kind: "Eviction" };
-/** How often a pod that may go without asking is looked at again when it changes under the deletion. */
+/** Limits the retries after a conflict, for a pod that needs no budget check. */
 const MAX_ATTEMPTS = 20;
 
 /**
@@ -41,7 +41,7 @@ export async function evict(
       break;
     }
     try {
-      // a pending pod must not turn ready, and so the budget's, meanwhile
+      // the precondition fails if a pending pod has meanwhile become subject to the budget
       await addConditionAndDeletePod(
         services,
         ctx,
@@ -62,7 +62,7 @@ export async function evict(
   });
 }
 
-/** What an eviction asks for, once it is admitted. */
+/** Admits and validates an Eviction, and returns its options. */
 function readEviction(
   input: Eviction,
   target: RequestTarget<Pod>,
@@ -100,7 +100,7 @@ async function evictWithBudget(
     return addConditionAndDeletePod(services, ctx, target, options);
   }
   try {
-    // what does not count for the budget must not begin to on the way
+    // the precondition fails if the pod has meanwhile become ready
     await addConditionAndDeletePod(services, ctx, target, withVersionPrecondition(options, pod));
   } catch (error) {
     throw isConflict(error) && options.preconditions?.resourceVersion === undefined
@@ -109,7 +109,7 @@ async function evictWithBudget(
   }
 }
 
-/** A pod that is not ready is no disruption: always under AlwaysAllow, else while the budget is kept without it. */
+/** An unready pod can be evicted under AlwaysAllow, or if the budget has enough healthy pods. */
 function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
   const ready = (pod.status?.conditions ?? []).some((c: PodCondition) => c.type === "Ready" && c.status === "True");
   if (ready) return false;
@@ -135,7 +135,7 @@ const withVersionPrecondition = (options: EvictionOptions, pod: Pod): EvictionOp
   preconditions: { ...options.preconditions, resourceVersion: pod.metadata.resourceVersion ?? "" },
 });
 
-/** Says on the pod why it goes, and deletes it. Source: addConditionAndDeletePod. */
+/** Adds the DisruptionTarget condition, then deletes the pod. Source: addConditionAndDeletePod. */
 async function addConditionAndDeletePod(
   services: Services,
   ctx: RequestContext,
@@ -152,7 +152,7 @@ async function addConditionAndDeletePod(
       (current, attempt) => {
         if (!current) throw notFound({ group: "", resource: "pods" }, target.name);
         const { uid, resourceVersion } = options.preconditions ?? {};
-        // empty ones count for the deletion only
+        // empty preconditions apply only to the deletion
         checkPreconditions(target.kind, current, {
           preconditions: { uid: uid || undefined, resourceVersion: resourceVersion || undefined },
         });
@@ -176,7 +176,7 @@ async function addConditionAndDeletePod(
         preconditions: { ...options.preconditions, resourceVersion: result.object.metadata.resourceVersion ?? "" },
       };
   }
-  // only the deletion itself looks at its options
+  // as upstream, the options are validated only after the condition is written
   const errors = validateDeleteOptions(deleteOptions);
   if (errors.length) throw invalid({ group: "meta.k8s.io", kind: "DeleteOptions" }, "", errors);
   // the deletion has no admission of its own, as the eviction was admitted

@@ -17,7 +17,7 @@ export function staticBand([first, last]: PortRange): number {
   return Math.min(MAX_OFFSET, Math.max(MIN_OFFSET, Math.floor(size / STEP)));
 }
 
-/** The first port in the answer of a dry run; it is outside of the usual range. */
+/** The first port in the response of a dry run; it is outside of the usual range. */
 const DRY_RUN_PORT = 32768;
 
 /**

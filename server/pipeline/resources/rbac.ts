@@ -1,6 +1,6 @@
 /**
- * Users can only grant rights that they have themselves, unless they have the verb escalate (roles) or bind (bindings).
- * Sources: pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased,
+ * Users can only grant permissions that they have themselves, unless they have the verb escalate (roles) or bind
+ * (bindings). Sources: pkg/registry/rbac/{role,clusterrole,rolebinding,clusterrolebinding}/policybased,
  * pkg/registry/rbac/escalation_check.go, pkg/registry/rbac/validation ConfirmNoEscalation.
  */
 

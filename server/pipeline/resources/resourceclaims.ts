@@ -1,7 +1,6 @@
 /**
- * What claims are checked for beyond themselves: access for administrators wants a label on the namespace, and a status
- * says who may write which part of it. Sources: pkg/registry/resource/utils.go,
- * pkg/registry/resource/resourceclaim/strategy.go.
+ * Authorization of ResourceClaims: admin access needs a namespace label, and parts of the status need their own
+ * permissions. Sources: pkg/registry/resource/utils.go, pkg/registry/resource/resourceclaim/strategy.go.
  */
 import { internalEqual } from "../../../api/kinds/core/pod/internal.js";
 import { NAMESPACES } from "../../../api/kinds/resources.js";
@@ -27,7 +26,7 @@ import type { ResourceHook } from "./types.js";
 const ADMIN_LABEL = "resource.kubernetes.io/admin-access";
 const NODE_NAME = "authentication.kubernetes.io/node-name";
 
-/** Devices that others use may be given to administrators' namespaces only. `path` is where that was asked for. */
+/** Admin access is allowed only in labeled namespaces. `path` is the field that requests it, if any. */
 function validateAdminAccess(
   path: string | undefined,
   { namespace }: RequestTarget,
@@ -62,7 +61,7 @@ function denialReason(attributes: ResourceAttributes, services: DecisionServices
   return allowed ? undefined : forbiddenStatusError(attributes, reason).status.message;
 }
 
-/** Allocating and reserving is the scheduler's: a right on `resourceclaims/binding` in all namespaces. */
+/** Changing allocation or reservedFor needs a cluster-wide permission on `resourceclaims/binding`. */
 function authorizeBinding(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
@@ -117,7 +116,7 @@ function runsOn(user: UserInfo, node: string): boolean {
   );
 }
 
-/** Drivers write of their own devices: from the device's node with one verb, from anywhere with another. */
+/** Changing a driver's device status needs the `arbitrary-node` verb, or `associated-node` on the device's own node. */
 function authorizeDeviceStatus(
   status: ResourceClaimStatus,
   old: ResourceClaimStatus,
@@ -149,7 +148,7 @@ function validateStatusUpdate(
   services: DecisionServices,
 ): FieldError[] {
   const [status, before]: ResourceClaimStatus[] = [object.status ?? {}, old.status ?? {}];
-  // What was granted stays granted: the allocation never changes.
+  // The allocation is immutable, so admin access is checked only once.
   const out = adminResult(before) ? [] : validateAdminAccess(adminResult(status), target, services);
   if (ctx.trusted) return out;
   const { kind, namespace, name, subresource } = target;

@@ -97,7 +97,7 @@ function find<T extends ApiObject>(
   return object;
 }
 
-/** The object that a token is to die with. */
+/** Looks up the object that a token is bound to. */
 function resolveBoundObject(
   { apiVersion = "", kind = "", name = "", uid }: BoundObjectReference,
   target: RequestTarget,

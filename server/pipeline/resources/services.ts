@@ -38,7 +38,7 @@ import {
 } from "./service-ips.js";
 import type { ResourceHook } from "./types.js";
 
-/** What a cluster hands out to its Services. */
+/** The ranges from which Services get cluster IPs and node ports. */
 export interface ServiceRanges {
   /** IPv4 CIDR of the ServiceCIDR that a cluster begins with. */
   readonly clusterIPs: string;
@@ -51,10 +51,8 @@ const DEFAULT_SERVICE_CIDR = "kubernetes";
 const SUBJECT = { group: "", kind: "Service" };
 
 /**
- * Cluster IPs, node ports and IP families. An address is taken when it has an IPAddress object, which is written in the
- * commit of its Service: neither is ever there without the other. Which ports are taken is read off the Services.
- * Single-stack IPv4.
- * Source: pkg/registry/core/service/storage (alloc.go, storage.go).
+ * Allocates cluster IPs, node ports and IP families (single-stack IPv4). An address is in use if it has an IPAddress
+ * object, and a port if a Service lists it. Source: pkg/registry/core/service/storage (alloc.go, storage.go).
  */
 export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHook<Service> {
   const writeAddress = createIpAddressWriter();
@@ -106,9 +104,8 @@ function hideTrafficPolicy({ spec }: Service): void {
 }
 
 /**
- * A Service that became an external name keeps its internalTrafficPolicy in upstream's storage, though reads leave it
- * out: until the next PUT, which thereby takes it away from who owned it. Source:
- * storage.defaultOnReadInternalTrafficPolicy.
+ * A Service that became ExternalName keeps its internalTrafficPolicy in upstream's storage, although reads omit it. The
+ * next PUT removes the field and its ownership. Source: storage.defaultOnReadInternalTrafficPolicy.
  */
 function withTrafficPolicy(current: Service): Service {
   const { spec, metadata } = current;
@@ -136,7 +133,7 @@ const LOOPBACK = {
 
 type IpAddressWriter = (kind: Kind, address: string, service: Service, services: DecisionServices) => void;
 
-/** Writes the IPAddress of an address. Who owns its fields is worked out for the first and is the same for all. */
+/** Returns a function that creates IPAddress objects. Their managedFields are computed once and reused. */
 function createIpAddressWriter(): IpAddressWriter {
   const ctx: RequestContext = { ...LOOPBACK, dryRun: false, fieldValidation: "Ignore", warn: () => {} };
   let owned: Omit<ManagedFieldsEntry, "time"> | undefined;
@@ -154,7 +151,7 @@ function createIpAddressWriter(): IpAddressWriter {
       const { name, labels } = metadata;
       const { manager, operation, apiVersion, ...rest } = owned;
       const managedFields = [{ manager, operation, apiVersion, time, ...rest }];
-      // as Go orders the fields, so that there is nothing left to bring into form
+      // the fields are in Go's order, so the object is already canonical
       const object: IPAddress = {
         kind: kind.kind,
         apiVersion: apiVersionOf(kind),
@@ -166,7 +163,7 @@ function createIpAddressWriter(): IpAddressWriter {
   };
 }
 
-/** As DELETE would have it: what has finalizers is marked. */
+/** Deletes an IPAddress, or only marks it if it has finalizers. */
 function release(kind: Kind, address: string, services: DecisionServices): void {
   commitInTransaction(services, kind, storageKey(kind, "", addressName(address)), (current) => {
     if (!current) return { action: "none", object: { metadata: {} } };
@@ -204,7 +201,7 @@ class ServiceAllocation {
     return invalid(SUBJECT, this.name, [invalidField(field, value, reason)]);
   }
 
-  /** Whether an address, in its canonical text, is a Service's or reserved by hand. */
+  /** Returns a test for whether a canonical address has an IPAddress object. */
   private allocatedPredicate(): (address: string) => boolean {
     const kind = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses");
     if (!kind) return () => false;
@@ -259,7 +256,7 @@ class ServiceAllocation {
     );
   }
 
-  /** A dry run takes no address: it shows the network's own. */
+  /** A dry run allocates nothing, and returns the network address. */
   private dryRunAddress(ranges: readonly AddressRange[]): string {
     const range = ranges[0];
     if (!range?.ready)
@@ -291,7 +288,7 @@ class ServiceAllocation {
     return port;
   }
 
-  /** One number serves the same port of two protocols. Source: initNodePorts. */
+  /** Ports that differ only in protocol share a node port. Source: initNodePorts. */
   createNodePorts(): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
@@ -312,7 +309,7 @@ class ServiceAllocation {
     if (needsHealthCheckNodePort(spec)) this.healthCheckPort();
   }
 
-  /** Source: updateNodePorts, updateHealthCheckNodePort. What the Service gives up stays taken until it is written. */
+  /** Source: updateNodePorts, updateHealthCheckNodePort. Released ports stay allocated until the commit. */
   updateNodePorts(old: PartialServiceSpec): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
@@ -347,7 +344,7 @@ class ServiceAllocation {
   }
 }
 
-/** A dry run asks one range only, and not whether the address is taken. */
+/** A dry run checks one range only, and not whether the address is taken. */
 function validateDryRunAddress(wanted: string, ranges: readonly AddressRange[]): string | undefined {
   const n = addressNumber(wanted);
   const range = ranges.find((candidate) => n !== undefined && rangeContains(candidate, n)) ?? ranges[0];
@@ -355,6 +352,6 @@ function validateDryRunAddress(wanted: string, ranges: readonly AddressRange[]):
   return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(wanted), range);
 }
 
-/** By port, the first node port that is asked for. */
+/** The first requested node port for each Service port. */
 const requestedPorts = (ports: readonly ServicePort[]): ReadonlyMap<number, number> =>
   new Map(ports.flatMap(({ port, nodePort }): [number, number][] => (nodePort ? [[port, nodePort]] : [])).reverse());

@@ -29,19 +29,21 @@ export interface ComputedQuery {
  * state. They throw ApiErrors.
  */
 export interface ResourceHook<T extends ApiObject = ApiObject> {
-  /** Further authorization of a create, because roles and bindings grant rights. Runs before a name is generated. */
+  /**
+   * Further authorization of a create, because roles and bindings grant permissions. Runs before a name is generated.
+   */
   authorizeCreate?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /** The same for an update; `old` is shared. */
   authorizeUpdate?(object: T, old: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /**
-   * For kinds that are not stored (with the verb create only): the answer to a POST. The object is defaulted and
+   * For kinds that are not stored (with the verb create only): the response to a POST. The object is defaulted and
    * admitted, and may be edited.
    */
   review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
   /** The current objects of a computed kind: all, or only the selected ones. */
   computed?(query: ComputedQuery): readonly T[];
   /**
-   * For a POST on a kind that is not stored: acts and returns the answer. `object` is decoded and has its namespace.
+   * For a POST on a kind that is not stored: acts and returns the response. `object` is decoded and has its namespace.
    */
   create?(object: T, target: RequestTarget, ctx: RequestContext, services: Services): Promise<VerbResponse>;
   /** Runs before a deletion by name (not for collections), and may refuse it, whether or not the object exists. */
@@ -55,7 +57,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
   beginCreate?(object: T, ctx: RequestContext, services: DecisionServices): void;
   /** Runs before a changed object is prepared and validated; `subresource` is "" for the object itself. May edit it. */
   beginUpdate?(object: T, old: T, subresource: string, ctx: RequestContext, services: DecisionServices): void;
-  /** Further findings of the strategy's validation, which come first; `old` is set on updates. */
+  /** Further errors of the strategy's validation, which come first; `old` is set on updates. */
   validate?(
     object: T,
     old: T | undefined,
@@ -64,8 +66,8 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
     services: DecisionServices,
   ): FieldError[];
   /**
-   * Further writes in the same commit, before the object's own. `now` is absent on deletions. Not called for dry runs
-   * and unchanged objects.
+   * Further writes in the same commit, before the object's own. `object` is absent on deletions. Not called for dry
+   * runs and unchanged objects.
    */
   writeRelated?(old: T | undefined, now: T | undefined, services: DecisionServices): void;
   /**

@@ -17,7 +17,7 @@ import type { AdmissionAttributes } from "../types.js";
 import { evaluatePodsInNamespace } from "./existing.js";
 import type { PodSecurityRules } from "./rules.js";
 
-/** Refuses invalid labels, and warns about existing pods that the new policy would refuse. */
+/** Rejects invalid labels, and warns about existing pods that the new policy would refuse. */
 export function validateNamespace(
   rules: PodSecurityRules,
   a: AdmissionAttributes,

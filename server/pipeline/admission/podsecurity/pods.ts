@@ -26,7 +26,7 @@ import type { PodSecurityRules } from "./rules.js";
 type PodTemplateExtractor = KindHook<[object: ApiObject], PodTemplateSpec | undefined>;
 const inSpec: PodTemplateExtractor = ({ spec }: TemplateOwner) => spec?.template;
 
-/** Whose pods come of a template. */
+/** The resources that have a pod template. */
 const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
   "/replicationcontrollers": inSpec,
   "/podtemplates": ({ template }: PodTemplate) => template,
@@ -41,13 +41,13 @@ const TEMPLATES: Readonly<Record<string, PodTemplateExtractor>> = {
 export const getTemplateExtractor = ({ group, resource }: Kind): PodTemplateExtractor | undefined =>
   group === "" || group === "apps" || group === "batch" ? TEMPLATES[`${group}/${resource}`] : undefined;
 
-/** Subresources that do not change what a pod is made of. */
+/** Subresources that cannot change a pod's spec. */
 const IGNORED = new Set(["exec", "attach", "binding", "eviction", "log", "portforward", "proxy", "status"]);
 
 const addAuditAnnotation = (ctx: RequestContext, key: string, value: string): void =>
   ctx.annotate?.(PREFIX + key, value);
 
-/** Refuses a pod that its namespace does not allow. */
+/** Rejects a pod that its namespace does not allow. */
 export function validatePod(
   rules: PodSecurityRules,
   a: AdmissionAttributes,
@@ -98,7 +98,7 @@ function isExempt(
   return reason !== undefined;
 }
 
-/** Of what can change in a pod, only images and new ephemeral containers count. */
+/** Only changed images and new ephemeral containers make an update significant. */
 function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
   const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);
@@ -133,7 +133,7 @@ function evaluatePod(
       `Failed to parse policy: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`,
     );
   const known = new Map<string, string>();
-  /** What a standard has against the pod; "" for nothing. */
+  /** Describes how the pod violates a standard. Empty if it complies. */
   const violationsOf = (standard: Standard): string => {
     const name = nameOf(standard);
     let found = known.get(name);

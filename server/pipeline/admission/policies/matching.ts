@@ -1,5 +1,5 @@
 /**
- * Which requests policies and bindings are about. Source: apiserver
+ * Matches requests against policies and bindings. Source: apiserver
  * pkg/admission/plugin/policy/{matching/matching.go,generic/plugin.go}.
  */
 import type { Kind } from "../../../../api/kinds/kind.js";
@@ -11,10 +11,7 @@ import type { AdmissionAttributes } from "../types.js";
 import { matchesSelectors, matchRules, toWebhookRequest, type WebhookRequest } from "../webhooks/matching.js";
 import type { MatchConstraints } from "./policies.js";
 
-/**
- * Policies and their bindings, and what is asked of the authenticator and the authorizer. Source:
- * pkg/kubeapiserver/admission/exclusion.
- */
+/** Resources that policies never apply to. Source: pkg/kubeapiserver/admission/exclusion. */
 const EXEMPT = new Set([
   ...["validating", "mutating"].flatMap((kind) =>
     ["policies", "policybindings"].map((what) => `admissionregistration.k8s.io/${kind}admission${what}`),
@@ -25,14 +22,11 @@ const EXEMPT = new Set([
   ),
 ]);
 
-/** Undefined where no policy is asked, whatever its rules say. */
+/** Returns undefined for exempt resources. */
 export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
   EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : toWebhookRequest(attributes);
 
-/**
- * The form of the resource that the constraints match; undefined where they do not match. Throws where a selector
- * cannot be evaluated.
- */
+/** Returns the version of the resource that the constraints match, if any. Throws if a selector cannot be evaluated. */
 export function matchConstraints(
   constraints: MatchConstraints,
   request: WebhookRequest,
@@ -45,7 +39,7 @@ export function matchConstraints(
   return matchesSelectors(constraints, request, object, services) ? matchedKind : undefined;
 }
 
-/** The namespace that a request is about something in. A Namespace is in none. */
+/** The Namespace that contains the request's object. Undefined for cluster-scoped objects, including Namespaces. */
 export function getRequestNamespace(
   { attributes, subject }: WebhookRequest,
   services: DecisionServices,

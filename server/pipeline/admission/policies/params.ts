@@ -1,5 +1,5 @@
 /**
- * What policies are evaluated with. Source: apiserver pkg/admission/plugin/policy/generic/policy_dispatcher.go
+ * Looks up the parameters of policies. Source: apiserver pkg/admission/plugin/policy/generic/policy_dispatcher.go
  * CollectParams.
  */
 import type { Kind } from "../../../../api/kinds/kind.js";
@@ -9,10 +9,9 @@ import type { ParamKind, ParamRef } from "../../../../api/kinds/schema/api/admis
 import type { DecisionServices } from "../../types.js";
 import { lookupObject, lookupObjects } from "../lookup.js";
 
-/** A policy or a binding that cannot work; its failurePolicy decides what comes of it. */
+/** A misconfigured policy or binding. Its failurePolicy decides whether the request fails. */
 export class PolicyConfigError extends Error {}
 
-/** The kind that a policy's parameters are of. */
 export function resolveParamKind({ apiVersion = "", kind = "" }: ParamKind, { kinds }: DecisionServices): Kind {
   const [version = "", group = ""] = apiVersion.split("/").reverse();
   const found = kinds.findKind(group, version, kind);
@@ -22,8 +21,8 @@ export function resolveParamKind({ apiVersion = "", kind = "" }: ParamKind, { ki
 }
 
 /**
- * The objects to evaluate a policy with, one after another: `undefined` for once without any. `namespace` is that of
- * the request.
+ * The parameter objects to evaluate a policy with. `[undefined]` means one evaluation without parameters. `namespace`
+ * is the request's.
  */
 export function collectParams(
   kind: Kind | undefined,

@@ -21,7 +21,7 @@ import { checkType } from "../webhooks/patching.js";
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 
 /**
- * The object after the patch, with its defaults. Throws MutationFault when the patch cannot be applied, and an ApiError
+ * The object after the patch, with its defaults. Throws MutationError when the patch cannot be applied, and an ApiError
  * when the result is invalid.
  */
 export function applyPolicyPatch(

@@ -68,7 +68,7 @@ function policyDeniedError(
   });
 }
 
-/** One request that all policies check. */
+/** Evaluates all validating policies for one request. */
 class ValidatingPolicyDispatch {
   denial: ApiError | undefined;
   readonly #valuesByVersion = new Map<string, RequestValues>();
@@ -149,7 +149,7 @@ class ValidatingPolicyDispatch {
     return values;
   }
 
-  /** Executes the binding's actions for refusals. */
+  /** Applies the binding's validationActions to each violation. */
   #applyActions(policy: string, binding: PolicyBinding, { refusals, faults }: PolicyResult): void {
     for (const violation of refusals)
       for (const action of binding.validationActions) {

@@ -28,7 +28,7 @@ export class WebhookAccessor extends WebhookSelectors {
     return this.webhook.name;
   }
 
-  /** Whether the request continues without an answer. */
+  /** Whether the request continues if the call fails. */
   get failsOpen(): boolean {
     return this.webhook.failurePolicy === "Ignore";
   }

@@ -20,7 +20,7 @@ export function addAuditAnnotation(ctx: RequestContext, key: string, value: stri
   ctx.annotate(key, value, level);
 }
 
-/** Adds the annotations in a webhook's answer, with its name as prefix. */
+/** Adds the annotations in a webhook's response, with its name as prefix. */
 export function addWebhookAnnotations(
   ctx: RequestContext,
   webhook: string,

@@ -1,5 +1,5 @@
 /**
- * One question to one webhook. Source: callHook and callAttrMutatingHook of apiserver
+ * Calls one admission webhook. Source: callHook and callAttrMutatingHook of apiserver
  * pkg/admission/plugin/webhook/{validating,mutating}/dispatcher.go.
  */
 import {
@@ -33,24 +33,23 @@ import type { ObjectType } from "../types.js";
 import type { WebhookAccessor } from "./accessors.js";
 import type { WebhookRequest } from "./matching.js";
 
-/** What it takes to ask. */
 export interface WebhookCaller {
   readonly client: WebhookClient;
   uid(): string;
-  /** Hears what came of a question, and how long it took. */
+  /** Receives the outcome and duration of each call. */
   readonly counts?: {
     webhook(hook: WebhookAccessor, mutating: boolean, operation: string, outcome: WebhookOutcome, ms: number): void;
   };
 }
 
-/** What came of a question: an answer, or why there is none. */
+/** The webhook's verdict, or why the call failed. */
 export type WebhookOutcome =
   | { readonly verdict: AdmissionVerdict }
   | { readonly failure: string; readonly warning?: string };
 
 const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
 
-/** A type and the objects of a request in it. */
+/** The objects of a request, converted to `type`. */
 export interface VersionedAttributes {
   readonly type: ObjectType;
   readonly object: ApiObject | undefined;
@@ -60,18 +59,18 @@ export interface VersionedAttributes {
 const serializeObject = ({ schema }: ObjectType, object: ApiObject | undefined): string | undefined =>
   object && storedText(schema.builtIn ? object : withSortedKeys(object));
 
-/** The options of a request, as upstream has them: those of a patch are an update's, or a create's. */
+/** Serializes a request's options. As upstream, a patch has UpdateOptions or CreateOptions. */
 function serializeOptions({ attributes }: WebhookRequest, { dryRun, options }: RequestContext): string | undefined {
   const { operation } = attributes;
   if (operation === "CONNECT") return undefined;
   const kind = { CREATE: "CreateOptions", UPDATE: "UpdateOptions", DELETE: "DeleteOptions" }[operation];
   const input = operation === "DELETE" ? attributes.options : options;
   const type = { kind, apiVersion: "meta.k8s.io/v1" };
-  // a body of DeleteOptions may say that it is of another group
+  // the client's DeleteOptions may name another API group
   return storedText({ ...type, ...input, ...type, ...(dryRun ? { dryRun: ["All"] } : {}) });
 }
 
-/** What a webhook is asked. `matchedKind` is the resource as its rules have it. */
+/** Builds the AdmissionRequest. `matchedKind` is the version of the resource that the webhook's rules matched. */
 export function createAdmissionRequest(
   request: WebhookRequest,
   ctx: RequestContext,
@@ -96,13 +95,13 @@ export function createAdmissionRequest(
   };
 }
 
-/** A dry run must leave nothing behind, with the webhook either. */
+/** Rejects a dry run if the webhook has side effects. */
 export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: RequestContext): void {
   if (dryRun && !["None", "NoneOnDryRun"].includes(webhook.sideEffects ?? ""))
     throw badRequest(`admission webhook ${quote(name)} does not support dry run`);
 }
 
-/** `round` is for mutating webhooks, which are asked twice on purpose. */
+/** `round` is set for mutating webhooks. It keeps a reinvocation from using the first call's cached result. */
 export function callWebhook(
   hook: WebhookAccessor,
   request: AdmissionQuestion,
@@ -151,7 +150,7 @@ export function callWebhook(
   };
 }
 
-/** Asks for an answer within so many seconds. The client may not wait so long. */
+/** Calls `send` with the webhook's timeout, shortened to the request's deadline. */
 async function withDeadline<T>(
   { deadline }: RequestContext,
   seconds: number,
@@ -177,22 +176,17 @@ async function decodeReview(text: string, version: ReviewVersion): Promise<Revie
   }
 }
 
-/**
- * A webhook gave no answer that could be used, which its failurePolicy may forgive. Source: webhook.ErrCallingWebhook.
- */
+/** A failed webhook call, which is subject to the failurePolicy. Source: webhook.ErrCallingWebhook. */
 export class WebhookCallError extends Error {
   constructor(
     message: string,
-    /**
-     * Set where the webhook's service is only simulated: the request then goes on, and the client gets this warning.
-     */
+    /** Set if the webhook's Service is only simulated. The request then continues with this warning. */
     readonly warning?: string,
   ) {
     super(message);
   }
 }
 
-/** The end of a request whose webhook gave no answer. */
 export const failedCallError = ({ name }: WebhookAccessor, reason: string): ApiError =>
   internalError(`failed calling webhook ${quote(name)}: ${reason}`);
 

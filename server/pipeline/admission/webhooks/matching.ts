@@ -1,5 +1,5 @@
 /**
- * Which webhooks and policies are about a request, and as what. Source: apiserver
+ * Matches requests against the rules and selectors of webhooks and policies. Source: apiserver
  * pkg/admission/plugin/webhook/generic/webhook.go ShouldCallHook.
  */
 import { type AdmissionSubject, isExempt, matchesRule } from "../../../../api/kinds/admissionregistration/matching.js";
@@ -18,7 +18,7 @@ import { lookupObject } from "../lookup.js";
 import type { AdmissionAttributes } from "../types.js";
 import type { WebhookAccessor } from "./accessors.js";
 
-/** What a webhook or a policy selects by labels. Selectors are parsed when the first request needs them. */
+/** The label selectors of a webhook or policy. They are parsed when the first request needs them. */
 export class WebhookSelectors {
   #namespaces: Selector | undefined;
   #objects: Selector | undefined;
@@ -45,22 +45,22 @@ export interface WebhookRequest {
 
 const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
 
-/** Undefined where no webhook is asked, whatever its rules say. */
+/** Returns undefined for resources that are exempt from webhooks. */
 export const toNonExemptRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
   isExempt(attributes.type ?? attributes.kind) ? undefined : toWebhookRequest(attributes);
 
 export function toWebhookRequest(attributes: AdmissionAttributes): WebhookRequest {
   const { operation, kind, subresource, object } = attributes;
   const { group, version, resource } = kind;
-  // a name that is still to be generated is none
+  // a name that is yet to be generated is empty
   const name = operation === "CREATE" && subresource === "" ? (object?.metadata.name ?? "") : attributes.name;
   const namespace = isNamespaces(attributes) ? name : attributes.namespace;
   return { attributes, name, subject: { operation, group, version, resource, subresource, namespace } };
 }
 
-/** The other versions and groups in which the resource is there, too. */
+/** The same resource in its other versions and groups. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
-  // also those that are not served
+  // including versions that are not served
   const versions = kind.versions
     ? kind.versions.all
     : kinds.hasForms(kind)
@@ -69,7 +69,9 @@ function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds
   return versions.filter((other) => apiVersionOf(other) !== apiVersionOf(kind) && hasSubresource(other, subresource));
 }
 
-/** The form of the resource that rules are about; earlier rules win. Those of policies may name objects. */
+/**
+ * Returns the version of the resource that the rules match; earlier rules win. Only policy rules have resourceNames.
+ */
 export function matchRules(
   rules: readonly Rule[],
   matchPolicy: string | undefined,
@@ -102,7 +104,7 @@ function matchSelector(
   }
 }
 
-/** A Namespace counts by its own labels, as they will be. Source: predicates/namespace. */
+/** A Namespace is matched by its own new labels. Source: predicates/namespace. */
 function matchesNamespaceSelector(
   selectors: WebhookSelectors,
   { attributes, subject }: WebhookRequest,
@@ -154,8 +156,8 @@ export function matchesSelectors(
 }
 
 /**
- * The form of the resource in which a webhook is asked about a request; undefined when it is not. `object` is as the
- * webhooks before it have left it.
+ * Returns the version of the resource to call a webhook with, or undefined if it does not match. `object` includes the
+ * changes of earlier webhooks.
  */
 export function matchWebhook(
   hook: WebhookAccessor,

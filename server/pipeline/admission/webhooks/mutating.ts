@@ -29,10 +29,7 @@ const NAME = "MutatingAdmissionWebhook";
 const MUTATION = "mutation.webhook.admission.k8s.io/";
 const PATCH = "patch.webhook.admission.k8s.io/";
 
-/**
- * Webhooks that may change what is written. They are asked one after another; each sees what the others before it have
- * made.
- */
+/** Calls mutating webhooks in sequence. Each sees the changes of those before it. */
 export function mutatingWebhooks(store: Store, caller: WebhookCaller): AdmissionPlugin {
   const hooks = createWebhookSource(store, mutatingWebhookConfiguration);
   return {
@@ -47,7 +44,7 @@ export function mutatingWebhooks(store: Store, caller: WebhookCaller): Admission
   };
 }
 
-/** One round of questions about one request. */
+/** One round of webhook calls for one request. */
 class WebhookDispatch {
   private readonly state: ReinvocationState;
   private readonly accessor: VersionedAccessor;
@@ -109,7 +106,7 @@ class WebhookDispatch {
     if (hook.webhook.reinvocationPolicy === "IfNeeded") state.markInvoked(hook.uid);
   }
 
-  /** Asks a webhook and does what it says. Whether the object is another now. */
+  /** Calls a webhook and applies its patch. Returns whether the object changed. */
   private call(hook: WebhookAccessor, matchedKind: Kind, versioned: VersionedAttributes, keySuffix: string): boolean {
     const { ctx } = this;
     checkDryRun(hook, ctx);
@@ -142,6 +139,6 @@ class WebhookDispatch {
   }
 }
 
-/** An operation as Go writes it, which has it in a map. */
+/** Go decodes an operation into a map, so it writes the keys sorted. */
 const sortKeys = (operation: object | null): object | null =>
   operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -48,7 +48,7 @@ function decodePatch(text: string): readonly (JsonPatchOperation | null)[] {
   return value;
 }
 
-/** Refuses a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
+/** Rejects a patch that changes the type of the object. A missing apiVersion or kind keeps its value. */
 export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiObject): void {
   if (!type.schema.builtIn) {
     if (!kind || !apiVersion)
@@ -70,7 +70,7 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
 
 /**
  * The object after the patch, with its defaults; undefined without a patch. The failurePolicy does not apply to an
- * invalid result. `hasExactTimes`: it counts as changed in any case (see Changing).
+ * invalid result. `hasExactTimes`: it counts as changed in any case (see VersionedAccessor).
  */
 export function applyWebhookPatch(
   webhook: string,

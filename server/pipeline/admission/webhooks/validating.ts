@@ -22,7 +22,7 @@ import { toVersionedAttributes, webhookObjectType } from "./versioned-attributes
 
 const PREFIX = "validating.webhook.admission.k8s.io/";
 
-/** Webhooks that may refuse what comes of a request. All are asked at once, and all answers are waited for. */
+/** Calls validating webhooks concurrently, and waits for all responses. */
 export function validatingWebhooks(store: Store, caller: WebhookCaller): AdmissionPlugin {
   const hooks = createWebhookSource(store, validatingWebhookConfiguration);
   return {

@@ -17,7 +17,7 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
-    // the answer is cached for the next decision, but the copy may become the object of the request
+    // the response is cached for the next decision, but the copy may become the object of the request
     return copyToEdit(convertInDecision(services, object, to));
   } catch (error) {
     throw error instanceof ApiError ? internalError(error.message) : error;

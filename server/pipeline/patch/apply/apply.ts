@@ -45,7 +45,7 @@ export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
   readonly patchObject: ApiObject;
   readonly force?: boolean;
-  /** The version of Kubernetes, which may not know all fields. Absent: the newest. */
+  /** The version of Kubernetes, which may not know all fields. If absent: the newest. */
   readonly release?: Release;
 }
 
@@ -145,7 +145,7 @@ function hasManagedFields({ metadata }: ApiObject): boolean {
   return Array.isArray(entries) && entries.every(isObject);
 }
 
-/** Tells the fields of the configuration that an older version of Kubernetes does not have. */
+/** Returns a predicate for the fields of the configuration that an older version of Kubernetes does not have. */
 function unknownFieldPredicate({
   release = NEWEST,
   schema,

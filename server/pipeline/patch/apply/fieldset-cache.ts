@@ -65,10 +65,7 @@ export function cachedFieldSet(
   return fields;
 }
 
-/**
- * By a manager's set: the fields that it took last, and the result. That is held weakly, or a set would keep all that
- * have grown out of it.
- */
+/** Caches the last union of each field set. The result is held weakly, or a set would keep all its successors alive. */
 const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
 
 /**

@@ -110,8 +110,8 @@ export function otherVersions(
 }
 
 /**
- * Converts objects to other versions, if the kind has any. Throws VersionFault: upstream stops at the first version
- * that cannot represent the object.
+ * Converts objects to other versions, if the kind has any. Throws VersionConversionError: upstream stops at the first
+ * version that cannot represent the object.
  */
 export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
   context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
@@ -177,8 +177,8 @@ export function withManagedFields<T extends ApiObject>(object: T, entries: Manag
 }
 
 /**
- * Adapts the field sets of a custom resource's managers to its current schema. Modifies `managed`. Throws VersionFault
- * when the object does not fit a version that one of them wrote. Source: merge.Updater
+ * Adapts the field sets of a custom resource's managers to its current schema. Modifies `managed`. Throws
+ * VersionConversionError when the object does not fit a version that one of them wrote. Source: merge.Updater
  * reconcileManagedFieldsWithSchemaChanges.
  */
 export function reconcileManaged(
@@ -198,7 +198,7 @@ export function reconcileManaged(
 
 /**
  * Updates ownership: moves the fields that changed between `live` and `next` to the manager's entry. Modifies
- * `managed`; returns true when it has changed.
+ * `managed`.
  */
 export function trackUpdate(
   context: WriteContext,

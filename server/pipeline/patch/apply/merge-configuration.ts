@@ -28,7 +28,7 @@ function findAtomicPaths(type: MergeType | undefined, value: unknown, path: stri
   return map.atomic ? [path, ...below] : below;
 }
 
-/** Merges a configuration into an object. Throws Unfit. */
+/** Merges a configuration into an object. Throws ApplyConfigurationError. */
 export function mergeConfiguration(
   schema: KindSchema,
   object: ApiObject,

@@ -39,13 +39,13 @@ const keep = (lhs: unknown, rhs: unknown): MergeResult => ({ out: rhs !== undefi
 
 const isBlank = (v: PatchDocument | undefined): boolean => !v || Object.keys(v).length === 0;
 
-/** Items by name; `undefined` in `items` for a name that stands there more than once, which is merged with nothing. */
+/** List items by path element. A duplicate element maps to null, and is not merged. */
 interface IndexedItems {
   readonly names: readonly string[];
   readonly items: ReadonlyMap<string, unknown>;
 }
 
-/** Merges, and collects what is wrong on the way. */
+/** Merges values and collects errors. */
 class MergeWalker {
   readonly errors: TypeValidationError[] = [];
 

@@ -25,7 +25,7 @@ export function defaultManager(userAgent: string): string {
   return out;
 }
 
-/** Findings about the option `fieldManager` (or the field `path`). */
+/** Validation errors of the option `fieldManager` (or the field `path`). */
 export function validateFieldManager(name: string, path = "fieldManager"): FieldError[] {
   const out: FieldError[] = [];
   if (Buffer.byteLength(name) > FIELD_MANAGER_MAX_LENGTH) out.push(tooLong(path, FIELD_MANAGER_MAX_LENGTH));

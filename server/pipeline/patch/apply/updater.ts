@@ -1,7 +1,4 @@
-/**
- * Who owns what after a write: the core of updates and applies, without time, metadata rules or wire forms. Source:
- * structured-merge-diff merge/update.go.
- */
+/** Computes field ownership after an update or apply. Source: structured-merge-diff merge/update.go. */
 import { sameJson } from "../../../../api/kinds/go-fmt.js";
 import { type Comparison, compare, isSame } from "./compare.js";
 import {
@@ -21,7 +18,7 @@ import type { MergeType } from "./types.js";
 import { withErrorContext } from "./versions.js";
 import { removeItems, toFieldSet } from "./walks.js";
 
-/** Which fields of a write count: none below `reset`. */
+/** Excludes the fields at and below `reset` from ownership. */
 export interface FieldFilter {
   readonly reset?: FieldSet;
 }
@@ -38,8 +35,7 @@ export function filterComparison(c: Comparison, filter: FieldFilter): Comparison
 }
 
 /**
- * The comparison as another version of the kind sees it, without what does not count there; undefined when there is no
- * such version (any more), whose managers then vanish.
+ * Returns the filtered comparison in another API version. Undefined if that version is gone, which drops its managers.
  */
 type OtherVersion = (apiVersion: string) => Comparison | undefined;
 
@@ -58,8 +54,8 @@ export class FieldConflictsError extends Error {
 }
 
 /**
- * Takes from every manager but `self` what changed (a conflict unless forced) and what went away. Writes into
- * `managed`.
+ * Removes changed and deleted fields from all managers but `self`. A changed field is a conflict unless `force` is set.
+ * Modifies `managed`.
  */
 function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherVersion, force: boolean): void {
   const conflicts: Conflict[] = [];
@@ -88,10 +84,7 @@ function updateOwnership(managed: ManagedFields, self: string, changesIn: OtherV
   for (const [id, m] of managed) if (isEmpty(m.set)) managed.delete(id);
 }
 
-/**
- * Settles a finished write: what it changed is taken from the others. Returns what the writer now owns by it. Writes
- * into `managed`.
- */
+/** Takes the fields that an update changed from their managers, and returns them for the writer. Modifies `managed`. */
 export function updateOwnershipAfterWrite(
   managed: ManagedFields,
   changes: Comparison,
@@ -111,7 +104,8 @@ export function updateOwnershipAfterWrite(
 
 interface ApplyStep {
   /**
-   * Type without views: `live` must be an object as its struct shows it, `config` is what the client wrote. Both valid.
+   * The type without views. `live` must be in its Go struct's form, and `config` as the client sent it. Both must be
+   * valid.
    */
   readonly type: MergeType;
   readonly live: unknown;
@@ -123,13 +117,14 @@ interface ApplyStep {
   readonly filter: FieldFilter;
   readonly other: (apiVersion: string, live: unknown, next: unknown) => Comparison | undefined;
   readonly force: boolean;
-  /** Takes the place of the plain way where managers have written several versions with fields of their own. */
+  /** Replaces `prune` if managers have written several versions with different fields. */
   pruneAcross?(merged: unknown, managed: ManagedFields, last: Manager): unknown;
 }
 
 /**
  * Applies a configuration: merges it, removes fields that only its manager had applied before, and updates the owners
- * in `managed`. Returns the new object, or undefined when it equals the live one. Throws Conflicts and MergeError.
+ * in `managed`. Returns the new object, or undefined when it equals the live one. Throws FieldConflictsError and
+ * MergeError.
  */
 export function applyConfiguration(step: ApplyStep): unknown {
   const { type, live, config, managed, apiVersion, filter } = step;
@@ -170,7 +165,7 @@ function prune(
   now: FieldSet,
   lastSet: FieldSet | undefined,
 ): unknown {
-  // nothing was left out: every removal below would be taken back
+  // the configuration dropped no field, so there is nothing to prune
   if (!lastSet || isEmpty(lastSet) || isEmpty(difference(lastSet, now))) return merged;
   const last = ensureNamedFields(lastSet, type);
   let pruned = removeItems(type, merged, last);

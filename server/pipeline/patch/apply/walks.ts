@@ -61,15 +61,13 @@ function collectItems(list: ListType, items: readonly unknown[], path: string[],
   });
 }
 
-/** One finding of `validate`; `path` is already printed. */
+/** One error of `validate`; `path` is already printed. */
 export interface TypeValidationError {
   readonly path: string;
   readonly message: string;
 }
 
-/**
- * Findings as one text: a single finding unchanged, several as a list with a heading. Source: ValidationErrors.Error.
- */
+/** Formats errors: a single one unchanged, several as a list with a heading. Source: ValidationErrors.Error. */
 export function formatTypeErrors(errors: readonly TypeValidationError[]): string {
   const texts = errors.map((f) => (f.path ? `${f.path}: ${f.message}` : f.message));
   return texts.length === 1 ? texts[0] : ["errors:", ...texts.map((t) => `  ${t}`)].join("\n");
