@@ -77,7 +77,7 @@ interface ApiServerOptions {
   /** Calls the webhooks; default: this server does. */
   readonly webhookClient?: WebhookClient;
   /** Counts the calls of admission plugins; default: for /metrics. */
-  readonly admissionMetrics?: Pick<AdmissionMetrics, "begins" | "ended" | "webhook">;
+  readonly admissionMetrics?: Pick<AdmissionMetrics, "beginStep" | "endStep" | "webhook">;
   /**
    * The script of threads that serve long requests, so that other requests need not wait (server/replica); absent:
    * there are none.

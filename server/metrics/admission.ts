@@ -67,11 +67,11 @@ export class AdmissionMetrics {
   private readonly rejections = new LabelledValues(zero);
   private readonly failOpen = new LabelledValues(zero);
 
-  begins(step: AdmissionStep, operation: string): boolean {
+  beginStep(step: AdmissionStep, operation: string): boolean {
     return this.turnsOf(step, operation).passes++ % SAMPLE_INTERVAL === 0;
   }
 
-  ended(
+  endStep(
     step: AdmissionStep,
     operation: string,
     plugins: readonly AdmissionPlugin[],
@@ -116,7 +116,7 @@ export class AdmissionMetrics {
 
   /** Counts the result of a call to a webhook. */
   webhook(
-    { name, failsOpen: isOptional }: Pick<WebhookAccessor, "name" | "isOptional">,
+    { name, isOptional }: Pick<WebhookAccessor, "name" | "isOptional">,
     mutating: boolean,
     operation: string,
     outcome: WebhookOutcome,

@@ -66,7 +66,7 @@ export async function forward(
     response.destroy();
     return void reply.code(502).header("content-type", "text/plain; charset=utf-8").send(REDIRECTED);
   }
-  const origin = { host: transport.host, asked: raw.headers.host ?? "", prefix };
+  const origin = { host: transport.host, requestHost: raw.headers.host ?? "", prefix };
   sendProxyResponse(call, toProxyResponse(response, addsGzip, origin));
 }
 

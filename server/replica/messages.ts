@@ -98,7 +98,7 @@ export interface ReplicaOrigin {
   token(token: string, audiences: readonly string[]): TokenAuthResult | Promise<TokenAuthResult>;
   grant: TokenIssuer["grant"];
   /** Counts the end of an admission step, or a call of a webhook. */
-  admitted: AdmissionMetrics["ended"];
+  admitted: AdmissionMetrics["endStep"];
   asked: AdmissionMetrics["webhook"];
 }
 

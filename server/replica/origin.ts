@@ -82,7 +82,7 @@ export function createOrigin(
       if (!tokens) throw new Error("this cluster makes no tokens");
       return tokens.grant(...terms);
     },
-    admitted: (...what) => admission.ended(...what),
+    admitted: (...what) => admission.endStep(...what),
     asked: (...what) => admission.webhook(...what),
     stop() {
       for (const watcher of watchers.values()) watcher.stop();

@@ -31,11 +31,10 @@ export function createReplicaServer(
     tokens: tokens && { ...tokens, grant: (...terms) => channel.now("grant", ...terms) },
     webhookClient: { post: (...question) => channel.ask("post", ...question), close() {} },
     admissionMetrics: {
-      begins: () => true,
-      ended: (step, operation, plugins, refused, times) =>
+      beginStep: () => true,
+      endStep: (step, operation, plugins, refused, times) =>
         channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
-      webhook: ({ name, failsOpen: isOptional }, ...rest) =>
-        channel.tell("asked", { name, failsOpen: isOptional }, ...rest),
+      webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
     },
   });
   const { services, authenticator, aggregator } = server;

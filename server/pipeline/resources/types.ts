@@ -66,10 +66,10 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
     services: DecisionServices,
   ): FieldError[];
   /**
-   * Further writes in the same commit, before the object's own. `object` is absent on deletions. Not called for dry
+   * Further writes in the same commit, before the object's own. `next` is absent on deletions. Not called for dry
    * runs and unchanged objects.
    */
-  writeRelated?(old: T | undefined, now: T | undefined, services: DecisionServices): void;
+  writeRelated?(old: T | undefined, next: T | undefined, services: DecisionServices): void;
   /**
    * Replaces the generic deletion: returns the object to store instead (the current object to leave it unchanged), or
    * undefined for the generic deletion. `options`: as admission plugins get them.

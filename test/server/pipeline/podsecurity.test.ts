@@ -181,7 +181,7 @@ describe("Pod Security: namespace labels", () => {
     expect(warnings()).toEqual([
       "new PodSecurity enforce level only checked against the first 3000 of 3002 existing pods",
     ]);
-    const patience = { until: performance.now(), over: () => new Error() };
+    const patience = { until: performance.now(), timeoutError: () => new Error() };
     expect(warnings({ deadline: patience })).toEqual([
       "new PodSecurity enforce level only checked against the first 1 of 3002 existing pods",
     ]);

@@ -81,7 +81,7 @@ class PolicyDispatch {
     const { paramKind } = definition.spec;
     const found = this.#catchConfigError(policy, undefined, () => {
       const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
-      return matchedKind && { form: matchedKind, params: paramKind && resolveParamKind(paramKind, this.services) };
+      return matchedKind && { matchedKind, params: paramKind && resolveParamKind(paramKind, this.services) };
     });
     if (!found) return [];
     return bindings.flatMap((binding) => {
@@ -90,7 +90,7 @@ class PolicyDispatch {
           ? collectParams(found.params, binding.paramRef, this.request.subject.namespace, this.services)
           : [],
       );
-      return (params ?? []).map((param) => ({ policy, binding, form: found.form, param }));
+      return (params ?? []).map((param) => ({ policy, binding, matchedKind: found.matchedKind, param }));
     });
   }
 

@@ -29,7 +29,7 @@ export class WebhookAccessor extends WebhookSelectors {
   }
 
   /** Whether the request continues if the call fails. */
-  get failsOpen(): boolean {
+  get isOptional(): boolean {
     return this.webhook.failurePolicy === "Ignore";
   }
 

@@ -11,7 +11,7 @@ import type { WebhookRequest } from "./matching.js";
  * decides.
  */
 export function matchesConditions(
-  { conditions, failsOpen: isOptional }: WebhookAccessor,
+  { conditions, isOptional }: WebhookAccessor,
   request: WebhookRequest,
   ctx: RequestContext,
   services: DecisionServices,

@@ -99,7 +99,7 @@ class WebhookDispatch {
       if (error instanceof PendingDecision) throw error;
       annotateMutation(false);
       if (!(error instanceof WebhookCallError)) throw error;
-      if (!hook.failsOpen && error.warning === undefined) throw failedCallError(hook, error.message);
+      if (!hook.isOptional && error.warning === undefined) throw failedCallError(hook, error.message);
       if (error.warning !== undefined) ctx.warn(error.warning);
       addAuditAnnotation(ctx, `failed-open.${MUTATION}${keySuffix}`, hook.name);
     }

@@ -63,7 +63,7 @@ function outcomeToError(
   ctx: RequestContext,
 ): ApiError | undefined {
   if ("failure" in outcome) {
-    if (outcome.warning === undefined && !hook.failsOpen) return failedCallError(hook, outcome.failure);
+    if (outcome.warning === undefined && !hook.isOptional) return failedCallError(hook, outcome.failure);
     if (outcome.warning !== undefined) ctx.warn(outcome.warning);
     addAuditAnnotation(ctx, `failed-open.${PREFIX}${annotationKeySuffix(0, index)}`, hook.name);
     return undefined;
