@@ -19,7 +19,7 @@ export const deploymentController: Controller = {
     const enqueue = (d: Deployment): void => queue.add(keyOf(d));
 
     const remove = [
-      deployments.handle({ canWait: true, add: enqueue, update: enqueue }),
+      deployments.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
       sets.handle({
         canWait: true,
         ...enqueueOwnersHandler({

@@ -47,7 +47,7 @@ export const statefulSetController: Controller = {
           ctx.journal.about({ kind: "StatefulSet", namespace, name: parent }),
         );
       }),
-      sets.handle({ canWait: true, add: enqueue, update: enqueue }),
+      sets.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
       pods.handle(
         enqueueOwnersHandler({
           owners: sets,
