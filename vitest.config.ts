@@ -62,7 +62,7 @@ export const SYSTEM_TESTS = [
   "test/server/replica/threads.test.ts",
   "test/testing/load/play.test.ts",
   // the benchmark, crash loops, fuzzers, exhaustive grids and other long scenarios
-  "test/api/kinds/odd.test.ts",
+  "test/api/kinds/fuzz.test.ts",
   "test/cluster/copies/snapshots/failures.test.ts",
   "test/cluster/escape/attempts.test.ts",
   "test/cluster/limits.test.ts",

@@ -2,18 +2,18 @@
 import type { Readable, Writable } from "node:stream";
 import type { CapabilityChanges } from "./files/capabilities.js";
 import type { ByteSink } from "./kernel/descriptor.js";
+import type { Connected } from "./kernel/network.js";
 import type { Signal } from "./kernel/signals.js";
-import type { Connected } from "./kernel/wires.js";
 import type { Datagrams, Program } from "./program.js";
 
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
-export type { Signal } from "./kernel/signals.js";
 export type {
   Connected,
   NetworkAddress as Place,
   ServiceRoute as Route,
   TransportProtocol as Protocol,
-} from "./kernel/wires.js";
+} from "./kernel/network.js";
+export type { Signal } from "./kernel/signals.js";
 export type { Datagrams } from "./program.js";
 
 /** A file in a ConfigMap, Secret, downward API or projected volume. */
@@ -27,7 +27,7 @@ export interface VolumeFile {
 }
 
 /** A file that a new disk starts with, or a folder if `content` is absent. Folders precede their contents. */
-export interface FirstFile {
+export interface InitialFile {
   readonly path: string;
   readonly mode: number;
   readonly content?: string | Uint8Array;
@@ -50,7 +50,7 @@ export interface FolderSource {
    * Set if the folder is part of a larger disk: returns that disk's initial files. The folder then keeps the mode that
    * it was created with.
    */
-  first?(): readonly FirstFile[];
+  first?(): readonly InitialFile[];
 }
 
 /**
@@ -211,11 +211,11 @@ export interface RunningContainer {
   /** Its programs have created or written files outside its volumes. */
   readonly hasWritten?: boolean;
   /** Resolves once all its processes are blocked or have exited. */
-  rest(): Promise<void>;
+  whenIdle(): Promise<void>;
   /**
    * Whether the main process handles the signal, as PID 1 ignores all others. TERM stands for the image's STOPSIGNAL.
    */
-  minds(signal: Signal): boolean;
+  handlesSignal(signal: Signal): boolean;
   signal(signal: Signal): void;
   kill(): void;
   /**
@@ -229,7 +229,7 @@ export interface RunningContainer {
    */
   attach(streams: ProcessStreams): Execution;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
-  heard(): void;
+  markLogRead(): void;
   /** The first bytes of a file; undefined when it cannot be read. */
   read(path: string, length: number): Uint8Array | undefined;
   /** How many bytes it has written outside its volumes. */
@@ -252,7 +252,7 @@ export interface WriteRestriction {
 }
 
 /** The container settings that affect how its command is classified. */
-export interface Where {
+export interface CommandContext {
   /** The mount paths of the volumes, where they are known. */
   readonly places?: readonly { readonly mountPath: string }[] | undefined;
   /** Set if the container has limited write access, which can make its server fail. */
@@ -264,7 +264,7 @@ export interface Containers {
     image: string,
     command: readonly string[] | undefined,
     args: readonly string[] | undefined,
-    where?: Where,
+    where?: CommandContext,
   ): ProgramActivity;
   /** Whether the user has registered a program for the image. */
   isOwn(image: string): boolean;

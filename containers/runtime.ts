@@ -9,16 +9,16 @@ import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
+import { VirtualNetwork, type WiresOptions } from "./kernel/network.js";
 import { PidNamespaces } from "./kernel/pids.js";
 import { ProgramTurns } from "./kernel/turns.js";
-import { Wires, type WiresOptions } from "./kernel/wires.js";
 import { ownImages } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { limitBusyTime } from "./runtime/busy-limit.js";
-import { mayWrite } from "./runtime/rights.js";
 import { kindAt } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
+import { mayWrite } from "./runtime/write-access.js";
 
 export interface ContainersOptions extends WiresOptions {
   readonly time: Time;
@@ -66,7 +66,7 @@ export function createContainers({
   memory = Number.POSITIVE_INFINITY,
   ...network
 }: ContainersOptions): Containers {
-  const podNetwork = new Wires(network);
+  const podNetwork = new VirtualNetwork(network);
   const shared = {
     time,
     turns: new ProgramTurns(),

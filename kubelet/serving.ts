@@ -59,7 +59,7 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
     async logs({ namespace, pod, uid, container }: ContainerKey, options: PodLogOptions): Promise<LogChunks> {
       // Start a deferred program now, so that the log has its startup output.
       const awake = options.previous ? undefined : await inside.container(uid, container).catch(() => undefined);
-      awake?.heard();
+      awake?.markLogRead();
       const found = podOf(namespace, pod);
       const { restartCount = 0, state } = (found && statusesOf(found).find(({ name }) => name === container)) ?? {};
       const isBefore = options.previous && !state?.waiting;

@@ -1,6 +1,6 @@
 /** Builds a container's mount table from its configuration. */
 import { posix } from "node:path";
-import type { FirstFile, FolderSource, Mount, VolumeSource } from "../container.js";
+import type { FolderSource, InitialFile, Mount, VolumeSource } from "../container.js";
 import { MountError, SystemError } from "../errors.js";
 import type { Disks } from "./disk.js";
 import type { ProcessUser } from "./files.js";
@@ -119,7 +119,7 @@ export function folderVolume(
 }
 
 /** Writes a disk's initial files, keeping existing ones. */
-function writeInitialFiles(disk: ContainerVolume, files: readonly FirstFile[]): void {
+function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[]): void {
   const tree = new FileTree(disk);
   for (const { path, mode, content } of files) {
     if (tree.walk(ROOT, "/", `/${path}`, false).place) continue;

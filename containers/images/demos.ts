@@ -6,7 +6,7 @@ import { debianSystem } from "./debian.js";
 import { readFlags } from "./go/flags.js";
 import { createTextResponse } from "./go/web.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { logTime } from "./nginx/texts.js";
+import { logTime } from "./nginx/messages.js";
 import { BUILD_TOOLS } from "./packages.js";
 import { installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";

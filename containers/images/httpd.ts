@@ -8,7 +8,7 @@ import { alpineSystem } from "./alpine.js";
 import { debianSystem } from "./debian.js";
 import { HttpdConfigError, ignoredDirectives, type Listener, listenersOf } from "./httpd/config.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { accessLine } from "./nginx/texts.js";
+import { accessLine } from "./nginx/messages.js";
 import { waitForSignals } from "./signals.js";
 import { installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";

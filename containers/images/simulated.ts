@@ -1,8 +1,8 @@
 import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import { NULL } from "../kernel/descriptor.js";
+import { markPlaceholder } from "../kernel/network.js";
 import { skipSupervised, UNSIMULATED_CODE, unsimulated } from "../kernel/unsimulated.js";
-import { markPlaceholder } from "../kernel/wires.js";
 import type { NetworkStack, Process, Program } from "../program.js";
 import { finish } from "./write.js";
 

@@ -1,7 +1,7 @@
 /** UDP between the cluster's pods. */
 import { SystemError } from "../errors.js";
 import type { Datagrams } from "../program.js";
-import { isOwn, type NetworkAddress, type WiresOptions } from "./wires.js";
+import { isOwn, type NetworkAddress, type WiresOptions } from "./network.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 

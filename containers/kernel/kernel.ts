@@ -256,7 +256,7 @@ export class Kernel implements ContainerMachine {
   }
 
   /** Whether the signal has an effect on the container's main process: it has a handler, or is not process 1. */
-  minds(signal: Signal): boolean {
+  handlesSignal(signal: Signal): boolean {
     return this.first !== 1 || this.tasks.get(1)?.handlesSignal(signal) === true;
   }
 
@@ -272,7 +272,7 @@ export class Kernel implements ContainerMachine {
   }
 
   /** Resolves once every process is blocked or has exited. */
-  rest(): Promise<void> {
+  whenIdle(): Promise<void> {
     return new Promise((resolve) => {
       this.idleWaiters.push(resolve);
       this.checkIdle();

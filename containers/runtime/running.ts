@@ -60,12 +60,12 @@ export class KernelContainer implements RunningContainer {
     return this.parts.hasWritten();
   }
 
-  rest(): Promise<void> {
-    return this.parts.kernel.rest();
+  whenIdle(): Promise<void> {
+    return this.parts.kernel.whenIdle();
   }
 
-  minds(signal: Signal): boolean {
-    return this.parts.kernel.minds(this.parts.main.translate(signal));
+  handlesSignal(signal: Signal): boolean {
+    return this.parts.kernel.handlesSignal(this.parts.main.translate(signal));
   }
 
   signal(signal: Signal): void {
@@ -109,7 +109,7 @@ export class KernelContainer implements RunningContainer {
     });
     // a client that closes its stdin is detached once the programs are idle, except with `stdinOnce`, where it keeps
     // receiving output
-    const over = (): void => void (isOnce || kernel.rest().then(detach));
+    const over = (): void => void (isOnce || kernel.whenIdle().then(detach));
     const leave = [
       stdin && input?.attach(stdin, over),
       stdout && parts.stdout.attach(stdout),
@@ -125,7 +125,7 @@ export class KernelContainer implements RunningContainer {
     };
   }
 
-  heard(): void {
+  markLogRead(): void {
     this.parts.stdout.markLogRead();
     this.parts.stderr.markLogRead();
   }

@@ -82,7 +82,7 @@ export function startContainer(
   quota.attach(storage.quota);
   void main.exited.then(() => quota.detach());
   setForeground(wiring, main.pid);
-  void kernel.rest().then(() => clock.catchUp());
+  void kernel.whenIdle().then(() => clock.catchUp());
   return new KernelContainer({
     kernel,
     main,

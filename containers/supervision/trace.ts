@@ -4,8 +4,8 @@
  */
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
+import { type Connected, isOwn } from "../kernel/network.js";
 import { isRefusal } from "../kernel/unsimulated.js";
-import { type Connected, isOwn } from "../kernel/wires.js";
 import type { Process } from "../program.js";
 import { isInternetHost } from "./knowledge.js";
 import type { Gap, Supervisor } from "./supervisor.js";

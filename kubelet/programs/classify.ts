@@ -1,6 +1,6 @@
 import { posix } from "node:path";
 import type { PodSpec } from "../../api/kinds/schema/api/core.v1.js";
-import type { Containers, ProgramActivity, Where } from "../../containers/container.js";
+import type { CommandContext, Containers, ProgramActivity } from "../../containers/container.js";
 import { isQuiet, succeedsWithin } from "../command.js";
 import { resolveImage } from "../identity.js";
 import { hasDefaultConfig } from "../ports.js";
@@ -42,7 +42,7 @@ export const runsToCompletion = ({ prediction, spec }: ContainerRuntime, policy:
 function restrictionOf(
   pod: Pick<PodSpec, "securityContext" | "volumes">,
   { securityContext, volumeMounts = [] }: ContainerSpec,
-): Where["restriction"] {
+): CommandContext["restriction"] {
   const uid = securityContext?.runAsUser ?? pod.securityContext?.runAsUser;
   const isRootReadOnly = securityContext?.readOnlyRootFilesystem === true;
   if (!uid && !isRootReadOnly) return undefined;

@@ -16,7 +16,7 @@ export function createLazyStarter(onChange: (runtime: PodRuntime) => void) {
     const container = program?.ensureStarted();
     if (!program || !container) return undefined;
     const finishStart = async (): Promise<void> => {
-      await waitAtMost(container.rest());
+      await waitAtMost(container.whenIdle());
       starting.delete(program);
       onChange(runtime);
     };

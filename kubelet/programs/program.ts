@@ -182,7 +182,7 @@ export class ContainerProgram {
       throw error;
     }
     this.log = log;
-    void this.container.rest().then(() => log.endStartup());
+    void this.container.whenIdle().then(() => log.endStartup());
     const { container } = this;
     void container.exited.then((code) => {
       if (this.hasExited || this.container !== container) return;
@@ -204,7 +204,7 @@ export class ContainerProgram {
   }
 
   async whenIdle(): Promise<void> {
-    await this.container?.rest();
+    await this.container?.whenIdle();
   }
 
   async whenExited(): Promise<void> {
@@ -213,7 +213,7 @@ export class ContainerProgram {
 
   /** Whether its program has no handler for SIGTERM, and so ignores it. */
   get ignoresSigterm(): boolean {
-    return this.isRunning && this.container?.minds("TERM") === false;
+    return this.isRunning && this.container?.handlesSignal("TERM") === false;
   }
 
   /** Sends SIGTERM. Resolves when the program has ended, or at once where it ignores the signal. */

@@ -297,7 +297,7 @@ export function createRunner(options: RunnerOptions): Runner {
       const skipped = program.onSkipped(PROBES[type]);
       const isFirst =
         !c.probes || Object.values(c.probes).every(({ successes, failures }) => successes + failures === 0);
-      const ready = isFirst ? waitAtMost(container.rest(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
+      const ready = isFirst ? waitAtMost(container.whenIdle(), FIRST_PROBE_WAIT_MS) : Promise.resolve();
       const answered = ready
         .then(() => runProbe({ container, containers, spec, ip: runtime.ip ?? "", clock, skipped }, probe))
         .then((answer) => {

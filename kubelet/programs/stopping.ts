@@ -31,7 +31,7 @@ function hasHook({ program, spec }: ContainerRuntime): boolean {
 /** Starts a deferred program. Resolves when it has written its first output and handles signals. */
 export function startDeferred({ program }: ContainerRuntime): Promise<void> | undefined {
   try {
-    return program?.isDeferred ? program.ensureStarted()?.rest() : undefined;
+    return program?.isDeferred ? program.ensureStarted()?.whenIdle() : undefined;
   } catch {
     // the container ends without a log
     return undefined;

@@ -7,8 +7,8 @@ import { FileTree, type TreeMount } from "../../containers/files/tree.js";
 import { FileTreeView } from "../../containers/files/view.js";
 import { type Descriptor, reading, writing } from "../../containers/kernel/descriptor.js";
 import { Kernel } from "../../containers/kernel/kernel.js";
+import { VirtualNetwork, type WiresOptions } from "../../containers/kernel/network.js";
 import { ProgramTurns } from "../../containers/kernel/turns.js";
-import { Wires, type WiresOptions } from "../../containers/kernel/wires.js";
 import type { Child, Program } from "../../containers/program.js";
 import { COMMANDS } from "../../containers/shell/commands.js";
 
@@ -86,7 +86,7 @@ export function boot({
   });
   const volume = memoryVolume({ layer: merged(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
   const tree = new FileTree(volume, mounts);
-  const wires = new Wires(route ? { route } : {});
+  const wires = new VirtualNetwork(route ? { route } : {});
   let working = 0;
   const kernel = new Kernel({
     hostname: "web-0",

@@ -94,7 +94,7 @@ export async function typed(
   const [stdin, stdout] = [new PassThrough(), new PassThrough()];
   const running = container.exec(command, { stdin, stdout }, { columns: 120, rows: 40 });
   for (const line of lines) {
-    await container.rest();
+    await container.whenIdle();
     stdin.write(`${line}\r`);
   }
   await running.exited;

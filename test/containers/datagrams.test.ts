@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type NetworkAddress, Wires, type WiresOptions } from "../../containers/kernel/wires.js";
+import { type NetworkAddress, VirtualNetwork, type WiresOptions } from "../../containers/kernel/network.js";
 import { cluster, execute } from "./containers.js";
 
 const AGNHOST = "registry.k8s.io/e2e-test-images/agnhost:2.57";
@@ -38,13 +38,13 @@ describe("UDP between pods", () => {
   ])("%s", async (_name, image, script, code, out) => {
     const { start, clock } = cluster();
     const server = start({ image: AGNHOST, args: ["netexec"], hostname: "web", address: SERVER });
-    await server.container.rest();
+    await server.container.whenIdle();
     const { container } = start({
       image: image === "busybox" ? "docker.io/library/busybox:1.36" : image,
       command: ["sleep", "100000"],
     });
     const result = execute(container, ["sh", "-c", script]);
-    await container.rest();
+    await container.whenIdle();
     clock.advance(1000);
     expect(await result).toMatchObject({ code, out });
   });
@@ -56,7 +56,7 @@ describe("UDP between pods", () => {
       args: ["serve-hostname", "--http=false", "--tcp", "--udp"],
       hostname: "web",
       address: SERVER,
-    }).container.rest();
+    }).container.whenIdle();
     const { container } = start({ image: NETSHOOT, command: ["sleep", "100000"] });
     for (const flag of ["-t", "-u"]) {
       const result = execute(container, [
@@ -64,7 +64,7 @@ describe("UDP between pods", () => {
         "-c",
         `echo hostName | nc -v ${flag} -w 2 ${SERVER} 9376 2>/dev/null | head -c 3`,
       ]);
-      await container.rest();
+      await container.whenIdle();
       clock.advance(2000);
       expect(await result).toMatchObject({ out: "web" });
     }
@@ -77,7 +77,7 @@ describe("UDP between pods", () => {
       args: ["porter"],
       env: { SERVE_UDP_PORT_81: "foo", SERVE_PORT_80: "bar" },
       address: SERVER,
-    }).container.rest();
+    }).container.whenIdle();
     const { container } = start({ image: AGNHOST, args: ["pause"] });
     const connect = (port: number) =>
       execute(container, ["/agnhost", "connect", "--protocol=udp", "--timeout=3s", `${SERVER}:${port}`]);
@@ -88,10 +88,10 @@ describe("UDP between pods", () => {
   it("nc -u -l replies to the first sender", async () => {
     const { start, clock } = cluster();
     const { container, out } = start({ command: ["sh", "-c", "echo welcome | nc -u -l -p 5000"] });
-    await container.rest();
+    await container.whenIdle();
     const client = start({ command: ["sleep", "100000"], address: SERVER });
     const result = execute(client.container, ["sh", "-c", "echo hello | nc -u -w 1 10.244.1.2 5000"]);
-    await client.container.rest();
+    await client.container.whenIdle();
     clock.advance(1000);
     expect([(await result).out, out.text]).toEqual(["welcome\n", "hello\n"]);
   });
@@ -105,7 +105,7 @@ describe("UDP and services", () => {
     let turn = 0;
     const route: WiresOptions["route"] = ({ address }) =>
       address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
-    const wires = new Wires({ route, ...options });
+    const wires = new VirtualNetwork({ route, ...options });
     const at = (address: string) => wires.at(address, async () => undefined);
     const heard: string[] = [];
     for (const { address, port } of ENDS) {

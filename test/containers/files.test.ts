@@ -84,9 +84,9 @@ describe("container file system", () => {
       },
     });
     const done = box.run(["first"]);
-    await box.kernel.rest();
+    await box.kernel.whenIdle();
     box.clock.advance(1000);
-    await box.kernel.rest();
+    await box.kernel.whenIdle();
     box.clock.advance(4000);
     expect((await done).code).toBe(0);
     expect(text(box.files.read("/tmp/log"))).toBe("late\n");

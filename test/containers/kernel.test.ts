@@ -27,7 +27,7 @@ describe("container kernel", () => {
     const { start, clock, kernel, isAtWork } = boot({ programs: { sleeper } });
     const child = start(["sleeper"], NULL, NULL, NULL);
     expect(isAtWork()).toBe(true);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(isAtWork()).toBe(false);
     clock.advance(5000);
     expect(await child.exited).toBe(0);
@@ -62,7 +62,7 @@ describe("container kernel", () => {
       },
     });
     const [first, other] = [start(["server"], NULL, NULL, NULL), start(["idle"], NULL, NULL, NULL)];
-    await kernel.rest();
+    await kernel.whenIdle();
     first.signal("INT");
     expect(kernel.processes()).toHaveLength(2);
     first.signal("TERM");

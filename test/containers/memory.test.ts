@@ -50,7 +50,7 @@ describe("a program that buffers without bound", () => {
   it("is the victim when a smaller container needs the last of the shared memory", async () => {
     const { start } = cluster(undefined, { memory: 4 * MIB });
     const large = start({ command: ["sh", "-c", "(head -c 3500000 /dev/zero; sleep 1000) | tail"] }).container;
-    await large.rest();
+    await large.whenIdle();
     const small = start({ command: ["sh", "-c", "head -c 1000000 /dev/zero | tail > /dev/null"] }).container;
     expect([await small.exited, await large.exited]).toEqual([0, 137]);
   });

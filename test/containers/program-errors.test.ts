@@ -22,7 +22,7 @@ async function startIdle() {
   const container = boot({ programs: { idle } });
   const stderr = collector();
   const { exited } = container.start(["idle"], NULL, NULL, stderr);
-  await container.kernel.rest();
+  await container.kernel.whenIdle();
   return { ...container, own, exited, stderr };
 }
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import type { FirstFile, FolderSource, Mount } from "../../containers/container.js";
+import type { FolderSource, InitialFile, Mount } from "../../containers/container.js";
 import { cluster, execute } from "./containers.js";
 
 let state: string;
@@ -14,7 +14,7 @@ afterEach(() => rmSync(state, { recursive: true, force: true }));
 /** Containers of one node, which all have the same folder of its disk at /data. */
 function node() {
   const { start } = cluster(state);
-  const first = (): readonly FirstFile[] => [
+  const first = (): readonly InitialFile[] => [
     ...["bin", "srv", "proc", "proc/1", "proc/221"].map((folder) => ({ path: folder, mode: 0o755 })),
     { path: "proc/1/comm", mode: 0o444, content: "systemd\n" },
     { path: "proc/221/comm", mode: 0o444, content: "kubelet\n" },

@@ -128,14 +128,14 @@ describe("container runtime", () => {
     const start = () => cluster().start({ image: `docker.io/library/${image}`, command, mounts });
     if (isMissing) return expect(start).toThrow("No such file or directory");
     const { container, out } = start();
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe(`mockube simulates this container: ${command.join(" ")}\n`);
   });
   it("runs a placeholder for an unknown image until it is stopped", async () => {
     const { container, out } = cluster().start({ image: "example.com/shop:2", args: ["--port", "80"] });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("mockube simulates this container: shop --port 80\n");
-    expect([container.minds("TERM"), container.minds("INT")]).toEqual([true, false]);
+    expect([container.handlesSignal("TERM"), container.handlesSignal("INT")]).toEqual([true, false]);
     container.signal("TERM");
     expect(await container.exited).toBe(0);
   });
@@ -143,7 +143,7 @@ describe("container runtime", () => {
     const { container, out } = cluster().start({ image: "example.com/tools:1", stdin: true, tty: true });
     const stdin = new PassThrough();
     container.attach({ stdin });
-    await container.rest();
+    await container.whenIdle();
     stdin.write("exit 3\r");
     expect(await container.exited).toBe(3);
     expect(out.text).toMatch(/^mockube simulates this container: tools\r\n.*exit 3/s);
@@ -153,7 +153,7 @@ describe("container runtime", () => {
       image: "docker.io/library/debian:12",
       command: ["sh", "-c", "echo one; perl app.pl"],
     });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("one\nmockube simulates this container: sh -c echo one; perl app.pl\n");
     expect(await execute(container, ["ls", "-d", "/proc/1"])).toMatchObject({ code: 0 });
   });
@@ -179,7 +179,7 @@ describe("container runtime", () => {
     container.attach({ stdin });
     stdin.write("one");
     await new Promise(setImmediate);
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("one");
     stdin.end("two");
     clock.advance(10_000);
@@ -192,7 +192,7 @@ describe("container runtime", () => {
     onTestFinished(() => now.mockRestore());
     const { start } = cluster();
     const { container, error } = start({ image: "docker.io/library/nginx:1.27", startedAt: START - 3_600_000 });
-    await container.rest();
+    await container.whenIdle();
     expect(error.text).toContain('2026/01/02 02:04:05 [notice] 1#1: using the "epoll" event method\n');
     container.signal("TERM");
     await container.exited;
@@ -233,7 +233,7 @@ describe("scripts in volumes", () => {
     ],
   ])("%s", async (_name, text, command, log) => {
     const { container, out, error } = cluster().start({ image, command, mounts: script(text) });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text + error.text).toContain(log);
     container.kill();
   });

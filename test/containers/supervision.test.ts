@@ -50,7 +50,7 @@ function launch(image: string, command: string[], config: Partial<Omit<Container
     let result: number | "running" = "running";
     void exited.then((code) => (result = code));
     for (let second = 0; second < 10 && result === "running"; second++) {
-      await started.container.rest();
+      await started.container.whenIdle();
       world.clock.advance(1000);
     }
     return result;
@@ -146,7 +146,7 @@ describe("a command whose result is unknown", () => {
 
   it("stops a placeholder with SIGTERM, whatever its image's stop signal is", async () => {
     const { container } = launch(NGINX, sh("openssl s_server"));
-    await container.rest();
+    await container.whenIdle();
     container.signal("TERM");
     expect(await container.exited).toBe(0);
   });
@@ -160,14 +160,14 @@ describe("a command whose result is unknown", () => {
   it("passes as a probe that times out", async () => {
     const { container } = launch(UNKNOWN, ["sleep", "1000"]);
     const probes = ["tool; sleep 9", "sleep 9"].map((script) => container.exec(sh(script), {}, undefined, () => {}));
-    await container.rest();
+    await container.whenIdle();
     for (const probe of probes) probe.kill();
     expect(await Promise.all(probes.map(({ exited }) => exited))).toEqual([0, 137]);
   });
 
   it("passes as a probe whose statement the server refuses, but fails under kubectl exec", async () => {
     const { container } = launch(REDIS, ["redis-server"]);
-    await container.rest();
+    await container.whenIdle();
     const command = sh("redis-cli MEMORY DOCTOR | grep Sam");
     expect(await container.exec(command, {}, undefined, () => {}).exited).toBe(0);
     expect((await execute(container, command)).code).toBe(1);
@@ -176,13 +176,13 @@ describe("a command whose result is unknown", () => {
   it("keeps what ran before, and takes neither branch of a condition", async () => {
     const script = "touch /tmp/before; if tool; then touch /tmp/then; else touch /tmp/else; fi";
     const { container } = launch(UNKNOWN, sh(script));
-    await container.rest();
+    await container.whenIdle();
     expect((await execute(container, ["ls", "/tmp"])).out).toBe("before\n");
   });
 
   it("still starts a built-in server after a skipped step", async () => {
     const { container, get } = launch(NGINX, sh("openssl version && exec nginx -g 'daemon off;'"));
-    await container.rest();
+    await container.whenIdle();
     expect((await get("/")).body).toContain("Welcome to nginx");
   });
 

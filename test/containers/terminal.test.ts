@@ -22,7 +22,7 @@ async function converse(
   });
   const rest = async (): Promise<void> => {
     await new Promise(setImmediate);
-    await inside.rest();
+    await inside.whenIdle();
   };
   await rest();
   for (const key of keys) {
@@ -109,8 +109,8 @@ describe("attach: a placeholder process", () => {
     inside.attach({ stdin: Readable.from(["print(1)"]) });
     expect(await inside.exited).toBe(0);
     const alone = container({ ...python, stdin: false });
-    await alone.rest();
-    expect(alone.minds("TERM")).toBe(true);
+    await alone.whenIdle();
+    expect(alone.handlesSignal("TERM")).toBe(true);
   });
 });
 
@@ -122,7 +122,7 @@ describe("attach: the main process", () => {
 
   it("replays earlier output only to the first client", async () => {
     const inside = container(cat);
-    await inside.rest();
+    await inside.whenIdle();
     const attach = (streams: ProcessStreams): Execution => inside.attach(streams);
     expect(await converse(inside, attach, ["one\n"])).toEqual(["ready\n> one\n", undefined]);
     expect(await converse(inside, attach, ["two\n"])).toEqual(["two\n", undefined]);
@@ -130,8 +130,8 @@ describe("attach: the main process", () => {
 
   it("replays only the unfinished line if the log was read", async () => {
     const inside = container(cat);
-    await inside.rest();
-    inside.heard();
+    await inside.whenIdle();
+    inside.markLogRead();
     expect(await converse(inside, (streams) => inside.attach(streams), [])).toEqual(["> ", undefined]);
   });
 
@@ -149,6 +149,6 @@ describe("attach: the main process", () => {
     const { exited } = inside.attach({ stdin, stdout });
     stdin.end("typed");
     expect([await exited, String(readBuffered(stdout))]).toEqual([0, seen]);
-    expect(await Promise.race([inside.exited.then(() => true), inside.rest().then(() => false)])).toBe(isOver);
+    expect(await Promise.race([inside.exited.then(() => true), inside.whenIdle().then(() => false)])).toBe(isOver);
   });
 });

@@ -12,7 +12,7 @@ const mounted = (path: string, name: string, content: string): Mount[] => [
 async function run(image: string, line: string) {
   const isServer = /^(?:redis|mongo)/.test(image);
   const { container } = cluster().start({ image: named(image), ...(isServer ? {} : { command: ["sleep", "1000"] }) });
-  await container.rest();
+  await container.whenIdle();
   const { code, out, error } = await execute(container, ["sh", "-c", line]);
   container.kill();
   return { code, text: out + error };
@@ -70,7 +70,7 @@ describe("under kubectl exec", () => {
 
   it("nginx has the process title of the real one", async () => {
     const { container } = cluster().start({ image: named("nginx:alpine") });
-    await container.rest();
+    await container.whenIdle();
     const { out } = await execute(container, [
       "sh",
       "-c",
@@ -130,7 +130,7 @@ describe("a container's command", () => {
       command: ["bash", "-c", "nvidia-smi -L; true"],
       gpus,
     });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("GPU 0: Tesla T4 (UUID: GPU-1)\n");
   });
 
@@ -140,7 +140,7 @@ describe("a container's command", () => {
     ["mongo:7", ["--bind_ip_all", "--auth"], [], "--auth"],
   ])("%s names the settings that it ignores", async (image, args, mounts, names) => {
     const { container, error } = cluster().start({ image: named(image), args, mounts });
-    await container.rest();
+    await container.whenIdle();
     expect(error.text).toContain(`${NOT_SIMULATED}, and ignored: ${names}\n`);
     container.kill();
   });

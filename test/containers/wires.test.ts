@@ -1,7 +1,7 @@
 import type { Duplex } from "node:stream";
 import { text } from "node:stream/consumers";
 import { describe, expect, it } from "vitest";
-import { type NetworkAddress, type SocketPeer, Wires } from "../../containers/kernel/wires.js";
+import { type NetworkAddress, type SocketPeer, VirtualNetwork } from "../../containers/kernel/network.js";
 import { cluster, execute } from "./containers.js";
 
 const SIMULATED = { image: "example.com/shop:2", address: "10.244.1.3" };
@@ -22,15 +22,15 @@ describe("a placeholder container's ports", () => {
     ["are not open on other pods", "nc -z 10.244.1.2 80", 1, ""],
   ])("%s", async (_name, script, code, out) => {
     const { start } = cluster();
-    await start(SIMULATED).container.rest();
+    await start(SIMULATED).container.whenIdle();
     const { container } = start({ image: "docker.io/nicolaka/netshoot:latest", command: ["sleep", "100000"] });
     expect(await execute(container, ["sh", "-c", script])).toMatchObject({ code, out });
   });
   it("do not shadow ports of the pod's other containers", async () => {
     const { start } = cluster();
-    await start(SIMULATED).container.rest();
+    await start(SIMULATED).container.whenIdle();
     const { container } = start({ image: "docker.io/library/nginx:1.27", address: SIMULATED.address });
-    await container.rest();
+    await container.whenIdle();
     const ask = async (port: number): Promise<string> =>
       (await execute(container, ["curl", "-s", `localhost:${port}`])).out;
     expect([await ask(80), await ask(81)]).toEqual([expect.stringContaining("Welcome to nginx!"), TEXT]);
@@ -38,8 +38,8 @@ describe("a placeholder container's ports", () => {
   it("are limited to the declared ones on a shared address", async () => {
     const { start, containers } = cluster();
     const { container } = start({ ...SIMULATED, ports: [9100] });
-    await container.rest();
-    await start({ ...SIMULATED, ports: [9200, 9100] }).container.rest();
+    await container.whenIdle();
+    await start({ ...SIMULATED, ports: [9200, 9100] }).container.whenIdle();
     await containers.connect(SIMULATED.address, 9100);
     await expect(containers.connect(SIMULATED.address, 9200)).rejects.toThrow("Connection refused");
     container.signal("TERM");
@@ -52,7 +52,7 @@ describe("client addresses", () => {
   it("are logged for loopback, another pod and the node", async () => {
     const { start, containers } = cluster();
     const { container, out } = start({ image: "docker.io/library/nginx:1.27", address: "10.244.1.3" });
-    await container.rest();
+    await container.whenIdle();
     await execute(container, ["curl", "-s", "localhost"]);
     await execute(start({ image: "docker.io/nicolaka/netshoot:latest", command: ["sleep", "100000"] }).container, [
       "curl",
@@ -81,7 +81,7 @@ describe("connections from outside of the pods", () => {
     ["fail with EHOSTUNREACH for an unassigned address", "10.244.9.9", 80, "EHOSTUNREACH"],
     ["fail with EHOSTUNREACH for loopback", "127.0.0.1", 8080, "EHOSTUNREACH"],
   ])("%s", async (_what, address, port, expected) => {
-    const wires = new Wires({
+    const wires = new VirtualNetwork({
       route: ({ address, port }) => {
         const places = routes.get(`${address}:${port}`);
         return typeof places === "object" ? { places } : places;
@@ -114,7 +114,7 @@ describe("the nc of netcat-openbsd", () => {
       image: "registry.k8s.io/e2e-test-images/agnhost:2.57",
       args: ["netexec", "--http-port=80"],
       address: "10.244.1.3",
-    }).container.rest();
+    }).container.whenIdle();
     const hosts = { path: "/etc/hosts", source: { kind: "file", content: () => "10.244.1.3 web\n" } } as const;
     const resolver = { path: "/etc/resolv.conf", source: { kind: "file", content: () => "" } } as const;
     const { container } = start({ image: "registry.k8s.io/e2e-test-images/agnhost:2.57", mounts: [hosts, resolver] });

@@ -4,7 +4,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
 import type { Duplex } from "node:stream";
 import { escapePath } from "../../../api/machinery/url.js";
-import { pageOf } from "../../../containers/images/nginx/texts.js";
+import { pageOf } from "../../../containers/images/nginx/messages.js";
 import { getUpgradeConnection, type UpgradeConnection } from "../../../server/http/upgrade.js";
 import { sendProxyRequest } from "../../../server/proxy/exchange.js";
 import { type ProxyHeaders, parseRawHeaders, removeHopByHop } from "../../../server/proxy/headers.js";

@@ -71,7 +71,7 @@ export class ReplicaSetView {
       .host;
   }
 
-  tell(position: number): MongoHeartbeat | undefined {
+  heartbeat(position: number): MongoHeartbeat | undefined {
     const { config, host, term, role, candidacy, vote } = this;
     return config && { host, term, role, config, position, candidacy: candidacy?.term, vote };
   }
@@ -94,7 +94,7 @@ export class ReplicaSetView {
   }
 
   /** `to`: the name by which the sender knows this member. */
-  hear(news: MongoHeartbeat, to: string, now: number): void {
+  onHeartbeat(news: MongoHeartbeat, to: string, now: number): void {
     if (isNewer(news.config, this.config)) this.adopt(news.config, to);
     if (!this.members.some(({ host }) => host === news.host)) return;
     const before = this.connected.get(news.host);
@@ -104,7 +104,7 @@ export class ReplicaSetView {
     if (this.role === "PRIMARY") this.become("SECONDARY");
   }
 
-  lose(host: string, now: number): void {
+  onDisconnect(host: string, now: number): void {
     const isPrimary = host === this.primary;
     this.connected.delete(host);
     if (isPrimary) this.withoutPrimary = { since: now, wait: this.timeout };
@@ -117,7 +117,7 @@ export class ReplicaSetView {
   }
 
   /** Updates this member's role and vote from the current view. `position`: the length of its oplog. */
-  judge(now: number, position: number): void {
+  evaluate(now: number, position: number): void {
     const { me } = this;
     if (!me) return;
     const reachable = this.members.filter(
@@ -191,7 +191,7 @@ export class ReplicaSetView {
   }
 
   /** The next time at which a timeout can change this member's role. */
-  next(now: number): number {
+  nextDeadline(now: number): number {
     const { me, isolatedSince } = this;
     if (me && this.role === "PRIMARY" && isolatedSince !== undefined) return isolatedSince + this.timeout;
     const at = me && this.role === "SECONDARY" ? this.electionTime(me, now) : undefined;

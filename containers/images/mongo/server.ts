@@ -146,7 +146,7 @@ export class MongoServer implements PeerHandler {
 
   stateFor(to = ""): MemberMessage {
     const { view, store } = this;
-    const news = view.tell(store.length);
+    const news = view.heartbeat(store.length);
     return { host: view.host, to, last: store.last, ...(news ? { news } : {}) };
   }
 
@@ -161,7 +161,7 @@ export class MongoServer implements PeerHandler {
       return host;
     }
     if (!news || news.config._id !== this.set || (view.config && view.host !== to && view.me)) return undefined;
-    view.hear(news, to, this.process.now());
+    view.onHeartbeat(news, to, this.process.now());
     if (news.position === store.length && last === store.last) return host;
     if (view.role === "PRIMARY" && news.role !== "ARBITER")
       links.send(host, { host: view.host, to: host, ...store.since(news.position, last) } satisfies MemberMessage);
@@ -171,24 +171,24 @@ export class MongoServer implements PeerHandler {
   }
 
   onDisconnect(host: string): void {
-    this.view.lose(host, this.process.now());
+    this.view.onDisconnect(host, this.process.now());
   }
 
   /** Reacts to a possible change in the replica set view. */
   onChange(): void {
     const { view, links, process, store } = this;
     if (this.isOver || !view.config) return;
-    view.judge(process.now(), store.length);
+    view.evaluate(process.now(), store.length);
     for (const { host } of view.members)
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
-    const news = JSON.stringify({ ...view.tell(0) });
+    const news = JSON.stringify({ ...view.heartbeat(0) });
     if (news !== this.lastBroadcast) {
       this.lastBroadcast = news;
       links.broadcast();
     }
     this.save();
     if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.left();
-    this.next.schedule(view.next(process.now()));
+    this.next.schedule(view.nextDeadline(process.now()));
   }
 
   private save(): void {

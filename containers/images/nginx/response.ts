@@ -3,8 +3,8 @@ import type { Process } from "../../program.js";
 import type { WebRequest, WebResponse } from "../web/http.js";
 import { typeOf } from "../web/types.js";
 import type { NginxDirective } from "./config.js";
+import { pageOf } from "./messages.js";
 import { locationFor, type NginxLocation, type NginxSite, settingOf } from "./sites.js";
-import { pageOf } from "./texts.js";
 
 export interface NginxRequest {
   readonly site: NginxSite;

@@ -2,7 +2,7 @@
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
-import { logTime } from "./texts.js";
+import { logTime } from "./messages.js";
 
 export const notice = (process: Process, text: string, level = "notice"): Promise<void> =>
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);

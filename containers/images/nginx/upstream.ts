@@ -3,7 +3,7 @@
  * ngx_http_upstream.c, ngx_http_upstream_round_robin.c.
  */
 import { ProcessEnded, SystemError } from "../../errors.js";
-import type { NetworkAddress } from "../../kernel/wires.js";
+import type { NetworkAddress } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { NameError, OperationTimeoutError, Unreachable, withTimeout } from "../../shell/system/connection.js";
 import { addressesOf, isAddress } from "../../shell/system/dns/resolver.js";

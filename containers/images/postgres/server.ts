@@ -1,5 +1,5 @@
 /** The PostgreSQL server: its data directory, its authentication, and what psql's commands show. */
-import { isOwn } from "../../kernel/wires.js";
+import { isOwn } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { lockFile } from "../lock.js";
 import { optionOf } from "../option.js";

@@ -3,7 +3,7 @@
  * written in PHP.
  */
 import type { Process, Program } from "../../program.js";
-import { accessLine } from "../nginx/texts.js";
+import { accessLine } from "../nginx/messages.js";
 import { serveUntilStopped, type WebRequest, type WebResponse } from "../web/http.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
 

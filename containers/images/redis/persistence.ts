@@ -63,7 +63,7 @@ export class RedisDisk {
         loaded++;
       }
     });
-    const { facts } = found;
+    const { auxFields: facts } = found;
     log("*", `Loading RDB produced by version ${facts.get("redis-ver")}`);
     log("*", `RDB age ${Math.max(0, Math.floor(process.now() / 1000) - Number(facts.get("ctime")))} seconds`);
     log("*", `RDB memory usage when created ${(Number(facts.get("used-mem")) / 1024 ** 2).toFixed(2)} Mb`);
@@ -78,7 +78,7 @@ export class RedisDisk {
     try {
       if (config.get("appendonly") === "yes") this.loadAof();
       else if (process.files.kind(this.path) === "file") {
-        const { facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
+        const { auxFields: facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
         const [id, offset] = [facts.get("repl-id"), Number(facts.get("repl-offset"))];
         if (id !== undefined) stream.adopt(id, offset);
         if (id !== undefined && !this.server.link.master) stream.rename();

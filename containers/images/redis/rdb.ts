@@ -116,7 +116,7 @@ class RdbReader {
 export function read(
   whole: string,
   put: (found: RdbRecord) => void,
-): { readonly facts: RdbHeader; readonly end: number } {
+): { readonly auxFields: RdbHeader; readonly end: number } {
   if (!whole.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
   const reader = new RdbReader(whole);
   const auxFields = new Map<string, string>();
@@ -134,5 +134,5 @@ export function read(
     }
   }
   reader.take(8);
-  return { facts: auxFields, end: reader.at };
+  return { auxFields: auxFields, end: reader.at };
 }

@@ -1,6 +1,6 @@
 /** A client's connection. */
 import type { Duplex } from "node:stream";
-import type { SocketPeer } from "../../kernel/wires.js";
+import type { SocketPeer } from "../../kernel/network.js";
 import { encode, RedisError, RedisReader, type RedisReply } from "./protocol.js";
 import type { RedisServer } from "./server.js";
 

@@ -1,7 +1,7 @@
 /** What the servers of MySQL and PostgreSQL have in common. */
 import type { Duplex } from "node:stream";
 import { ProcessEnded } from "../../errors.js";
-import { isOwn, type SocketPeer } from "../../kernel/wires.js";
+import { isOwn, type SocketPeer } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";

@@ -46,7 +46,7 @@ class WatchScreen implements FullScreen {
     if (key === "q" || key === "^C") this.status = 0;
   }
 
-  picture({ columns, rows }: WindowSize): ScreenFrame {
+  render({ columns, rows }: WindowSize): ScreenFrame {
     const head = this.title === undefined ? [] : [this.titleIn(columns, this.title), ""];
     const shown = this.lines.slice(0, rows - head.length).map((line, i) => {
       const old = this.before?.[i] ?? "";

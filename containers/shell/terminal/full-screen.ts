@@ -18,7 +18,7 @@ export interface FullScreen {
   readonly status: number | undefined;
   /** `text`: what the user has pasted, for the key `paste`. */
   press(key: string, text?: string): void;
-  picture(size: WindowSize): ScreenFrame;
+  render(size: WindowSize): ScreenFrame;
   /** Receives a redraw function, for changes that are not caused by a key. */
   attach?(show: () => void): void;
 }
@@ -65,7 +65,7 @@ export async function runFullScreen(
     const { columns, rows } = terminal;
     // kubectl attach sends a size of 1 by 1 for a terminal without a size
     const size = columns > 1 && rows > 1 ? { columns, rows } : { columns: 80, rows: 24 };
-    const next = screen.picture(size);
+    const next = screen.render(size);
     const text = difference(last, next, size.rows);
     last = next;
     return text;

@@ -1,6 +1,6 @@
 /** The initial files on a simulated node's disk: those of every Linux machine that containers often mount. */
 import type { Node } from "../../../client/api.js";
-import type { FirstFile } from "../../../containers/container.js";
+import type { InitialFile } from "../../../containers/container.js";
 import { nodeHosts } from "./hosts.js";
 import { nodeResolver } from "./resolver.js";
 
@@ -61,7 +61,7 @@ export function nodeDisk(
   name: string | undefined,
   address: string | undefined,
   node: Node | undefined,
-): readonly FirstFile[] {
+): readonly InitialFile[] {
   const { machineID = "", osImage = "" } = node?.status?.nodeInfo ?? {};
   const files: Readonly<Record<string, string | Uint8Array>> = {
     group: "root:x:0:\n",

@@ -22,7 +22,7 @@ describe("BusyBox httpd", () => {
   const start = async (script: string) => {
     const { start, get } = cluster();
     const { container, error } = start({ command: ["sh", "-c", script] });
-    await container.rest();
+    await container.whenIdle();
     return { get, error, container };
   };
   it("serves the files of a folder, and logs requests with -v", async () => {
@@ -107,7 +107,7 @@ ncat --recv-only 127.0.0.1 3307 | xbstream -x -C /tmp && cat /tmp/copy; echo x |
       image: "gcr.io/google-samples/xtrabackup:1.0",
       command: ["bash", "-c", script],
     });
-    await container.rest();
+    await container.whenIdle();
     clock.advance(1000);
     expect(await container.exited).toBe(2);
     expect(out.text).toBe("x\nrefused\n");
@@ -171,14 +171,14 @@ describe("crond", () => {
     const { start, clock } = cluster();
     const script = `adduser -D node; echo "* * * * * id -un" > /etc/crontabs/node; echo "10 3 * * * echo at three" | crontab -; exec crond -f -L /dev/stderr`;
     const { container, out, error } = start({ image: image("alpine"), command: ["sh", "-c", script] });
-    await container.rest();
+    await container.whenIdle();
     expect([out.text, error.text]).toEqual(["", "crond: crond (busybox 1.37.0) started, log level 8\n"]);
     clock.advance(60_000 - (START % 60_000));
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("node\n");
     for (let i = 0; i < 5; i++) {
       clock.advance(60_000);
-      await container.rest();
+      await container.whenIdle();
     }
     expect(out.text.split("\n").sort()).toEqual(["", "at three", "node", "node", "node", "node", "node", "node"]);
     expect(error.text).toMatch(/^crond: USER root pid +\d+ cmd echo at three$/m);

@@ -15,10 +15,10 @@ describe("netstat", () => {
     ],
   ])("%s shows the ports of all containers of the pod", async (script, lines) => {
     const { start, clock } = cluster();
-    await start({ image: "docker.io/library/nginx:1.27" }).container.rest();
+    await start({ image: "docker.io/library/nginx:1.27" }).container.whenIdle();
     const { container } = start({ command: ["sleep", "100000"] });
     const ended = execute(container, ["sh", "-c", script]);
-    await container.rest();
+    await container.whenIdle();
     clock.advance(1000);
     expect((await ended).out).toBe(lines.join("\n"));
   });

@@ -110,9 +110,9 @@ describe("DNS tools", () => {
     const { start, kernel, clock } = boot({ layer: folder({ etc: folder(etc) }), ask: async () => undefined });
     const out = collector();
     const child = start(["nslookup", "-type=a", "a.b"], NULL, out, out);
-    await kernel.rest();
+    await kernel.whenIdle();
     clock.advance(4999);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(out.text).toBe("");
     clock.advance(1);
     expect(await child.exited).toBe(1);

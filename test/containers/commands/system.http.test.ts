@@ -69,7 +69,7 @@ describe("network tools", () => {
     const { start, kernel, clock, wires } = boot({ layer, ask: server() });
     wires.at("10.244.1.3", server()).listen(80, () => {});
     const child = start(["curl", "-s", "-m", "5", "http://nginx/"], NULL, NULL, NULL);
-    await kernel.rest();
+    await kernel.whenIdle();
     clock.advance(5000);
     expect(await child.exited).toBe(28);
   });
@@ -87,9 +87,9 @@ describe("network tools", () => {
   ])("%s times out on a port that the Service does not expose", async (command, output, ms, code) => {
     const { run, kernel, clock } = boot({ layer, route: () => "lost" });
     const result = run(command.split(" "));
-    await kernel.rest();
+    await kernel.whenIdle();
     clock.advance(ms - 1);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(kernel.processes()).toHaveLength(1);
     clock.advance(1);
     expect(await result).toEqual({ code, out: "", error: output });
@@ -108,7 +108,7 @@ describe("network tools", () => {
     const { start, run, kernel } = boot();
     start(["sleep", "100"], NULL, NULL, NULL);
     const listener = run(["nc", "-l", "-p", "8080"], "from the server");
-    await kernel.rest();
+    await kernel.whenIdle();
     expect((await run(["nc", "localhost", "8080"], "from the client")).out).toBe("from the server");
     expect((await listener).out).toBe("from the client");
     kernel.kill();

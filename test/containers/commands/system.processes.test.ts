@@ -85,7 +85,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
   it("timeout terminates a command by the cluster clock", async () => {
     const { start, clock, kernel } = boot();
     const child = start(["timeout", "5", "sleep", "100"], NULL, NULL, NULL);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(kernel.processes().map(({ args }) => args[0])).toEqual(["timeout", "sleep", "timeout"]);
     clock.advance(5000);
     expect(await child.exited).toBe(143);
@@ -95,7 +95,7 @@ chroot /host sh -c 'cd ..; pwd; ls; ls ../../bin; read x < /link; echo $x; exit 
     const { start, run, kernel } = boot();
     start(["sleep", "1000"], NULL, NULL, NULL);
     const [first, other] = [start(["sleep", "1"], NULL, NULL, NULL), start(["nc", "-l", "-p", "80"], NULL, NULL, NULL)];
-    await kernel.rest();
+    await kernel.whenIdle();
     expect((await run(["pidof", "sleep"])).out).toBe("2 1\n");
     expect((await run(["kill", "-0", "2"])).code).toBe(0);
     expect((await run(["kill", "-9", "2"])).code).toBe(0);

@@ -79,7 +79,7 @@ describe("system commands", () => {
   it("sleep waits on the cluster's clock", async () => {
     const { start, clock, kernel, run } = boot();
     const child = start(["sleep", "1.5m"], NULL, NULL, NULL);
-    await kernel.rest();
+    await kernel.whenIdle();
     clock.advance(89_999);
     expect((await run(["ps"])).out).toBe(
       "PID   USER     TIME  COMMAND\n    1 0         0:00 sleep 1.5m\n    2 0         0:00 ps\n",
@@ -91,7 +91,7 @@ describe("system commands", () => {
   it("env replaces itself with its command", async () => {
     const { start, kernel } = boot();
     start(["env", "A=1", "sleep", "5"], NULL, NULL, NULL);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(kernel.processes()).toMatchObject([{ pid: 1, args: ["sleep", "5"] }]);
     kernel.kill();
   });

@@ -53,15 +53,15 @@ describe("cat, head, tail and wc", () => {
     files.write("/tmp/log", "a\nb\n");
     start(["tail", "-f", "/dev/null"], given(""), idle, idle);
     start(["tail", "-n1", "-f", "/tmp/log"], given(""), log, log);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(log.text).toBe("b\n");
     files.write("/tmp/log", "c\n", { append: true });
     clock.advance(1000);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(log.text).toBe("b\nc\n");
     files.write("/tmp/log", "new\n");
     clock.advance(1000);
-    await kernel.rest();
+    await kernel.whenIdle();
     expect(log.text).toBe("b\nc\nnew\n");
     expect(idle.text).toBe("");
   });

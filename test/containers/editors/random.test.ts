@@ -76,7 +76,7 @@ describe("editor fuzzing", () => {
         const key = KEYS[next(KEYS.length)];
         typed.push(key);
         editor.press(key, key === "paste" ? "한\n b" : undefined);
-        const { rows, cursor } = editor.picture(size);
+        const { rows, cursor } = editor.render(size);
         // biome-ignore lint/suspicious/noControlCharactersInRegex: colours take no room
         const widest = Math.max(...rows.map((row) => textWidth(row.replace(/\x1b\[\d*m/g, ""))));
         const fits =

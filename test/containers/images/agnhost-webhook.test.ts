@@ -105,7 +105,7 @@ describe("agnhost as a webhook", () => {
       "tls: failed to find any PEM data in certificate input\n",
       "tls: private key does not match public key\n",
     ]);
-    await start({ image: IMAGE, mounts, args: args("/tls.crt", "/tls.key") }).container.rest();
+    await start({ image: IMAGE, mounts, args: args("/tls.crt", "/tls.key") }).container.whenIdle();
     const socket = connect({
       socket: await containers.connect("10.244.1.2", 443),
       ca: own.ca.cert,

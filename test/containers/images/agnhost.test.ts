@@ -65,17 +65,17 @@ describe("agnhost: commands", () => {
     const source = { kind: "file", content: () => value } as const;
     const args = ["mounttest", "--break_on_expected_content=false", "--retry_time=3", "--file_content_in_loop=/x"];
     const { container, out } = start({ image: IMAGE, args, mounts: [{ path: "/x", source }] });
-    await container.rest();
+    await container.whenIdle();
     value = "two";
     clock.advance(2000);
-    await container.rest();
+    await container.whenIdle();
     clock.advance(2000);
     expect(await container.exited).toBe(0);
     expect(out.text).toMatch(/^content of file "\/x": one\ncontent of file "\/x": (?:one|two)\n$/);
   });
   it("pause writes a termination message on SIGTERM", async () => {
     const { container, out } = cluster().start({ image: IMAGE, terminationMessagePath: "/dev/termination-log" });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe("Paused\nSignals registered\n");
     container.signal("TERM");
     expect(await container.exited).toBe(2);
@@ -87,7 +87,7 @@ describe("agnhost: commands", () => {
     const { start, clock } = cluster();
     const { container, error } = start({ image: IMAGE, args: ["logs-generator", "-t", "3", "--run-duration=3s"] });
     for (let i = 1; i <= 3; i++) {
-      await container.rest();
+      await container.whenIdle();
       expect(error.text.split("\n")).toHaveLength(i + 1);
       clock.advance(1000);
     }
@@ -102,7 +102,7 @@ describe("agnhost: servers", () => {
   it("netexec serves its endpoints and logs requests", async () => {
     const { start, get } = cluster();
     const { container, error } = start({ image: IMAGE, args: ["netexec"] });
-    await container.rest();
+    await container.whenIdle();
     expect(await get("/echo?msg=poststart", 8080)).toMatchObject({ status: 200, body: "poststart" });
     expect(await get("/echo?msg=a&code=418", 8080)).toMatchObject({ status: 418, body: "a" });
     expect((await get("/hostname", 8080)).body).toBe("web-0");
@@ -122,7 +122,7 @@ describe("agnhost: servers", () => {
   it("liveness turns unhealthy after ten seconds", async () => {
     const { start, get, clock } = cluster();
     const { container } = start({ image: IMAGE, args: ["liveness"] });
-    await container.rest();
+    await container.whenIdle();
     expect(await get("/healthz", 8080)).toMatchObject({ status: 200, body: "ok" });
     clock.advance(11_000);
     expect(await get("/healthz", 8080)).toMatchObject({ status: 500, body: "error: 11" });
@@ -130,13 +130,13 @@ describe("agnhost: servers", () => {
   });
   it("test-webserver, serve-hostname and porter answer HTTP requests", async () => {
     const { start, get, containers } = cluster();
-    await start({ image: IMAGE, args: ["test-webserver"], mounts: [secret] }).container.rest();
+    await start({ image: IMAGE, args: ["test-webserver"], mounts: [secret] }).container.whenIdle();
     expect((await get("/etc/secret/data-1")).body).toBe("value-1");
     expect((await get("/localhost.crt")).body).toContain("-----BEGIN CERTIFICATE-----");
     expect((await get("/etc/secret/")).body).toContain('<a href="data-1">data-1</a>\n');
-    await start({ image: IMAGE, args: ["serve-hostname", "--port=81"] }).container.rest();
+    await start({ image: IMAGE, args: ["serve-hostname", "--port=81"] }).container.whenIdle();
     expect((await get("/", 81)).body).toBe("web-0");
-    await start({ image: IMAGE, args: ["porter"], env: { SERVE_PORT_82: "eighty" } }).container.rest();
+    await start({ image: IMAGE, args: ["porter"], env: { SERVE_PORT_82: "eighty" } }).container.whenIdle();
     expect((await get("/any", 82)).body).toBe("eighty");
     await expect(containers.connect("10.244.1.2", 83)).rejects.toThrow("Connection refused");
   });
@@ -146,7 +146,7 @@ describe("agnhost: servers", () => {
       image: IMAGE,
       args: ["netexec", "--udp-port=-1", "--tls-cert-file=/localhost.crt", "--tls-private-key-file=/localhost.key"],
     });
-    await container.rest();
+    await container.whenIdle();
     const socket = secure({ socket: await containers.connect("10.244.1.2", 8080), rejectUnauthorized: false });
     await once(socket, "secureConnect");
     expect(socket.getPeerCertificate().subjectaltname).toContain("DNS:localhost");
@@ -154,13 +154,13 @@ describe("agnhost: servers", () => {
   });
   it("guestbook stores and returns messages", async () => {
     const { start, get } = cluster();
-    await start({ image: IMAGE, args: ["guestbook", "--backend-port", "6379"] }).container.rest();
+    await start({ image: IMAGE, args: ["guestbook", "--backend-port", "6379"] }).container.whenIdle();
     expect((await get("/set?key=messages&value=hi")).body).toBe('{"message":"Updated"}');
     expect((await get("/get?key=messages")).body).toBe('{"data":"hi"}');
   });
   it("answers gRPC's health checks", async () => {
     const { start, get, containers } = cluster();
-    await start({ image: IMAGE, args: ["grpc-health-checking"] }).container.rest();
+    await start({ image: IMAGE, args: ["grpc-health-checking"] }).container.whenIdle();
     const connection = await containers.connect("10.244.1.2", 5000);
     const session: ClientHttp2Session = connect("http://web", { createConnection: () => connection });
     const check = async (): Promise<{ status: number | undefined; grpc: unknown }> => {

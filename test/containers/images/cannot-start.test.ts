@@ -84,7 +84,7 @@ describe("servers without write access", () => {
   it("runs nginx-unprivileged as a non-root user", async () => {
     const { start, get } = cluster();
     const { container } = start({ image: UNPRIVILEGED, uid: 1000 });
-    await container.rest();
+    await container.whenIdle();
     expect((await get("/", 8080)).status).toBe(200);
   });
 });
@@ -113,7 +113,7 @@ describe("a port conflict within a pod", () => {
     const { start } = cluster();
     const env = { POSTGRES_PASSWORD: "x", MYSQL_ROOT_PASSWORD: "x" };
     const first = start({ image, env });
-    await first.container.rest();
+    await first.container.whenIdle();
     const second = start({ image, env });
     expect(await second.container.exited).toBe(1);
     expect(second.error.text).toContain(text);
@@ -122,10 +122,10 @@ describe("a port conflict within a pod", () => {
   it("makes nginx exit after five attempts", async () => {
     const { start, clock } = cluster();
     const first = start({ image: NGINX });
-    await first.container.rest();
+    await first.container.whenIdle();
     const second = start({ image: NGINX });
     for (let i = 0; i < 5; i++) {
-      await second.container.rest();
+      await second.container.whenIdle();
       clock.advance(500);
     }
     expect(await second.container.exited).toBe(1);
@@ -138,13 +138,13 @@ describe("a port conflict within a pod", () => {
   it("nginx starts when the port becomes free in time", async () => {
     const { start, clock, get } = cluster();
     const first = start({ image: HTTPD });
-    await first.container.rest();
+    await first.container.whenIdle();
     const second = start({ image: NGINX });
-    await second.container.rest();
+    await second.container.whenIdle();
     first.container.signal("TERM");
     await first.container.exited;
     clock.advance(500);
-    await second.container.rest();
+    await second.container.whenIdle();
     expect((await get("/")).headers.server).toBe("nginx/1.27.5");
   });
 });
@@ -176,7 +176,7 @@ describe("commands that the image does not have", () => {
     ["docker.io/library/postgres:17", "/usr/lib/postgresql/17/bin/postgres"],
   ])("accepts in %s the real image's path %s", async (image, program) => {
     const { container, out } = cluster().start({ image, command: [program] });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toContain(`mockube simulates this container: ${program}\n`);
     container.kill();
   });

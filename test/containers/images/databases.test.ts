@@ -53,7 +53,7 @@ describe("databases", () => {
     ],
   ])("%s starts, and its health commands succeed", async (image, env, line, healthy, text, ill) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/${image}`, env });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text + error.text).toContain(line);
     expect(await execute(container, healthy)).toEqual({ code: 0, out: text, error: "" });
     expect((await execute(container, ill)).code).toBeGreaterThan(0);
@@ -78,7 +78,7 @@ describe("databases", () => {
     ],
   ])("%s logs readiness twice, first for the entrypoint's temporary server", async (image, env, lines) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/${image}`, env });
-    await container.rest();
+    await container.whenIdle();
     expect(error.text.match(/ready (?:to accept|for) connections\b(?!\. (?:Socket|Bind))/g)).toHaveLength(2);
     for (const line of lines) expect(out.text).toContain(`${line}\n`);
   });
@@ -114,7 +114,7 @@ describe("databases", () => {
     ["redis:7", "redis-cli -h localhost ping | grep PONG", 0, "PONG\n"],
   ])("%s gives the expected output for %s", async (image, line, code, output) => {
     const { container } = cluster().start({ image: `docker.io/library/${image}`, env: { MYSQL_ROOT_PASSWORD: "x" } });
-    await container.rest();
+    await container.whenIdle();
     const result = await execute(container, ["sh", "-c", line]);
     expect([result.code, result.out + result.error]).toEqual([code, output]);
   });
@@ -123,7 +123,7 @@ describe("databases", () => {
     ["6.2", "* Ready to accept connections", "# User requested shutdown..."],
   ])("redis:%s logs in the format of its version", async (tag, ready, end) => {
     const { container, out } = cluster().start({ image: `docker.io/library/redis:${tag}` });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toContain(` ${ready}\n`);
     container.signal("TERM");
     await container.exited;
@@ -132,7 +132,7 @@ describe("databases", () => {
   it("PostgreSQL requires a password from the February 2020 releases on", async () => {
     const starts = async (tag: string): Promise<boolean> => {
       const { container, out } = cluster().start({ image: `docker.io/library/postgres:${tag}` });
-      await container.rest();
+      await container.whenIdle();
       const { text } = out;
       container.kill();
       return text.includes("PostgreSQL init process complete");

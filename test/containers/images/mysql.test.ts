@@ -33,7 +33,7 @@ describe("mysql client", () => {
       command,
       env: { MYSQL_ALLOW_EMPTY_PASSWORD: "1" },
     });
-    await container.rest();
+    await container.whenIdle();
     expect(await execute(container, ["mysql", "-h", "127.0.0.1", ...flags, "-e", statement])).toMatchObject({
       code,
       out,
@@ -44,9 +44,9 @@ describe("mysql client", () => {
     const { clock, start } = cluster();
     const other = start({ image: "docker.io/library/redis:7", command: ["redis-server", "--port", "3306"] });
     const { container } = start({ image: "docker.io/library/mysql:5.7", command: ["sleep", "1000"] });
-    await other.container.rest();
+    await other.container.whenIdle();
     const done = execute(container, ["mysql", "-h", "127.0.0.1", "-e", "SELECT 1"]);
-    await container.rest();
+    await container.whenIdle();
     clock.advance(1000);
     expect(await done).toMatchObject({ code: 0, out: "1\n1\n" });
   });

@@ -20,9 +20,9 @@ async function pair(config: string, more = "") {
     });
   };
   const back = start("10.244.1.3", BACKEND);
-  await back.container.rest();
+  await back.container.whenIdle();
   const front = start("10.244.1.2", `${more} server { listen 80; ${config} }`);
-  await front.container.rest();
+  await front.container.whenIdle();
   return { ...all, front, back };
 }
 

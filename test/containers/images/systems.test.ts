@@ -64,7 +64,7 @@ describe("base images", () => {
     ["example.com/etc", "etc"],
   ])("names the placeholder for %s after its image", async (image, name) => {
     const { container, out } = cluster().start({ image });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe(`mockube simulates this container: ${name}\n`);
   });
   it.each([
@@ -139,7 +139,7 @@ describe("base images", () => {
     ],
   ])("%s", async (_name, image, command, text) => {
     const { container, out } = cluster().start({ image: `docker.io/library/${image}`, command });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toBe(text);
   });
   it.each([

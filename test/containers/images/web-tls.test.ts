@@ -22,7 +22,7 @@ function nginx(config: string, tls: Readonly<Record<string, string>> = TLS) {
 }
 
 const curl = async ({ container }: ReturnType<typeof nginx>, ...words: readonly string[]): Promise<string> => {
-  await container.rest();
+  await container.whenIdle();
   const { out, error } = await execute(container, ["curl", "-s", ...words]);
   return out + error;
 };
@@ -116,7 +116,7 @@ describe("httpd with TLS", () => {
   };
   it("serves both HTTP and HTTPS", async () => {
     const { container, get, start: more } = start();
-    await container.rest();
+    await container.whenIdle();
     const beside = more({ image: "docker.io/nicolaka/netshoot:v0.13", command: ["sleep", "infinity"] });
     expect((await execute(beside.container, ["curl", "-sk", "https://localhost"])).out).toContain("It works!");
     expect((await get("/")).status).toBe(200);

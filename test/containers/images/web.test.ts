@@ -8,7 +8,7 @@ describe("nginx", () => {
   it("starts as Docker's image does, and serves its folder", async () => {
     const { start, get } = cluster();
     const { container, out, error } = start({ image: "docker.io/library/nginx:1.27" });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toMatch(
       /^\/docker-entrypoint.sh: \/docker-entrypoint.d\/ is not empty, will attempt to perform configuration\n/,
     );
@@ -34,7 +34,7 @@ describe("nginx", () => {
     ["1.21-alpine", "built by gcc 10.3.1 20210424 (Alpine 10.3.1_git20210424) ", false],
   ])("logs the build and entrypoint lines of tag %s", async (tag, line, hasResolvers) => {
     const { container, out, error } = cluster().start({ image: `docker.io/library/nginx:${tag}` });
-    await container.rest();
+    await container.whenIdle();
     expect(error.text).toContain(`[notice] 1#1: ${line}\n`);
     expect(out.text.includes("/docker-entrypoint.sh: Sourcing /docker-entrypoint.d/15-local-resolvers.envsh\n")).toBe(
       hasResolvers,
@@ -46,7 +46,7 @@ describe("nginx", () => {
       image: "registry.k8s.io/nginx-slim:0.27",
       mounts: [{ path: "/usr/share/nginx/html", source: page("mine") }],
     });
-    await container.rest();
+    await container.whenIdle();
     expect((await get("/index.html")).body).toBe("mine");
   });
   it.each([
@@ -79,7 +79,7 @@ describe("other servers", () => {
   it("httpd serves its folder", async () => {
     const { start, get } = cluster();
     const { container, error } = start({ image: "docker.io/library/httpd:2.4" });
-    await container.rest();
+    await container.whenIdle();
     expect(error.text).toContain("AH00094: Command line: 'httpd -D FOREGROUND'\n");
     expect(await get("/")).toMatchObject({ status: 200, body: "<html><body><h1>It works!</h1></body></html>\n" });
     expect((await get("/x")).body).toContain("<p>The requested URL was not found on this server.</p>");
@@ -109,7 +109,7 @@ describe("other servers", () => {
   ])("%s serves its response until it is stopped", async (image, args, port, text) => {
     const { start, get } = cluster();
     const { container } = start({ image, args });
-    await container.rest();
+    await container.whenIdle();
     expect((await get("/", port)).body.slice(0, text.length)).toBe(text);
     container.signal("TERM");
     await container.exited;

@@ -11,7 +11,7 @@ interface TypingOptions extends BootOptions {
 
 /** Waits until the shell is idle, or for one turn if it runs an endless loop. */
 const settled = (kernel: Kernel, text = ""): Promise<unknown> =>
-  text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.rest();
+  text.startsWith("while :") ? new Promise((resolve) => setImmediate(resolve)) : kernel.whenIdle();
 
 /** Types each text once the program is idle, and returns the terminal's output. */
 export async function typed(

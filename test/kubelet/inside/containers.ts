@@ -9,9 +9,9 @@ import { FileTree } from "../../../containers/files/tree.js";
 import { FileTreeView } from "../../../containers/files/view.js";
 import { type Descriptor, NULL, writing } from "../../../containers/kernel/descriptor.js";
 import { Kernel, type KernelOptions } from "../../../containers/kernel/kernel.js";
+import { VirtualNetwork } from "../../../containers/kernel/network.js";
 import { sinkOf } from "../../../containers/kernel/node-streams.js";
 import { ProgramTurns } from "../../../containers/kernel/turns.js";
-import { Wires } from "../../../containers/kernel/wires.js";
 import type { Program } from "../../../containers/program.js";
 
 export interface FakeOptions {
@@ -32,7 +32,7 @@ export function fakeContainers({
   natures = {},
   wake,
 }: FakeOptions): Containers & { readonly started: ContainerConfig[] } {
-  const wires = new Wires(wake ? { wake } : {});
+  const wires = new VirtualNetwork(wake ? { wake } : {});
   const turns = new ProgramTurns();
   const bin = folder(
     Object.fromEntries(Object.entries(programs).map(([name, program]) => [name, executable(program)])),
@@ -70,8 +70,8 @@ export function fakeContainers({
     return {
       exited: task.exited,
       isOomKilled: false,
-      rest: () => kernel.rest(),
-      minds: (signal) => kernel.minds(signal),
+      whenIdle: () => kernel.whenIdle(),
+      handlesSignal: (signal) => kernel.handlesSignal(signal),
       signal: (signal) => task.signal(signal),
       kill: () => kernel.kill(),
       exec(command, { stdout, stderr }) {
@@ -79,7 +79,7 @@ export function fakeContainers({
         const child = run(command, into(stdout), into(stderr));
         return { exited: child.exited, resize() {}, end() {}, kill: () => void kernel.signal(child.pid, "KILL") };
       },
-      heard() {},
+      markLogRead() {},
       attach() {
         throw new Error("nobody attaches here");
       },

@@ -13,12 +13,12 @@ import { MongoClient, MongoNetworkError } from "../client.js";
 import { splitHost } from "../config.js";
 import { date, type MongoDocument, objectId } from "../values.js";
 import { MongoshDatabase } from "./db.js";
+import { inspectValue } from "./inspect.js";
 import type { ShellServer } from "./object.js";
 import { type MongoshOptions, readMongoshOptions } from "./options.js";
 import { parseScript } from "./parser.js";
 import { ReplicaSetHelper } from "./rs.js";
 import { ScriptRunner } from "./run.js";
-import { shown } from "./shown.js";
 import { ScriptSyntaxError } from "./tokens.js";
 import { ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
@@ -96,7 +96,7 @@ class Mongosh implements ShellServer {
       quit,
       rs: new ReplicaSetHelper(this),
       sleep: async (ms) => void (await process.sleep(Number(ms))),
-      tojson: (value) => shown(value),
+      tojson: (value) => inspectValue(value),
     };
     this.runner = new ScriptRunner(globals, () => process.turn());
   }
@@ -110,7 +110,7 @@ class Mongosh implements ShellServer {
   }
 
   private text = async (value: ScriptValue): Promise<string> =>
-    shown(value instanceof ScriptObject ? await value.value() : value);
+    inspectValue(value instanceof ScriptObject ? await value.value() : value);
 
   /** Runs a shell command that is not JavaScript, such as `use` or `show`. */
   private async command(line: string): Promise<string | undefined> {

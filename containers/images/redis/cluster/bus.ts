@@ -59,7 +59,7 @@ export class ClusterBus implements PeerHandler {
       {
         timeout: Number(config.get("cluster-node-timeout")),
         needsAllSlots: config.get("cluster-require-full-coverage") !== "no",
-        mayReplaceMain: config.get("cluster-replica-no-failover") !== "yes",
+        mayFailOver: config.get("cluster-replica-no-failover") !== "yes",
         delay: Math.random,
         log: (text) => log("*", text),
       },
@@ -70,7 +70,7 @@ export class ClusterBus implements PeerHandler {
     for (const node of stored?.nodes ?? []) {
       if (!node.isMe) this.view.add(node, process.now(), "fail?");
       for (const [from, to] of node.slots)
-        for (let slot = from; slot <= to; slot++) this.view.slots.give(slot, node.id);
+        for (let slot = from; slot <= to; slot++) this.view.slots.assign(slot, node.id);
     }
     if (!stored) return;
     this.view.epoch = stored.epoch;
@@ -119,19 +119,19 @@ export class ClusterBus implements PeerHandler {
 
   stateFor(to: string | undefined): ClusterMessage {
     this.sent++;
-    return { ...this.view.tell(), offset: this.server.stream.offset, to };
+    return { ...this.view.gossip(), offset: this.server.stream.offset, to };
   }
 
   onMessage(message: unknown): string | undefined {
     const now = this.server.process.now();
     if (!isMessage(message) || !this.view.accepts(message, now)) return undefined;
     this.received++;
-    this.view.hear(message, now);
+    this.view.onGossip(message, now);
     return message.nodes[0].id;
   }
 
   onDisconnect(id: string): void {
-    this.view.lose(id, this.server.process.now());
+    this.view.onDisconnect(id, this.server.process.now());
   }
 
   /** Reacts to a possible change in the cluster view. */
@@ -140,10 +140,10 @@ export class ClusterBus implements PeerHandler {
     const { process, stream } = this.server;
     if (this.isOver) return;
     view.change(view.me.id, { offset: stream.offset });
-    view.judge(process.now());
+    view.evaluate(process.now());
     this.follow(view.master);
     for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.dial(host, busPort, id);
-    const message = view.tell();
+    const message = view.gossip();
     // each master announces only its own slot changes; a rejoining node gets all slots
     const text = JSON.stringify({
       ...message,
@@ -154,7 +154,7 @@ export class ClusterBus implements PeerHandler {
       links.broadcast();
     }
     this.save();
-    this.next.schedule(view.next());
+    this.next.schedule(view.nextDeadline());
   }
 
   private save(): void {

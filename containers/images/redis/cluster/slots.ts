@@ -51,14 +51,14 @@ export class SlotOwners {
     return this.ranges.get(id) ?? [];
   }
 
-  give(slot: number, id: string | undefined): void {
+  assign(slot: number, id: string | undefined): void {
     this.owners[slot] = id;
     this.ranges = undefined;
   }
 
   /** Reassigns all slots of a node, or unassigns them. */
   reassign(from: string, to: string | undefined): void {
-    for (const [slot, owner] of this.owners.entries()) if (owner === from) this.give(slot, to);
+    for (const [slot, owner] of this.owners.entries()) if (owner === from) this.assign(slot, to);
   }
 
   clear(): void {

@@ -10,7 +10,7 @@ export interface ClusterRules {
   readonly timeout: number;
   /** The cluster fails when a slot has no master. */
   readonly needsAllSlots: boolean;
-  readonly mayReplaceMain: boolean;
+  readonly mayFailOver: boolean;
   /** The random part of the time before an election. */
   delay(): number;
   log(text: string): void;
@@ -93,7 +93,7 @@ export class ClusterView {
   }
 
   /** Builds this node's gossip message. */
-  tell(): Omit<ClusterMessage, "to" | "offset"> {
+  gossip(): Omit<ClusterMessage, "to" | "offset"> {
     const report = (node: RedisNode): RedisNodeReport => ({
       ...nodeInfoOf(node),
       health: node.health,
@@ -112,7 +112,7 @@ export class ClusterView {
   }
 
   /** Merges the view that another node has sent. */
-  hear({ epoch, nodes: [sender, ...others], candidacy, vote, offset }: ClusterMessage, now: number): void {
+  onGossip({ epoch, nodes: [sender, ...others], candidacy, vote, offset }: ClusterMessage, now: number): void {
     this.epoch = Math.max(this.epoch, epoch, sender.epoch);
     const known = this.nodes.get(sender.id);
     if (known && (known.host !== sender.host || known.port !== sender.port))
@@ -167,7 +167,7 @@ export class ClusterView {
         const owner = this.ownerOf(slot);
         if (this.importing.has(slot) || (owner && owner.epoch >= epoch)) continue;
         isOurs ||= owner?.id === ours;
-        this.slots.give(slot, id);
+        this.slots.assign(slot, id);
       }
     const grandmain = this.master?.main;
     if (isOurs && this.slots.of(ours).length === 0) this.follow(id);
@@ -190,12 +190,12 @@ export class ClusterView {
     return true;
   }
 
-  lose(id: string, now: number): void {
+  onDisconnect(id: string, now: number): void {
     this.change(id, { isLinked: false, since: now });
   }
 
   /** Runs failure detection and elections on the current view. */
-  judge(now: number): void {
+  evaluate(now: number): void {
     const { timeout, log } = this.rules;
     const { voters } = this;
     const quorum = Math.floor(voters.length / 2) + 1;
@@ -246,7 +246,7 @@ export class ClusterView {
     const { master, me, rules } = this;
     const isForced = this.election?.isForced === true;
     const isDue =
-      master && this.slots.of(master.id).length > 0 && (isForced || (master.health === "fail" && rules.mayReplaceMain));
+      master && this.slots.of(master.id).length > 0 && (isForced || (master.health === "fail" && rules.mayFailOver));
     if (!isDue || (this.election?.epoch !== undefined && now >= this.election.at + this.retryMs))
       this.election = undefined;
     if (!isDue) return;
@@ -283,7 +283,7 @@ export class ClusterView {
   }
 
   /** The next time at which a timeout can change the view. */
-  next(): number {
+  nextDeadline(): number {
     const waits = this.others
       .filter(({ isLinked, health }) => !isLinked && health === "")
       .map(({ since }) => since + this.rules.timeout);

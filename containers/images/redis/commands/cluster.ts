@@ -55,7 +55,7 @@ const assign =
       if (seen.has(slotNumber)) throw new RedisError(`ERR Slot ${slotNumber} specified multiple times`);
       seen.add(slotNumber);
     }
-    for (const slotNumber of seen) view.slots.give(slotNumber, isAdded ? view.me.id : undefined);
+    for (const slotNumber of seen) view.slots.assign(slotNumber, isAdded ? view.me.id : undefined);
     return OK;
   };
 
@@ -82,7 +82,7 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
         `ERR Can't assign hashslot ${number} to a different node while I still hold keys for this hash slot.`,
       );
     view.migrating.delete(number);
-    view.slots.give(number, id);
+    view.slots.assign(number, id);
     if (node === me && view.importing.delete(number)) view.bumpEpoch();
     if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.change(me.id, { main: id });
   }
@@ -171,7 +171,7 @@ const SUBCOMMANDS: Readonly<Record<string, ClusterHandler>> = {
   FLUSHSLOTS: ({ view, db }) => {
     if (db.entries().size > 0) throw new RedisError("ERR DB must be empty to perform CLUSTER FLUSHSLOTS.");
     for (let slotNumber = 0; slotNumber < SLOTS; slotNumber++)
-      if (view.ownerOf(slotNumber) === view.me) view.slots.give(slotNumber, undefined);
+      if (view.ownerOf(slotNumber) === view.me) view.slots.assign(slotNumber, undefined);
     return OK;
   },
   "FORGET id": forget,

@@ -83,7 +83,7 @@ export class LessPager implements FullScreen {
     if (this.needsMore) this.wake();
   }
 
-  picture(size: WindowSize): ScreenFrame {
+  render(size: WindowSize): ScreenFrame {
     this.size = size;
     const { height, rows } = this;
     const text: string[] = [];

@@ -1,6 +1,6 @@
 import { inspect } from "node:util";
 import { describe, expect, it } from "vitest";
-import { shown } from "../../../../containers/images/mongo/shell/shown.js";
+import { inspectValue } from "../../../../containers/images/mongo/shell/inspect.js";
 
 describe("mongosh: value formatting", () => {
   it.each([
@@ -27,11 +27,11 @@ describe("mongosh: value formatting", () => {
     ["nested arrays", { a: [[[[[[[[1]]]]]]]] }],
     ["siblings of different depth", { a: { b: { c: { d: 1 } } }, e: { f: 1 } }],
   ])("matches util.inspect for %s", (_name, value) => {
-    expect(shown(value)).toBe(inspect(value, { depth: 6, compact: 3, breakLength: 80 }));
+    expect(inspectValue(value)).toBe(inspect(value, { depth: 6, compact: 3, breakLength: 80 }));
   });
   it("formats ObjectId, ISODate, Long and Timestamp", () => {
     expect(
-      shown({
+      inspectValue({
         _id: { $oid: "6b29557e83641e707d4d76d6" },
         at: { $date: "2026-01-02T03:04:05.000Z" },
         term: { $numberLong: "1" },
@@ -39,6 +39,6 @@ describe("mongosh: value formatting", () => {
     ).toBe(
       "{\n  _id: ObjectId('6b29557e83641e707d4d76d6'),\n  at: ISODate('2026-01-02T03:04:05.000Z'),\n  term: Long('1')\n}",
     );
-    expect(shown({ $timestamp: { t: 5, i: 1 } })).toBe("Timestamp({ t: 5, i: 1 })");
+    expect(inspectValue({ $timestamp: { t: 5, i: 1 } })).toBe("Timestamp({ t: 5, i: 1 })");
   });
 });

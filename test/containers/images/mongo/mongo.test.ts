@@ -22,7 +22,7 @@ function servers(name: string) {
       args: ["mongod", "--bind_ip_all", ...args],
       mounts,
     });
-    await started.container.rest();
+    await started.container.whenIdle();
     return started;
   };
   /** Runs a command while time passes. */
@@ -44,7 +44,7 @@ function servers(name: string) {
   const pass = async (ms: number, all: readonly Started[]): Promise<void> => {
     for (let i = 0; i < ms; i += 100) {
       world.clock.advance(100);
-      for (const { container } of all) await container.rest();
+      for (const { container } of all) await container.whenIdle();
     }
   };
   /** Sends invalid bytes and waits for the server to close the connection. */
@@ -153,7 +153,7 @@ describe("mongo: a replica set", () => {
       args: ["--config", "/etc/mongo/mongod.conf"],
       mounts: [config],
     });
-    await server.container.rest();
+    await server.container.whenIdle();
     expect((await execute(server.container, ["mongosh", "--eval", "rs.initiate(); rs.conf()._id"])).out).toBe("shop\n");
     server.container.kill();
     const other = cluster().start({ image: "docker.io/library/mongo:7", args: ["-f", "/nowhere"] });

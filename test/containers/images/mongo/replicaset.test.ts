@@ -22,19 +22,19 @@ function members(...options: readonly Options[]) {
   const settle = (now: number): string => {
     const present = views.flatMap((view, i) => (gone.has(i) ? [] : [{ view, i }]));
     for (let round = 0; round < 6; round++) {
-      for (const { view, i } of present) view.judge(now, positions[i]);
+      for (const { view, i } of present) view.evaluate(now, positions[i]);
       for (const from of present)
         for (const to of present) {
-          const news = from.view.tell(positions[from.i]);
-          if (from !== to && news) to.view.hear(news, names[to.i], now);
+          const news = from.view.heartbeat(positions[from.i]);
+          if (from !== to && news) to.view.onHeartbeat(news, names[to.i], now);
         }
     }
     return views.map(({ role }, i) => (gone.has(i) ? "-" : role[0])).join("");
   };
   const lose = (i: number, now: number): void => {
     gone.add(i);
-    for (const view of views) view.lose(names[i], now);
-    for (const name of names) views[i].lose(name, now);
+    for (const view of views) view.onDisconnect(names[i], now);
+    for (const name of names) views[i].onDisconnect(name, now);
   };
   return { views, positions, settle, lose, back: (i: number) => gone.delete(i) };
 }
@@ -43,7 +43,7 @@ describe("mongo: replica set elections", () => {
   it("elects the first member immediately and then needs no timers", () => {
     const { settle, views } = members({}, {}, {});
     expect([settle(0), settle(1000), settle(60_000)]).toEqual(["PSS", "PSS", "PSS"]);
-    expect(views.map((view) => view.next(60_000))).toEqual([1, 2, 3].map(() => Number.POSITIVE_INFINITY));
+    expect(views.map((view) => view.nextDeadline(60_000))).toEqual([1, 2, 3].map(() => Number.POSITIVE_INFINITY));
     expect(views[2].primary).toBe("m0:27017");
   });
 

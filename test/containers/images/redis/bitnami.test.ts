@@ -35,7 +35,7 @@ describe("bitnami/redis", () => {
     const env = { REDIS_PORT: "6379", REDIS_PASSWORD_FILE: "/secrets/password" };
     const command = ["/bin/bash", "-c", "/opt/bitnami/scripts/start-scripts/start.sh"];
     const main = start({ image: IMAGE, command, env, mounts, address: MAIN });
-    await main.container.rest();
+    await main.container.whenIdle();
     const replica = start({
       image: IMAGE,
       command,
@@ -43,7 +43,7 @@ describe("bitnami/redis", () => {
       mounts,
       address: REPLICA,
     });
-    await replica.container.rest();
+    await replica.container.whenIdle();
     const ask = async (line: string): Promise<string> =>
       (await execute(replica.container, ["sh", "-c", `REDISCLI_AUTH=secret redis-cli ${line}`])).out;
     expect(await ask("CONFIG GET maxmemory")).toBe("maxmemory\n3145728\n");
@@ -56,7 +56,7 @@ describe("bitnami/redis", () => {
     expect(await refused.container.exited).toBe(1);
     expect(refused.out.text).toContain("ERROR ==> The REDIS_PASSWORD environment variable is empty or not set.");
     const { container, out } = start({ image: IMAGE, env: { ALLOW_EMPTY_PASSWORD: "yes" } });
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toContain("Creating AOF base file");
     expect((await execute(container, ["ls", "/bitnami/redis/data"])).out).toBe("appendonlydir\n");
     container.kill();

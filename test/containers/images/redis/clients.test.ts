@@ -10,7 +10,7 @@ import { cluster, execute, typed } from "../../containers.js";
 async function server() {
   const { clock, start } = cluster();
   const { container } = start({ image: "docker.io/library/redis:7" });
-  await container.rest();
+  await container.whenIdle();
   return { clock, container };
 }
 
@@ -57,7 +57,7 @@ describe("redis-cli", () => {
     const { clock, container } = await server();
     const waits = execute(container, ["redis-cli", "BLPOP", "jobs", "0"]);
     const late = execute(container, ["redis-cli", "--no-raw", "BLPOP", "others", "5"]);
-    await container.rest();
+    await container.whenIdle();
     await execute(container, ["redis-cli", "RPUSH", "jobs", "one", "two"]);
     expect((await waits).out).toBe("jobs\none\n");
     clock.advance(5000);
@@ -69,9 +69,9 @@ describe("redis-cli", () => {
     const { container } = await server();
     const stdout = new PassThrough();
     const listener = container.exec(["redis-cli", "SUBSCRIBE", "news"], { stdout });
-    await container.rest();
+    await container.whenIdle();
     expect((await execute(container, ["redis-cli", "PUBLISH", "news", "hello"])).out).toBe("1\n");
-    await container.rest();
+    await container.whenIdle();
     expect(String(readBuffered(stdout))).toBe("subscribe\nnews\n1\nmessage\nnews\nhello\n");
     listener.kill();
     container.kill();
@@ -123,7 +123,9 @@ describe("redis: internals", () => {
     ];
     const items = new Map(data.map((value, i) => [`key ${i}`, { data: value, ...(i === 1 ? { until: 1e12 } : {}) }]));
     const found: RdbRecord[] = [];
-    const { facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) => found.push(entry));
+    const { auxFields: facts } = read(write([new Map(), items], new Map([["redis-ver", "7.4.7"]])), (entry) =>
+      found.push(entry),
+    );
     expect(facts.get("redis-ver")).toBe("7.4.7");
     expect(found).toEqual(
       data.map((value, i) => ({ db: 1, key: `key ${i}`, data: value, ...(i === 1 ? { until: 1e12 } : {}) })),

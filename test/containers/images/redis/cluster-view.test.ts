@@ -31,12 +31,12 @@ function nodes(
     const view = new ClusterView(facts, {
       timeout: TIMEOUT,
       needsAllSlots: true,
-      mayReplaceMain: true,
+      mayFailOver: true,
       delay: () => 0,
       log,
       ...rules,
     });
-    if (typeof role !== "string") for (let slot = role[0]; slot <= role[1]; slot++) view.slots.give(slot, id);
+    if (typeof role !== "string") for (let slot = role[0]; slot <= role[1]; slot++) view.slots.assign(slot, id);
     views.set(id, view);
   }
   const gone = new Set<string>();
@@ -44,14 +44,14 @@ function nodes(
   /** Exchanges gossip between all live nodes until it converges. */
   const settle = (now: number): void => {
     for (let round = 0; round < 5; round++) {
-      for (const [, view] of present()) view.judge(now);
+      for (const [, view] of present()) view.evaluate(now);
       for (const [from, view] of present())
-        for (const [to, other] of present()) if (from !== to) other.hear({ ...view.tell(), offset: 0, to }, now);
+        for (const [to, other] of present()) if (from !== to) other.onGossip({ ...view.gossip(), offset: 0, to }, now);
     }
   };
   const lose = (id: string, now: number): void => {
     gone.add(id);
-    for (const [, view] of present()) view.lose(id, now);
+    for (const [, view] of present()) view.onDisconnect(id, now);
   };
   settle(0);
   return {
@@ -82,7 +82,7 @@ describe("redis: ClusterView", () => {
   it("marks a node failed after the timeout, until it returns", () => {
     const { settle, lose, view, back } = nodes(THREE);
     lose("c", 100);
-    expect(view("a").next()).toBe(100 + TIMEOUT);
+    expect(view("a").nextDeadline()).toBe(100 + TIMEOUT);
     settle(99 + TIMEOUT);
     expect([view("a").state, view("a").nodes.get("c")?.health]).toEqual(["ok", ""]);
     settle(100 + TIMEOUT);
@@ -90,7 +90,7 @@ describe("redis: ClusterView", () => {
     back("c");
     settle(5000);
     expect([view("a").state, view("a").nodes.get("c")?.health]).toEqual(["ok", ""]);
-    expect(view("a").next()).toBe(Number.POSITIVE_INFINITY);
+    expect(view("a").nextDeadline()).toBe(Number.POSITIVE_INFINITY);
   });
 
   it("does not fail over without a majority of masters", () => {
@@ -122,13 +122,13 @@ describe("redis: ClusterView", () => {
   it("resolves a config epoch collision", () => {
     const { view } = nodes(THREE);
     view("a").change("a", { epoch: 3 });
-    view("a").hear({ ...view("c").tell(), offset: 0, to: "a" }, 0);
+    view("a").onGossip({ ...view("c").gossip(), offset: 0, to: "a" }, 0);
     expect(view("a").me.epoch).toBe(4);
   });
 
   it("ignores messages for other nodes and from forgotten ones", () => {
     const { view } = nodes(THREE);
-    const message = { ...view("b").tell(), offset: 0 };
+    const message = { ...view("b").gossip(), offset: 0 };
     expect([
       view("a").accepts({ ...message, to: "a" }, 0),
       view("a").accepts({ ...message, to: "x" }, 0),

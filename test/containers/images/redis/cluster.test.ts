@@ -28,14 +28,14 @@ function pods(name: string, config = CONFIG) {
     } as const;
     const args = ["redis-server", "/conf/redis.conf"];
     const started = world.start({ image: "docker.io/library/redis:7.2", address, args, mounts: [volume, settings] });
-    await started.container.rest();
+    await started.container.whenIdle();
     return { ...started, address };
   };
   /** Lets time pass, in steps in which the nodes can answer each other. */
   const pass = async (ms: number, nodes: readonly Started[]): Promise<void> => {
     for (let i = 0; i < ms; i += 500) {
       world.clock.advance(500);
-      for (const { container } of nodes) await container.rest();
+      for (const { container } of nodes) await container.whenIdle();
     }
   };
   /** Runs a command while time passes. */

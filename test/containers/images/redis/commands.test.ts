@@ -4,7 +4,7 @@ import { cluster, execute } from "../../containers.js";
 /** Runs commands in a new server, one a line, and returns what redis-cli prints for people. */
 async function answers(lines: readonly string[], image = "redis:7"): Promise<string[]> {
   const { container } = cluster().start({ image: `docker.io/library/${image}` });
-  await container.rest();
+  await container.whenIdle();
   const found: string[] = [];
   for (const line of lines)
     found.push((await execute(container, ["sh", "-c", `redis-cli --no-raw ${line}`])).out.trimEnd());

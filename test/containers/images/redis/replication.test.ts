@@ -25,7 +25,7 @@ function servers(image = "redis:7") {
         args: ["redis-server", ...args],
         ...volume(name),
       });
-      await started.container.rest();
+      await started.container.whenIdle();
       return started;
     },
   };
@@ -73,17 +73,17 @@ describe("redis: replication", () => {
     const first = await start(MAIN, "back-0");
     const replica = await start(REPLICA, "back-1");
     expect(await ask(replica.container, `REPLICAOF ${MAIN} 6379`)).toBe("OK");
-    await replica.container.rest();
+    await replica.container.whenIdle();
     await ask(first.container, "SET color blue");
     await end(first);
     expect(first.out.text).toContain(" * 1 of 1 replicas are in sync when shutting down.\n");
-    await replica.container.rest();
+    await replica.container.whenIdle();
     expect(await ask(replica.container, "INFO replication")).toContain("master_link_status:down");
     expect(replica.out.text).toContain("# Error condition on socket for SYNC: Connection refused\n");
     const second = await start(MAIN, "back-0");
     expect(await ask(second.container, "GET color")).toBe("blue");
     clock.advance(1000);
-    await replica.container.rest();
+    await replica.container.whenIdle();
     await ask(second.container, "SET color red");
     expect(await ask(second.container, "WAIT 1 0")).toBe("1");
     expect(await ask(replica.container, "GET color")).toBe("red");
@@ -162,7 +162,7 @@ describe("redis: persistence", () => {
     expect(out.text).not.toContain("Saving...");
     await ask(container, "SET b 1");
     clock.advance(1);
-    await container.rest();
+    await container.whenIdle();
     expect(out.text).toContain("* 2 changes in 60 seconds. Saving...\n");
     expect(out.text).toMatch(/^\d+:C .* \* DB saved on disk$/m);
     expect(out.text).toContain("* Background saving terminated with success\n");
@@ -173,7 +173,7 @@ describe("redis: persistence", () => {
   it("keeps running on a read-only volume", async () => {
     const volume = { path: "/data", source: { kind: "files", files: () => [] } } as const;
     const { container, out } = cluster().start({ image: "docker.io/library/redis:7", mounts: [volume] });
-    await container.rest();
+    await container.whenIdle();
     expect(await ask(container, "CONFIG SET appendonly yes")).toContain("Unable to turn on AOF");
     expect(await ask(container, "SAVE")).toBe("ERR");
     expect(await ask(container, "BGSAVE")).toBe("Background saving started");

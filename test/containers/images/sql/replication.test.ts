@@ -33,7 +33,7 @@ describe("a MySQL replica", () => {
     const replica = await startReplica();
     await replica.sql(`${FOLLOW}; START SLAVE`);
     await expect.poll(() => replica.sql("SELECT a FROM d.t")).toBe("old");
-    await Promise.all([replica.container.rest(), primary.container.rest()]);
+    await Promise.all([replica.container.whenIdle(), primary.container.whenIdle()]);
     isOpen = false;
     await primary.sql("INSERT INTO d.t (a) VALUES ('late')");
     const later = (ask: () => Promise<string>) => expect.poll(() => Promise.resolve(clock.advance(5000)).then(ask));

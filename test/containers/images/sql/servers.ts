@@ -47,7 +47,7 @@ export function databases(options = {}) {
       return container.exited;
     };
     onTestFinished(async () => void (await stop()));
-    await container.rest();
+    await container.whenIdle();
     const run = async (...command: readonly string[]): Promise<string> => {
       const { out, error } = await execute(container, command);
       return (out + error).trimEnd();

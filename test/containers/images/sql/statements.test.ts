@@ -182,7 +182,7 @@ describe("interactive sessions", () => {
     expect(await type("BEGIN; INSERT INTO t VALUES (1);")).toBe("BEGIN\nINSERT 0 1\npostgres=*# ");
     expect(await server.sql("SELECT count(*) FROM t")).toBe("0");
     const waiting = server.sql("INSERT INTO t VALUES ((SELECT count(*) + 10 FROM t))");
-    await server.container.rest();
+    await server.container.whenIdle();
     await type("COMMIT;");
     await waiting;
     await type("BEGIN; DELETE FROM t;");

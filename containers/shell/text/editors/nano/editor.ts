@@ -80,7 +80,7 @@ export class NanoEditor implements FullScreen {
     } else if (!this.text.press(key, pasted) && Object.hasOwn(KEYS, key)) KEYS[key](this);
   }
 
-  picture(size: WindowSize): ScreenFrame {
+  render(size: WindowSize): ScreenFrame {
     this.height = Math.max(1, size.rows - 4);
     const { help, question, text } = this;
     const { buffer, marked } = help ?? text;

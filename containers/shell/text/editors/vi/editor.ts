@@ -60,7 +60,7 @@ export class ViEditor implements FullScreen {
     for (let key = this.again.shift(); key && this.status === undefined; key = this.again.shift()) this.pass(key);
   }
 
-  picture(size: WindowSize): ScreenFrame {
+  render(size: WindowSize): ScreenFrame {
     return renderVi(this.vi, size);
   }
 

@@ -55,4 +55,5 @@ function format(value: ScriptValue, depth: number, indent: number): FormattedVal
 }
 
 /** Top-level strings are printed without quotes. */
-export const shown = (value: ScriptValue): string => (typeof value === "string" ? value : format(value, 0, 0).text);
+export const inspectValue = (value: ScriptValue): string =>
+  typeof value === "string" ? value : format(value, 0, 0).text;

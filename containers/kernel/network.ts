@@ -117,7 +117,7 @@ type ListenPort = number | "others";
 export const isOwn = (address: string): boolean =>
   address === "localhost" || address === "::1" || address.startsWith("127.");
 
-export class Wires {
+export class VirtualNetwork {
   private readonly hosts = new Map<string, Map<ListenPort, Accept>>();
   private readonly relays = new Map<string, readonly Relay[]>();
   private lastPort = LAST_PORT;
