@@ -4,7 +4,7 @@ import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LearnerRow } from "../../ui/class/state.js";
-import type { PageSite } from "../../ui/server/server.js";
+import type { PageSite } from "../../ui/server/site.js";
 import { forget } from "../engine/forget.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";

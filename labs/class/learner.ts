@@ -8,7 +8,7 @@ import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import type { Kit } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
 import { pageToken, siteOfCluster } from "../../ui/server/index.js";
-import type { PageSite } from "../../ui/server/server.js";
+import type { PageSite } from "../../ui/server/site.js";
 import { finishExam, restartStep } from "../engine/course.js";
 import { type Progress, stepIn } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";

@@ -5,7 +5,8 @@
 import { requiredParameter } from "../../server/http/control.js";
 import type { JoinResponse } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { type PageSite, type SiteFinder, sitesBy } from "../../ui/server/server.js";
+import { sitesBy } from "../../ui/server/server.js";
+import type { PageSite, SiteFinder } from "../../ui/server/site.js";
 import { readCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";

@@ -21,7 +21,7 @@ const KNOWLEDGE = ["api/kinds", "api/cel", "api/regexp", "api/machinery"];
 /** Folders that may import less than the layers allow, apart from themselves. The first match counts. */
 const ONLY: Readonly<Record<string, readonly string[]>> = {
   "ui/server": LAYERS.flat(),
-  ui: [],
+  ui: ["api/kinds/labels.ts", "api/kinds/schema/api"],
   "controllers/scheduler": ["controllers/volume", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/statefulset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
   "controllers/daemonset": ["controllers/history", "controllers/runtime", "client", ...KNOWLEDGE],
@@ -41,7 +41,7 @@ const PACKAGES: Readonly<Record<string, readonly string[]>> = {
   "better-sqlite3": ["storage"],
   libsql: ["storage"],
   "@sqlite.org/sqlite-wasm": ["containers/images/sql"],
-  fastify: ["server"],
+  fastify: ["server", "ui/server"],
   dns2: ["dns"],
   "@grpc/grpc-js": ["api/grpc"],
   commander: ["cli"],

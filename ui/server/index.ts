@@ -5,7 +5,8 @@ import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";
-import { openPages, type PageSite, sitesBy } from "./server.js";
+import { openPages, sitesBy } from "./server.js";
+import type { PageSite } from "./site.js";
 import type { Terminals } from "./terminal.js";
 
 /** The default port of the page; any free port if it is in use. */

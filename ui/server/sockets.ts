@@ -4,7 +4,7 @@ import { unescape as percentDecode } from "node:querystring";
 import type { WebSocketServer } from "ws";
 import { SOCKET_PROTOCOL } from "../terminal/protocol.js";
 import { isAllowedHost, isCrossOrigin } from "./hosts.js";
-import type { SiteFinder } from "./server.js";
+import type { SiteFinder } from "./site.js";
 
 /** More than a user pastes into a terminal. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;

@@ -1,0 +1,110 @@
+/** The web UI's routes: static files, read access to the cluster's API, and the routes of each token's site. */
+import { type IncomingMessage, METHODS, type RequestListener } from "node:http";
+import { Readable } from "node:stream";
+import Fastify, { errorCodes, type FastifyReply, type FastifyRequest } from "fastify";
+import { describeError, UserError } from "../../client/user-error.js";
+import { ApiError } from "../../server/errors.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import { addFileRoutes } from "./files.js";
+import { isAllowedHost, isCrossOrigin } from "./hosts.js";
+import type { PageSite, SiteFinder } from "./site.js";
+
+const MAX_BODY_BYTES = 64 * 1024;
+
+class HttpError extends Error {
+  constructor(
+    readonly statusCode: number,
+    message: string,
+  ) {
+    super(message);
+  }
+}
+
+/** No route has a schema. Without this replacement, Fastify would load its schema compilers anyway. */
+const noSchemas = (): never => {
+  throw new Error("routes of the web UI cannot have a schema");
+};
+
+const parseUrl = (url = "/"): URL => new URL(url, "http://page");
+
+/** Sends a Buffer, because Fastify would add a charset to the content type of an object or string. */
+const sendJson = (reply: FastifyReply, statusCode: number, body: object): FastifyReply =>
+  reply
+    .code(statusCode)
+    .type("application/json")
+    .send(Buffer.from(JSON.stringify(body)));
+
+function sendError(error: unknown, _request: FastifyRequest, reply: FastifyReply): FastifyReply {
+  if (error instanceof ApiError) return sendJson(reply, error.code, error.status);
+  if (error instanceof HttpError) return sendJson(reply, error.statusCode, { message: error.message });
+  if (error instanceof errorCodes.FST_ERR_CTP_BODY_TOO_LARGE)
+    return sendJson(reply, 409, { message: "this is too long" });
+  return sendJson(reply, error instanceof UserError ? 409 : 500, { message: describeError(error) });
+}
+
+/** Returns the site that the request's token opens. Throws 401 or 403. */
+function authenticate(request: IncomingMessage, host: string, siteOf: SiteFinder): PageSite {
+  const token = (request.headers.authorization ?? "").replace(/^Bearer */, "");
+  const site = siteOf(token, request.socket.remoteAddress ?? "");
+  if (!site) throw new HttpError(401, "this link does not work any more: `mockube ui` opens a new one");
+  if (!isAllowedHost(host, request.headers.host))
+    throw new HttpError(403, "the web UI is not served at this address: `mockube ui` prints its URL");
+  if (isCrossOrigin(request)) throw new HttpError(403, "cross-origin requests are not allowed");
+  return site;
+}
+
+export async function createRequestListener(host: string, siteOf: SiteFinder): Promise<RequestListener> {
+  const app = Fastify({
+    bodyLimit: MAX_BODY_BYTES,
+    exposeHeadRoutes: false,
+    schemaController: { compilersFactory: { buildValidator: noSchemas, buildSerializer: noSchemas } },
+    // routes match the path with dot segments resolved, but without percent-decoding
+    rewriteUrl: ({ url }) => parseUrl(url).pathname.replaceAll("%", "%25"),
+  });
+  app.setErrorHandler(sendError);
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser("*", { parseAs: "buffer" }, (_request, body, done) => done(null, body));
+  app.decorateRequest("cluster", null);
+  app.decorateRequest("siteRoute", null);
+  // uncommon methods get the same checks and errors as the others
+  for (const method of METHODS) if (!app.supportedMethods.includes(method)) app.addHttpMethod(method);
+  addFileRoutes(app);
+
+  // The checks are `onRequest` hooks, so that the body of a rejected request is never read.
+  for (const prefix of ["api", "apis", "mockube"])
+    app.all(`/${prefix}/*`, {
+      async onRequest(request) {
+        const { cluster } = authenticate(request.raw, host, siteOf);
+        if (!cluster || request.method !== "GET") throw new HttpError(405, "the web UI is read-only here");
+        request.setDecorator("cluster", cluster);
+      },
+      handler(request, reply) {
+        const cluster = request.getDecorator<NonNullable<PageSite["cluster"]>>("cluster");
+        request.raw.url = request.originalUrl;
+        request.raw.headers.authorization = `Bearer ${cluster.token}`;
+        cluster.app(request.raw, reply.raw);
+        reply.hijack();
+      },
+    });
+
+  // Each token has its own routes, and in a class they change with the lab, so they share one wildcard.
+  app.all<{ Body: Buffer | undefined }>("/*", {
+    async onRequest(request) {
+      const { routes } = authenticate(request.raw, host, siteOf);
+      const name = `${request.method} ${request.url.slice(1)}`;
+      if (!Object.hasOwn(routes, name)) throw new HttpError(404, "there is nothing here");
+      request.setDecorator("siteRoute", routes[name]);
+      // the routes take bytes of any type, and Fastify would reject a malformed header
+      delete request.raw.headers["content-type"];
+    },
+    async handler(request, reply) {
+      const route = request.getDecorator<ControlRoutes[string]>("siteRoute");
+      const result = await route(parseUrl(request.originalUrl).searchParams, request.body ?? Buffer.alloc(0));
+      return result instanceof Readable
+        ? reply.type("application/x-ndjson").send(result)
+        : sendJson(reply, 200, result);
+    },
+  });
+  await app.ready();
+  return app.routing;
+}

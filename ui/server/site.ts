@@ -1,0 +1,15 @@
+import type { Cluster } from "../../cluster/index.js";
+import type { ControlRoutes } from "../../server/http/control.js";
+import type { Terminals } from "./terminal.js";
+
+/** The resources that one token gives access to. */
+export interface PageSite {
+  /** The routes by method and path, such as `GET film`. */
+  readonly routes: ControlRoutes;
+  /** The cluster whose /api, /apis and /mockube can be read. */
+  readonly cluster?: Pick<Cluster, "app" | "token">;
+  readonly terminals?: Terminals;
+}
+
+/** Finds the site for a token. `address` is the client's IP address. */
+export type SiteFinder = (token: string, address: string) => PageSite | undefined;
