@@ -343,6 +343,19 @@ export function matchesLabelSelector(selector: LabelSelector | null | undefined,
 }
 
 /**
+ * Like `matchesLabelSelector`, for a selector that is known to be valid. The web UI uses this, because validation needs
+ * Node's `Buffer`.
+ */
+export const matchesValidSelector = (
+  { matchLabels = {}, matchExpressions = [] }: LabelSelector,
+  labels: OptionalLabels,
+): boolean =>
+  Object.entries(matchLabels).every(([key, value]) => matchesOne({ key, operator: "=", values: [value] }, labels)) &&
+  matchExpressions.every(({ key, operator, values = [] }) =>
+    matchesOne({ key, operator: OBJECT_OPERATORS[operator], values }, labels),
+  );
+
+/**
  * Source: metav1.FormatLabelSelector, for `kubectl get -o wide` and describe: `<none>` when empty, `<error>` when
  * malformed.
  */

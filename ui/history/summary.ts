@@ -1,4 +1,5 @@
 /** The fields of each kind that the web UI displays. */
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
@@ -102,26 +103,16 @@ export interface IngressSummary extends SummaryBase {
   }[];
 }
 
-/** A LabelSelector of the API. An empty one selects everything. */
-export interface LabelPicker {
-  readonly matchLabels?: LabelPairs;
-  readonly matchExpressions?: readonly {
-    readonly key: string;
-    readonly operator: string;
-    readonly values?: readonly string[];
-  }[];
-}
-
 /** A peer of a NetworkPolicy: pods, or addresses. */
 export interface ReachPeer {
-  readonly podSelector?: LabelPicker;
-  readonly namespaceSelector?: LabelPicker;
+  readonly podSelector?: LabelSelector;
+  readonly namespaceSelector?: LabelSelector;
   readonly ipBlock?: { readonly cidr: string };
 }
 
 export interface PolicySummary extends SummaryBase {
   readonly kind: "NetworkPolicy";
-  readonly pods: LabelPicker;
+  readonly pods: LabelSelector;
   /**
    * Who may reach the pods; a rule without `from` allows all connections. Undefined if the policy does not limit this.
    */

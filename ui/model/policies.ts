@@ -1,14 +1,8 @@
 /** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
+import { matchesValidSelector } from "../../api/kinds/labels.js";
+import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ClusterSnapshot } from "../history/history.js";
-import {
-  keyOf,
-  type LabelPairs,
-  type LabelPicker,
-  type PodSummary,
-  type PolicySummary,
-  parseSummaryKey,
-  type ReachPeer,
-} from "../history/summary.js";
+import { keyOf, type PodSummary, type PolicySummary, parseSummaryKey, type ReachPeer } from "../history/summary.js";
 import { rootOwner } from "./workloads.js";
 
 export interface PolicyModel {
@@ -27,29 +21,8 @@ export interface PolicyModel {
   readonly isOpen: boolean;
 }
 
-const NO_LABELS: LabelPairs = {};
-
-/** Source: staging/src/k8s.io/apimachinery/pkg/labels/selector.go, Requirement.Matches. */
-function meets(
-  labels: LabelPairs,
-  { key, operator, values = [] }: NonNullable<LabelPicker["matchExpressions"]>[number],
-): boolean {
-  const has = Object.hasOwn(labels, key);
-  if (operator === "Exists") return has;
-  if (operator === "DoesNotExist") return !has;
-  const isIn = has && values.includes(labels[key] as string);
-  return operator === "In" ? isIn : !isIn;
-}
-
-export const picks = (
-  { matchLabels = {}, matchExpressions = [] }: LabelPicker,
-  labels: LabelPairs = NO_LABELS,
-): boolean =>
-  Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-  matchExpressions.every((requirement) => meets(labels, requirement));
-
 /** `app=api, tier in (back)`, as kubectl writes selectors. */
-function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelPicker): string {
+function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   return [
     ...pairs,
@@ -74,11 +47,11 @@ function podsIn(snapshot: ClusterSnapshot): PodsByNamespace {
 
 /** Returns a test for the namespaces that a peer selects. `home` is the policy's namespace. */
 export const peerNamespaces =
-  (snapshot: ClusterSnapshot, home: string, selector: LabelPicker | undefined) =>
+  (snapshot: ClusterSnapshot, home: string, selector: LabelSelector | undefined) =>
   (namespace: string): boolean => {
     if (!selector) return namespace === home;
     const object = snapshot.get(keyOf("Namespace", "", namespace));
-    return object?.kind === "Namespace" && picks(selector, object.labels);
+    return object?.kind === "Namespace" && matchesValidSelector(selector, object.labels);
   };
 
 /** The names that a peer of a policy stands for, with the keys of pods and workloads. */
@@ -94,7 +67,7 @@ function sourcesOf(
   for (const [namespace, own] of pods) {
     if (!matchesNamespace(namespace)) continue;
     for (const [key, pod] of own) {
-      if (!picks(podSelector, pod.labels)) continue;
+      if (!matchesValidSelector(podSelector, pod.labels)) continue;
       const top = rootOwner(snapshot, pod) ?? key;
       sources.set(`${namespace === home ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
     }
@@ -115,7 +88,9 @@ export function policiesIn(snapshot: ClusterSnapshot, isShown: (namespace: strin
     if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
     pods ??= podsIn(snapshot);
     const all = pods;
-    const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) => picks(policy.pods, labels));
+    const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) =>
+      matchesValidSelector(policy.pods, labels),
+    );
     const allowed = new Set<string>();
     const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
       from.flatMap((peer) =>

@@ -1,7 +1,7 @@
 /** Classifies how other objects relate to the selected one. Pure. */
+import { matchesValidSelector } from "../../api/kinds/labels.js";
 import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
-import { picks } from "./policies.js";
 
 export type Relation =
   | "managedBy"
@@ -62,7 +62,7 @@ function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): 
     object !== undefined &&
     "ready" in object &&
     "labels" in object &&
-    !picks(networkPolicy.pods, object.labels)
+    !matchesValidSelector(networkPolicy.pods, object.labels)
   );
 }
 

@@ -1,8 +1,8 @@
 /** Finds the endpoints of Services, and the DNS names that they give to pods. Pure. */
+import { matchesValidSelector } from "../../api/kinds/labels.js";
 import type { ClusterSnapshot } from "../history/history.js";
 import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } from "../history/summary.js";
 import { addTo } from "./lists.js";
-import { picks } from "./policies.js";
 
 /** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
 export type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
@@ -47,7 +47,7 @@ function conditionOf(
   if (answers.length > 0) return "notReady";
   if (!selector) return "noEndpoints";
   // a pod without an address matches, but is not an endpoint yet
-  return pods.some(({ labels }) => picks({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
+  return pods.some(({ labels }) => matchesValidSelector({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
 /** `only`: the name of the one Service to look at. */
@@ -109,7 +109,7 @@ export function hostnameProblem(
   if (!found) return "noService";
   if (found.answers.some((endpoint) => endpoint.name === name && endpoint.dnsName)) return undefined;
   const { selector } = found.service;
-  return selector && picks({ matchLabels: selector }, labels) ? "notReady" : "notSelected";
+  return selector && matchesValidSelector({ matchLabels: selector }, labels) ? "notReady" : "notSelected";
 }
 
 export interface LabelMatch {

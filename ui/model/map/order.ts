@@ -2,9 +2,11 @@
  * The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays
  * while pods come and go. Pure.
  */
+import { matchesValidSelector } from "../../../api/kinds/labels.js";
+import type { LabelSelector } from "../../../api/kinds/schema/api/meta.v1.js";
 import type { ClusterSnapshot } from "../../history/history.js";
-import type { LabelPairs, LabelPicker } from "../../history/summary.js";
-import { type PolicyModel, peerNamespaces, picks } from "../policies.js";
+import type { LabelPairs } from "../../history/summary.js";
+import { type PolicyModel, peerNamespaces } from "../policies.js";
 import type { ViewModel } from "../view-model.js";
 import type { WorkloadModel } from "../workloads.js";
 
@@ -39,7 +41,7 @@ function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadMod
     );
     const [rarest = []] = sharing.sort((a, b) => a.size - b.size);
     return [...rarest]
-      .filter(({ labels }) => labels.some((own) => picks({ matchLabels: selector }, own)))
+      .filter(({ labels }) => labels.some((own) => matchesValidSelector({ matchLabels: selector }, own)))
       .map(({ group }) => group);
   };
 }
@@ -66,8 +68,8 @@ interface PolicyReach {
 }
 
 function reachesOf(snapshot: ClusterSnapshot, policies: readonly PolicyModel[], all: Labelled): readonly PolicyReach[] {
-  const selectedBy = (selector: LabelPicker) =>
-    all.filter(({ labels }) => labels.some((own) => picks(selector, own))).map(({ group }) => group);
+  const selectedBy = (selector: LabelSelector) =>
+    all.filter(({ labels }) => labels.some((own) => matchesValidSelector(selector, own))).map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
     const peers = ingress.flatMap(({ from = [] }) => from).filter(({ ipBlock }) => !ipBlock);
     const near = peers.filter(({ namespaceSelector }) =>
