@@ -75,14 +75,17 @@ describe("the runtime manager", () => {
       faulty({ environmentFault: () => 'configmap "m" not found' }),
       {
         state: { kind: "waiting", reason: "CreateContainerConfigError", message: 'configmap "m" not found' },
-        configAt: NOW + 10_000,
+        configRetryAt: NOW + 10_000,
       },
       ["Failed"],
     ],
     [
       "retries after CreateContainerError",
       faulty({ creationFault: () => "no such file" }),
-      { state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" }, configAt: NOW + 10_000 },
+      {
+        state: { kind: "waiting", reason: "CreateContainerError", message: "no such file" },
+        configRetryAt: NOW + 10_000,
+      },
       ["Failed"],
     ],
     [

@@ -4,7 +4,7 @@ import { type EventSummary, keyOf, type ObjectSummary } from "../history/summary
 import { nodeProblem } from "./nodes.js";
 import { displayStateOf, type PodDisplayState } from "./pods.js";
 
-export interface ObjectChange {
+export interface ChangeDescription {
   readonly key: string;
   readonly name: string;
   /** The new state of a pod; undefined if it is gone, and for other objects. */
@@ -16,7 +16,7 @@ export interface ObjectChange {
 }
 
 export interface ChangeSummary {
-  readonly changes: readonly ObjectChange[];
+  readonly changes: readonly ChangeDescription[];
   readonly events: readonly EventSummary[];
 }
 
@@ -40,7 +40,7 @@ function stateOf(object: ObjectSummary | undefined): string {
     : "";
 }
 
-function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): ObjectChange[] {
+function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): ChangeDescription[] {
   const object = now ?? before;
   if (object?.kind === "Pod") {
     const look = now?.kind === "Pod" ? displayStateOf(now) : undefined;
@@ -58,14 +58,14 @@ function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSum
   return !object || status === "" || status === stateOf(before) ? [] : [{ key, name: object.name, status }];
 }
 
-const orderOf = ({ key }: ObjectChange): number => (key.startsWith("Pod/") ? 0 : 1);
+const orderOf = ({ key }: ChangeDescription): number => (key.startsWith("Pod/") ? 0 : 1);
 
 /** What happened after `from`, until `moment`. */
 export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
   const before = history.at(from);
   const snapshot = history.at(moment);
   const keys = new Set(history.changes.flatMap(({ at, key }) => (at > from && at <= moment ? key : [])));
-  const changes: ObjectChange[] = [];
+  const changes: ChangeDescription[] = [];
   const events: EventSummary[] = [];
   for (const key of keys) {
     const now = snapshot.get(key);

@@ -5,7 +5,7 @@ import { failuresOf, marksOf } from "../history/marks.js";
 import { stopsOf } from "../history/moments.js";
 import { SPEEDS } from "../history/player.js";
 import { parseSummaryKey } from "../history/summary.js";
-import { type ObjectChange, summarizeChanges } from "../model/changes.js";
+import { type ChangeDescription, summarizeChanges } from "../model/changes.js";
 import { SYMBOLS } from "../model/pods.js";
 import { namespaceFilter, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
@@ -89,7 +89,7 @@ export function TimeLine({ state, actions }: TimeProps) {
   );
 }
 
-function textOf({ key, look, status, answers }: ObjectChange, texts: Texts): string {
+function textOf({ key, look, status, answers }: ChangeDescription, texts: Texts): string {
   if (answers !== undefined) return texts.answering(answers);
   if (!key.startsWith("Pod/")) return status ?? "";
   if (!look) return texts.goneNow;
