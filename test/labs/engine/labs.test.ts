@@ -172,14 +172,14 @@ describe("a lab command", () => {
   it("is killed with its children at the timeout", async () => {
     const desk = { folder, env: process.env };
     // the output closes only when the last process that inherited it has exited
-    const cutOff = { stdout: "", stderr: "the command timed out after 0.3 s\n", isCutOff: true };
+    const cutOff = { stdout: "", stderr: "the command timed out after 0.3 s\n", timedOut: true };
     expect(await run("sleep 60 & sleep 60", desk, 300)).toMatchObject(cutOff);
     const listeners = process.listenerCount("SIGINT");
     const many = Array.from({ length: 12 }, () => run("true", desk));
     expect(process.listenerCount("SIGINT")).toBe(listeners + 1);
     await Promise.all(many);
     expect(process.listenerCount("SIGINT")).toBe(listeners);
-    expect(await run("echo fine; exit 3", desk)).toEqual({ code: 3, stdout: "fine\n", stderr: "", isCutOff: false });
+    expect(await run("echo fine; exit 3", desk)).toEqual({ code: 3, stdout: "fine\n", stderr: "", timedOut: false });
   });
 });
 
