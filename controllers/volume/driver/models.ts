@@ -215,7 +215,7 @@ function checkParameters(known: Readonly<Record<string, string | undefined>>, pa
 const azureGroup = `/subscriptions/${uidOf("azure-subscription")}/resourceGroups/mc_mockube_mockube_eastus`;
 
 const CLONES_AND_SNAPSHOTS = ["clones", "snapshots"] as const;
-const RBD = { access: rbdAccess, copies: CLONES_AND_SNAPSHOTS };
+const RBD: CsiOptions = { access: rbdAccess, capabilities: CLONES_AND_SNAPSHOTS };
 
 /** The provisioner that `mockube nodes` brings into a cluster. It works like local-path. */
 export const NODE_VOLUMES = "nodes.mockube.dev";
