@@ -465,26 +465,26 @@ describe("StatefulSet blockers", () => {
   const named = (name: string) => ({ metadata: { name } });
 
   it("names the next condemned pod and the terminating pod that it waits for", () => {
-    const { holds } = run({ spec: { replicas: 1 }, pods: ["0:ready", "1:ready", "2:terminating"] });
-    expect(holds).toMatchObject([{ held: "scale-in", pod: named("web-1"), by: named("web-2") }]);
+    const { blockers } = run({ spec: { replicas: 1 }, pods: ["0:ready", "1:ready", "2:terminating"] });
+    expect(blockers).toMatchObject([{ blocks: "scale-in", pod: named("web-1"), by: named("web-2") }]);
   });
 
   it("blames the partition only for pods below it", () => {
-    const { holds } = run({
+    const { blockers } = run({
       spec: { ...parallel, ...partition(1) },
       pods: ["0:ready@old", "1:ready@old", "2:unready"],
     });
-    expect(holds).toMatchObject([
+    expect(blockers).toMatchObject([
       { rule: "RollingUpdate", pod: named("web-1") },
       { rule: "partition", pods: [named("web-0")] },
     ]);
   });
 
   it("lists at most three unavailable pods", () => {
-    const { holds } = run({
+    const { blockers } = run({
       spec: { ...parallel, replicas: 4 },
       pods: ["0:unready", "1:unready", "2:unready", "3:unready"],
     });
-    expect(holds).toMatchObject([{ by: ["web-0", "web-1", "web-2"].map(named) }]);
+    expect(blockers).toMatchObject([{ by: ["web-0", "web-1", "web-2"].map(named) }]);
   });
 });
