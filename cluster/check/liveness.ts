@@ -1,6 +1,6 @@
 /** A container stays ready while its liveness probe fails, and only an Event shows that it is about to be killed. */
 import { EVENTS, type Event, PODS, type Pod } from "../../client/api.js";
-import { verbatim } from "../../client/component/phrase.js";
+import { say, verbatim } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Client } from "../../client/index.js";
@@ -44,7 +44,7 @@ export async function findFailingLivenessProbes(
       object: ref,
       field: podSpecField(ref, `containers[${container.name}].livenessProbe`),
       message: verbatim(message.replace(/[:\s]{1,8}$/, "")),
-      fix: verbatim("correct the probe, or add a startupProbe if the container starts slowly"),
+      fix: say`correct the probe, or add a startupProbe if the container starts slowly`,
     });
   }
   return [...findings.values()];

@@ -11,9 +11,13 @@ class Fifo {
   private readers = 0;
   private writers = 0;
 
+  get isIdle(): boolean {
+    return this.writers === 0 && this.pipe.isEmpty;
+  }
+
   open({ write }: Opening): Descriptor {
     // the next reader gets the remaining bytes of the last writer, and then the end
-    if (write || (this.writers === 0 && this.pipe.isEmpty)) this.pipe.reopen();
+    if (write || this.isIdle) this.pipe.reopen();
     if (write) {
       this.writers++;
       return writing(this.pipe, () => {
@@ -29,6 +33,9 @@ class Fifo {
 
 /** A WeakMap, so that a pipe is freed with its file. */
 const fifos = new WeakMap<object, Fifo>();
+
+/** Whether a reader would have to wait for a writer to open the pipe. */
+export const isFifoIdle = (pipe: object): boolean => fifos.get(pipe)?.isIdle ?? true;
 
 export function openFifo(pipe: object, how: Opening): Descriptor {
   const fifo = fifos.get(pipe) ?? new Fifo();

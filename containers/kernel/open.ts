@@ -3,7 +3,7 @@ import { SystemError } from "../errors.js";
 import type { Handle, Opening } from "../files/files.js";
 import type { Process } from "../program.js";
 import { type ByteSink, type ByteSource, type Descriptor, NULL, refCounted } from "./descriptor.js";
-import { openFifo } from "./fifo.js";
+import { isFifoIdle, openFifo } from "./fifo.js";
 import type { OpenedFile } from "./locks.js";
 
 const CHUNK = 65_536;
@@ -116,6 +116,7 @@ export function open(process: Process, path: string, how: Opening): Descriptor {
   const pipe = kind === "file" ? process.files.stat(path).pipe : undefined;
   if (pipe) {
     if (!process.files.may(path, how.write ? "write" : "read")) throw new SystemError("EACCES");
+    if (!how.write && isFifoIdle(pipe)) process.trace?.openedIdlePipe(path);
     return openFifo(pipe, how);
   }
   return fileStream(process.files.open(path, how));

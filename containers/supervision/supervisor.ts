@@ -46,9 +46,11 @@ export class Supervisor {
   /** Running totals, from which a shell learns what happened during a condition or a round of a loop. */
   readonly counts = { gaps: 0, skippedPrograms: 0, certainFailures: 0 };
   isActive = true;
+  /** A script has evaluated a condition after a gap. */
+  hasBranched = false;
+  hasBackgroundJobs = false;
   private readonly kinds = new Set<Gap["kind"]>();
   private latent: Gap | undefined;
-  private hasBranched = false;
   /** A script has captured the output of a program that missed a file, so any later argument may be wrong. */
   private hasUnknownData = false;
   /** Why the latest command failed, if it would also have failed on a real node. */

@@ -15,7 +15,7 @@ const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 
 export class ProcessTrace implements FileObserver {
   /** A shell has started the process with `&`. */
-  isBackground = false;
+  private isBackground = false;
   private hasBackgroundAncestor = false;
   private misses: FileAccess[] = [];
   /** An account or variable that the real image may define. */
@@ -34,6 +34,11 @@ export class ProcessTrace implements FileObserver {
     return this.supervisor.options.knowledge;
   }
 
+  startedInBackground(): void {
+    this.isBackground = true;
+    this.supervisor.hasBackgroundJobs = true;
+  }
+
   inheritFrom(parent: ProcessTrace): void {
     this.hasBackgroundAncestor = parent.isBackground || parent.hasBackgroundAncestor;
   }
@@ -45,7 +50,17 @@ export class ProcessTrace implements FileObserver {
   polledFile(path: string): void {
     const { supervisor, process } = this;
     const isAwaited = !this.isBackground && !this.hasBackgroundAncestor && supervisor.isCaptured(process);
-    if (!isAwaited || supervisor.options.isServer || supervisor.options.isStrict || !supervisor.has("program")) return;
+    if (isAwaited) this.abandonIfWriterSkipped(path);
+  }
+
+  /** The process opens an empty named pipe that has no writer. A background job might still open it. */
+  openedIdlePipe(path: string): void {
+    if (!this.supervisor.hasBackgroundJobs) this.abandonIfWriterSkipped(path);
+  }
+
+  private abandonIfWriterSkipped(path: string): void {
+    const { supervisor } = this;
+    if (supervisor.options.isServer || supervisor.options.isStrict || !supervisor.has("program")) return;
     supervisor.addGap({ kind: "result", name: path });
     supervisor.abandon();
   }

@@ -53,6 +53,8 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "correct what keeps the container from starting: {0}": "컨테이너가 시작되지 못하는 원인을 고치세요: {0}",
   "correct the probe, or wait longer if the container starts slowly":
     "프로브를 고치거나, 컨테이너의 시작이 느리다면 더 기다리세요",
+  "correct the probe, or add a startupProbe if the container starts slowly":
+    "프로브를 고치거나, 컨테이너의 시작이 느리다면 startupProbe를 추가하세요",
   "container {0} of pod {1} keeps restarting ({2} restarts)": "파드 {1}의 컨테이너 {0}이(가) 계속 재시작됩니다 ({2}회)",
   "{0}, such as a failing livenessProbe": "{0}. livenessProbe 실패가 원인일 수 있습니다",
   "add it to the container's ports": "컨테이너의 ports에 추가하세요",

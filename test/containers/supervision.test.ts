@@ -248,3 +248,19 @@ it("ends a TLS handshake with a placeholder at once", async () => {
   const { container } = launch(NGINX, ["sleep", "1000"]);
   expect((await execute(container, ["curl", "-ks", `https://${PEER}`])).code).toBe(35);
 });
+
+describe("other waits for a skipped daemon", () => {
+  it.each([
+    ["abandons a read of a named pipe without a writer", "mkfifo /tmp/p; tool -d; read x </tmp/p; exit 3", 0],
+    [
+      "reads a named pipe that a background job writes",
+      "mkfifo /tmp/p; tool -d; (sleep 1; echo >/tmp/p) & read x </tmp/p; exit 3",
+      3,
+    ],
+    ["keeps reading a named pipe if nothing was skipped", "mkfifo /tmp/p; read x </tmp/p", "running"],
+    ["abandons a recursive poll", "f() { curl -sf localhost || { sleep 1; f; }; }; tool -d; f", 0],
+    ["keeps polling recursively if nothing was skipped", "f() { false || { sleep 9; f; }; }; f", "running"],
+  ])("%s", async (_, script, expected) => {
+    expect(await launch(UNKNOWN, sh(script), { mustEnd: true }).outcome()).toBe(expected);
+  });
+});

@@ -54,7 +54,7 @@ function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
   const background = (subshell: Shell): void => {
-    if (subshell.process.trace) subshell.process.trace.isBackground = true;
+    subshell.process.trace?.startedInBackground();
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
   const gated = gateFor(shell);

@@ -8,8 +8,18 @@ export const supervisorOf = ({ process }: Shell): Supervisor | undefined => proc
 /** Commands with which a script reports a failure or passes it on. */
 const REPORTING = new Set(["echo", "printf", "exit", "return", "false", "sleep"]);
 
+const recursionDepth = ({ calls }: Shell): number => calls.length - new Set(calls).size;
+
 export function beforeCommand(shell: Shell, name: string, words: readonly ShellWord[]): void {
   const supervisor = supervisorOf(shell);
+  // a function that sleeps and calls itself is a polling loop
+  if (
+    name === "sleep" &&
+    supervisor?.hasBranched &&
+    supervisor.isFailureUncertain &&
+    recursionDepth(shell) >= MAX_RETRIES
+  )
+    abandon(shell);
   if (!REPORTING.has(name)) supervisor?.proceed();
   else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.failExplicitly();
 }
