@@ -15,7 +15,7 @@ const ACCOUNT_FILES = ["/etc/passwd", "/etc/group"];
 
 export class ProcessTrace implements FileObserver {
   /** A shell has started the process with `&`. */
-  private isBackground = false;
+  isBackground = false;
   private hasBackgroundAncestor = false;
   private misses: FileAccess[] = [];
   /** An account or variable that the real image may define. */
@@ -32,11 +32,6 @@ export class ProcessTrace implements FileObserver {
 
   private get knowledge() {
     return this.supervisor.options.knowledge;
-  }
-
-  startedInBackground(): void {
-    this.isBackground = true;
-    this.supervisor.hasBackgroundJobs = true;
   }
 
   inheritFrom(parent: ProcessTrace): void {

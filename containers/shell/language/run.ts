@@ -53,8 +53,9 @@ function* runCondition<T>(shell: Shell, run: () => Steps<T>): Steps<T> {
 
 function* startJob(shell: Shell, chain: Chain): Steps<void> {
   const { process, isInteractive } = shell;
+  if (process.trace) process.trace.supervisor.hasBackgroundJobs = true;
   const background = (subshell: Shell): void => {
-    subshell.process.trace?.startedInBackground();
+    if (subshell.process.trace) subshell.process.trace.isBackground = true;
     if (!isInteractive) for (const signal of ["INT", "QUIT"] as const) subshell.process.on(signal, "ignore");
   };
   const gated = gateFor(shell);
