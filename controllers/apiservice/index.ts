@@ -48,15 +48,18 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         if (ref) backends ??= watchBackends();
         const isOutside = ref !== undefined && servers.isOutside(found.spec);
         const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NONE;
-        const isAsked = ref !== undefined && !findBackendProblem(found, backend);
-        const fault = isAsked ? await servers.check(found.spec) : undefined;
-        if (fault === undefined) backoff.forget(name);
+        const shouldCheck = ref !== undefined && !findBackendProblem(found, backend);
+        const discoveryError = shouldCheck ? await servers.check(found.spec) : undefined;
+        if (discoveryError === undefined) backoff.forget(name);
         // changes outside the cluster cause no event
-        const next = isAsked
-          ? ({ requeueAfterMs: fault === undefined ? RESYNC_MS : backoff.next(name), periodic: "periodic" } as const)
+        const next = shouldCheck
+          ? ({
+              requeueAfterMs: discoveryError === undefined ? RESYNC_MS : backoff.next(name),
+              periodic: "periodic",
+            } as const)
           : undefined;
         const change = (current: APIService): APIService | undefined => {
-          const status = planAvailability(current, backend, ctx.clock.now(), fault);
+          const status = planAvailability(current, backend, ctx.clock.now(), discoveryError);
           return status && { ...current, status: { ...current.status, ...status } };
         };
         if (!change(found)) return next;

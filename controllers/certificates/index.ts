@@ -35,9 +35,12 @@ export type Sign = (request: string, terms: CertificateRequirements) => Promise<
 export const createCertificatesController = ({ sign }: { readonly sign: Sign }): Controller => ({
   name: "certificate-controller",
   start(ctx: ControllerContext): RunningController {
-    const acting = ctx.client.as("system:serviceaccount:kube-system:certificate-controller", "kube-controller-manager");
-    const client = acting.resource(SIGNING_REQUESTS);
-    const reviews = acting.resource(REVIEWS);
+    const controllerClient = ctx.client.as(
+      "system:serviceaccount:kube-system:certificate-controller",
+      "kube-controller-manager",
+    );
+    const client = controllerClient.resource(SIGNING_REQUESTS);
+    const reviews = controllerClient.resource(REVIEWS);
     const requests = ctx.informers.informer(SIGNING_REQUESTS);
 
     /** Whether the requester has permission to create this subresource of CSRs. */

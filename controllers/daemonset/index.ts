@@ -57,7 +57,7 @@ function start(ctx: ControllerContext): RunningController {
     owners: sets,
     kind: "DaemonSet",
     selectorOf: (set) => set.spec.selector,
-    wake: queue.add,
+    enqueue: queue.add,
   });
   const remove = [
     sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.state(keyOf(set)) }),

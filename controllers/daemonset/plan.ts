@@ -151,8 +151,8 @@ function replaceInPlace(
   const broken: string[] = [];
   const working: string[] = [];
   let down = 0;
-  for (const place of nodeNames) {
-    const found = pair(set, pods.get(place) ?? [], hash);
+  for (const nodeName of nodeNames) {
+    const found = pair(set, pods.get(nodeName) ?? [], hash);
     if (!found || Boolean(found.fresh) === Boolean(found.stale)) down++;
     else if (found.fresh) down += available(found.fresh) ? 0 : 1;
     else if (found.stale && !available(found.stale)) {
@@ -177,8 +177,8 @@ function replaceBySurge(
   const candidates: string[] = [];
   let surging = 0;
   let working = 0;
-  for (const place of nodeNames) {
-    const found = pair(set, pods.get(place) ?? [], hash);
+  for (const nodeName of nodeNames) {
+    const found = pair(set, pods.get(nodeName) ?? [], hash);
     if (!found) {
       surging++;
       continue;
@@ -191,10 +191,10 @@ function replaceBySurge(
       if (available(fresh)) remove.push(nameOf(stale));
       else surging++;
     } else if (!available(stale)) {
-      if (wanted.has(place)) atOnce.push(place);
+      if (wanted.has(nodeName)) atOnce.push(nodeName);
       else remove.push(nameOf(stale));
-    } else if (!wanted.has(place)) unwanted.push(nameOf(stale));
-    else if (surging < limit) candidates.push(place);
+    } else if (!wanted.has(nodeName)) unwanted.push(nameOf(stale));
+    else if (surging < limit) candidates.push(nodeName);
   }
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
   const spare = Math.max(0, working - wanted.size);

@@ -26,7 +26,7 @@ export const deploymentController: Controller = {
           owners: deployments,
           kind: "Deployment",
           selectorOf: (d) => d.spec.selector,
-          wake: queue.add,
+          enqueue: queue.add,
         }),
       }),
       // Recreate waits until the last old pod is gone, and the counts of ReplicaSets do not show that.

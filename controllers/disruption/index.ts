@@ -95,10 +95,10 @@ export const disruptionController = (served: ServedResources): Controller => ({
         }
       }
       const now = clock.now();
-      const gone = disrupted(budget, own, now);
+      const disruptions = disrupted(budget, own, now);
       const { namespace } = budget.metadata;
       // upstream's text has the namespace twice
-      for (const pod of gone.overdue)
+      for (const pod of disruptions.overdue)
         recorder.event(
           withGvk(pod, POD),
           "Warning",
@@ -107,10 +107,16 @@ export const disruptionController = (served: ServedResources): Controller => ({
         );
       await write(
         budget,
-        statusOf(budget, expectation(budget.spec, own.length, scale), healthy(own, gone.pods, now), gone.pods, now),
+        statusOf(
+          budget,
+          expectation(budget.spec, own.length, scale),
+          healthy(own, disruptions.pods, now),
+          disruptions.pods,
+          now,
+        ),
       );
       // a pod that is due at this very millisecond is not overdue yet
-      return gone.recheckAt === undefined ? undefined : { requeueAfterMs: gone.recheckAt - now + 1 };
+      return disruptions.recheckAt === undefined ? undefined : { requeueAfterMs: disruptions.recheckAt - now + 1 };
     };
 
     const queue = createWorkQueue(ctx, {

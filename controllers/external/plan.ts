@@ -52,10 +52,10 @@ export const isBalanced = ({ metadata, spec }: Node): boolean =>
 function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, region: string | undefined): string {
   const id = uid.replaceAll("-", "");
   const name = `${annotations[`${AWS}internal`] === "true" ? "internal-" : ""}a${id}`.slice(0, 32);
-  const place = region && REGION.test(region) ? region : "us-east-1";
+  const awsRegion = region && REGION.test(region) ? region : "us-east-1";
   if (annotations[`${AWS}type`] === "nlb")
-    return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${place}.amazonaws.com`;
-  return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${place}.elb.amazonaws.com`;
+    return `${name}-${[...id].reverse().join("").slice(0, 16)}.elb.${awsRegion}.amazonaws.com`;
+  return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${awsRegion}.elb.amazonaws.com`;
 }
 
 /** Ranges reserved for documentation (RFC 5737), so no real host has these addresses. Source: RFC 5737. */

@@ -42,10 +42,10 @@ export class Graph {
 
   /** Every object that names an owner. */
   all(): GraphKey[] {
-    const places = new Map<string, GraphKey>();
+    const keys = new Map<string, GraphKey>();
     for (const dependents of this.dependents.values())
-      for (const [key, graphKey] of dependents) places.set(key, graphKey);
-    return [...places.values()];
+      for (const [key, graphKey] of dependents) keys.set(key, graphKey);
+    return [...keys.values()];
   }
 
   dependentsOf(uid: string | undefined): GraphKey[] {

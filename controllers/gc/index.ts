@@ -224,8 +224,8 @@ class GarbageCollector implements RunningController {
       this.unmapped.add(formatGraphKey(graphKey));
       return [ref, { is: "unknown" }];
     });
-    const places = this.graph.dependentsOf(object.metadata.uid);
-    const dependents = places.map((p) => this.object(p)).filter((d): d is ApiObject => d !== undefined);
+    const keys = this.graph.dependentsOf(object.metadata.uid);
+    const dependents = keys.map((p) => this.object(p)).filter((d): d is ApiObject => d !== undefined);
     const decision = decide(object, owners, dependents);
     if (decision.do === "nothing") return;
     this.reportForeignOwners(
@@ -233,7 +233,7 @@ class GarbageCollector implements RunningController {
       object,
       owners.flatMap(([ref, owner]) => (owner.is === "absent" ? [ref] : [])),
     );
-    await this.act(graphKey, object, decision, places).catch(ignoreErrors(isNotFound));
+    await this.act(graphKey, object, decision, keys).catch(ignoreErrors(isNotFound));
   }
 
   private async act(

@@ -109,11 +109,11 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   ): Promise<readonly MetricReading[]> {
     const [resource, name] = at;
     const isNamespace = resource === "namespaces";
-    const place = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
+    const subpath = isNamespace ? `metrics/${metric.name}` : `${resource}/${name}/${metric.name}`;
     const metricLabelSelector = String(labelSelectorAsSelector(metric.selector));
     const about = isNamespace ? `metrics.${CUSTOM} ${metric.name}` : `${resource}.${CUSTOM} ${name}`;
     const text = await ask({
-      ...{ group: CUSTOM, version, about, path: `namespaces/${namespace}/${place}` },
+      ...{ group: CUSTOM, version, about, path: `namespaces/${namespace}/${subpath}` },
       query: { ...(labelSelector ? { labelSelector } : {}), ...(metricLabelSelector ? { metricLabelSelector } : {}) },
     });
     const readings = valuesIn(text, true);
@@ -140,11 +140,15 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   }
 
   return async (metrics, namespace, selector) => {
-    const answers = new Map<MetricSpec, AdapterResponse>();
+    const responses = new Map<MetricSpec, AdapterResponse>();
     const isCustom = metrics.some(({ pods, object }) => pods || object);
     const versions = isCustom ? await versionsOf(CUSTOM) : [];
     const known = versions.find((version) => CUSTOM_VERSIONS.includes(version));
-    const asked = ({ pods, object, external: source }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
+    const fetchMetric = ({
+      pods,
+      object,
+      external: source,
+    }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
       if (source) return external(source.metric, namespace);
       if (versions.length === 0 || !(pods ?? object)) return undefined;
       if (!known) throw new Error("no known available metric versions found");
@@ -152,15 +156,15 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
       const { describedObject, metric } = object as NonNullable<MetricSpec["object"]>;
       return custom(known, namespace, [resourceOf(describedObject), describedObject.name], metric);
     };
-    const answer = async (spec: MetricSpec): Promise<void> => {
+    const storeResponse = async (spec: MetricSpec): Promise<void> => {
       try {
-        const readings = await asked(spec);
-        if (readings) answers.set(spec, readings);
+        const readings = await fetchMetric(spec);
+        if (readings) responses.set(spec, readings);
       } catch (error) {
-        answers.set(spec, errorMessage(error));
+        responses.set(spec, errorMessage(error));
       }
     };
-    await Promise.all(metrics.map(answer));
-    return answers;
+    await Promise.all(metrics.map(storeResponse));
+    return responses;
   };
 }

@@ -30,10 +30,10 @@ export const notServed = (resource: string): string =>
 const milli = (value: number): string => formatQuantity({ unscaled: BigInt(value), scale: -3, format: "DecimalSI" });
 
 /** The values of a response. Throws when there are none. */
-function readingsOf(answer: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
-  if (typeof answer === "string") throw new Error(`unable to fetch metrics from ${api} metrics API: ${answer}`);
-  if (answer.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
-  return answer;
+function readingsOf(response: AdapterResponse, api: "custom" | "external"): readonly MetricReading[] {
+  if (typeof response === "string") throw new Error(`unable to fetch metrics from ${api} metrics API: ${response}`);
+  if (response.length === 0) throw new Error(`no metrics returned from ${api} metrics API`);
+  return response;
 }
 
 const NO_CUSTOM_METRICS = "no custom metrics API (custom.metrics.k8s.io) registered";
@@ -58,14 +58,14 @@ function attempt(reason: string, told: string, propose: () => MetricProposal): M
 
 export const ofPods = (
   { metric, target }: NonNullable<MetricSpec["pods"]>,
-  answer: AdapterResponse = NO_CUSTOM_METRICS,
+  response: AdapterResponse = NO_CUSTOM_METRICS,
   known: MetricsContext,
 ): MetricOutcome =>
   attempt("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
     labelSelectorAsSelector(metric.selector);
     const samples = withErrorPrefix(
       `unable to get metric ${metric.name}: `,
-      () => new Map(readingsOf(answer, "custom").map((reading) => [reading.name, reading])),
+      () => new Map(readingsOf(response, "custom").map((reading) => [reading.name, reading])),
     );
     const { replicas, average } = byAverage(
       { ...known, resource: "", samples },
@@ -80,7 +80,7 @@ export const ofPods = (
 
 export function ofObject(
   { describedObject, metric, target }: NonNullable<MetricSpec["object"]>,
-  answer: AdapterResponse = NO_CUSTOM_METRICS,
+  response: AdapterResponse = NO_CUSTOM_METRICS,
   known: MetricsContext,
 ): MetricOutcome {
   const { type, value, averageValue } = target;
@@ -91,8 +91,8 @@ export function ofObject(
     if (!isShared && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
     // upstream has the parts in this order
-    const place = `unable to get metric ${metric.name}: ${describedObject.kind} on ${known.namespace} ${describedObject.name}/`;
-    const [reading] = withErrorPrefix(place, () => readingsOf(answer, "custom"));
+    const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${known.namespace} ${describedObject.name}/`;
+    const [reading] = withErrorPrefix(context, () => readingsOf(response, "custom"));
     const statusOf = (current: object): MetricProposal["status"] => ({
       type: "Object",
       object: { describedObject, metric, current },
@@ -122,7 +122,7 @@ export function ofObject(
 
 export function ofExternal(
   { metric, target }: NonNullable<MetricSpec["external"]>,
-  answer: AdapterResponse | undefined,
+  response: AdapterResponse | undefined,
   known: MetricsContext,
 ): MetricOutcome {
   const { name, selector } = metric;
@@ -139,7 +139,7 @@ export function ofExternal(
     labelSelectorAsSelector(selector);
     const readings = withErrorPrefix(
       `unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
-      () => readingsOf(answer ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
+      () => readingsOf(response ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
     );
     const sum = readings.reduce((all, reading) => all + reading.value, 0);
     const called = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;

@@ -107,10 +107,10 @@ function ofResource(
 
 /** How many replicas a metric asks for, or why it is not available. */
 export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricProposal | MetricFailure {
-  const answer = known.answers?.get(spec);
-  if (spec.type === "Object" && spec.object) return ofObject(spec.object, answer, known);
-  if (spec.type === "Pods" && spec.pods) return ofPods(spec.pods, answer, known);
-  if (spec.type === "External" && spec.external) return ofExternal(spec.external, answer, known);
+  const response = known.answers?.get(spec);
+  if (spec.type === "Object" && spec.object) return ofObject(spec.object, response, known);
+  if (spec.type === "Pods" && spec.pods) return ofPods(spec.pods, response, known);
+  if (spec.type === "External" && spec.external) return ofExternal(spec.external, response, known);
   if (spec.type === "Resource" && spec.resource) {
     const { name } = spec.resource;
     try {

@@ -51,9 +51,9 @@ function requestOf(pod: Pod, resource: string, container: string): number {
     return quantityMilliValue(request);
   }
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? []).filter(isSidecar)];
-  const asked = container ? all.filter((candidate) => candidate.name === container) : all;
-  if (container && asked.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
-  return asked.reduce((sum, candidate) => {
+  const selected = container ? all.filter((candidate) => candidate.name === container) : all;
+  if (container && selected.length === 0) throw new Error(`container ${container} not found in Pod ${name}`);
+  return selected.reduce((sum, candidate) => {
     const request = amountOf(candidate.resources?.requests, resource);
     if (request === undefined)
       throw new Error(`missing request for ${resource} in container ${candidate.name} of Pod ${name}`);

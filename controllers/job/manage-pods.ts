@@ -41,8 +41,8 @@ export interface ManagedPods {
 interface JobPods {
   /** The pods of a Job; adopts matching pods without an owner. */
   list(job: Job): Promise<Pod[]>;
-  remove(job: Job, seen: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods>;
-  manage(job: Job, seen: Survey, plan: JobPlan): Promise<ManagedPods>;
+  remove(job: Job, survey: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods>;
+  manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
 }
 
 export function createJobPods(client: Client, pods: Informer<Pod>, recorder: EventRecorder): JobPods {
@@ -52,37 +52,42 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   addControllerIndex(pods);
 
   /** Deletes pods; with `release` it also removes their finalizer, so that they are not counted. */
-  const remove = async (job: Job, seen: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods> => {
+  const remove = async (
+    job: Job,
+    survey: Survey,
+    condemned: readonly Pod[],
+    release: boolean,
+  ): Promise<ManagedPods> => {
     const results = await Promise.allSettled(
       condemned.map(async (pod) => {
         if (release) await untrack(podClient, pod);
         await podControl.delete(job, pod.metadata.name ?? "");
       }),
     );
-    const gone = condemned.filter((_, i) => results[i]?.status === "fulfilled");
+    const deleted = condemned.filter((_, i) => results[i]?.status === "fulfilled");
     return {
-      active: seen.active.length - gone.length,
-      ready: seen.ready - gone.filter(isPodReady).length,
-      terminating: seen.terminating + gone.length,
+      active: survey.active.length - deleted.length,
+      ready: survey.ready - deleted.filter(isPodReady).length,
+      terminating: survey.terminating + deleted.length,
       failure: firstFailure(results),
     };
   };
 
   const manage = async (
     job: Job,
-    seen: Survey,
+    survey: Survey,
     { delete: condemned, create, indexes }: JobPlan,
   ): Promise<ManagedPods> => {
-    if (condemned.length > 0) return remove(job, seen, condemned, true);
-    const { ready, terminating } = seen;
+    if (condemned.length > 0) return remove(job, survey, condemned, true);
+    const { ready, terminating } = survey;
     const { successes, errors } = await slowStartBatch(create, (i) => {
       const index = indexes?.[i];
       return podControl.create(
         job,
-        podOf(job, index, index === undefined ? undefined : seen.indexes?.awaited.get(index)),
+        podOf(job, index, index === undefined ? undefined : survey.indexes?.awaited.get(index)),
       );
     });
-    return { active: seen.active.length + successes, ready, terminating, failure: errors[0] };
+    return { active: survey.active.length + successes, ready, terminating, failure: errors[0] };
   };
 
   const list = (job: Job): Promise<Pod[]> => {

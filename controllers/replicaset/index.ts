@@ -31,7 +31,7 @@ function start(ctx: ControllerContext, flavour: Flavour): RunningController {
   const enqueue = (set: ReplicaSet): void => queue.add(keyOf(set));
   return stoppable(
     sets.handle({ canWait: true, add: enqueue, update: enqueue, delete: enqueue }),
-    pods.handle(enqueueOwnersHandler({ owners: sets, kind: gvk.kind, selectorOf, wake: queue.add }), CHANGES_ONLY),
+    pods.handle(enqueueOwnersHandler({ owners: sets, kind: gvk.kind, selectorOf, enqueue: queue.add }), CHANGES_ONLY),
     queue.stop,
   );
 }

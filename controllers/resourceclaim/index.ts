@@ -51,19 +51,19 @@ export const resourceClaimController: Controller = {
     });
 
     // Claims of an ended pod are deleted, and not created again.
-    const wake = (pod: Pod): void => {
+    const enqueue = (pod: Pod): void => {
       if (!pod.metadata.deletionTimestamp && !isPodTerminal(pod)) podQueue.add(keyOf(pod));
     };
     const onPod = (pod: Pod, deleted: boolean): void => {
       if (!usesClaims(pod)) return;
       if (deleted || isDone(pod))
         for (const name of podClaimNames(pod)) claimQueue.add(`${pod.metadata.namespace}/${name}`);
-      if (!deleted) wake(pod);
+      if (!deleted) enqueue(pod);
     };
     const onClaim = (claim: ResourceClaim, deleted: boolean): void => {
       const key = keyOf(claim);
       if (!deleted) claimQueue.add(key);
-      for (const pod of podsUsingClaim(pods, key)) wake(pod);
+      for (const pod of podsUsingClaim(pods, key)) enqueue(pod);
     };
     const remove = [
       pods.handle({

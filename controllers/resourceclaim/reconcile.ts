@@ -42,11 +42,11 @@ export class ResourceClaims {
     const { namespace, name } = splitKey(key);
     const pod = this.pods.get(namespace, name);
     if (!pod || pod.metadata.deletionTimestamp || isPodTerminal(pod)) return;
-    const made: { name: string; resourceClaimName: string }[] = [];
+    const created: { name: string; resourceClaimName: string }[] = [];
     for (const entry of pod.spec.resourceClaims ?? []) {
       try {
         const claim = await this.ensure(namespace, pod, entry);
-        if (claim) made.push({ name: entry.name, resourceClaimName: claim });
+        if (claim) created.push({ name: entry.name, resourceClaimName: claim });
       } catch (error) {
         const text = `PodResourceClaim ${entry.name}: ${errorMessage(error)}`;
         this.events.event(
@@ -58,8 +58,8 @@ export class ResourceClaims {
         throw error;
       }
     }
-    if (made.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName)))
-      await this.updatePodStatus(namespace, name, made);
+    if (created.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName)))
+      await this.updatePodStatus(namespace, name, created);
     if (pod.spec.nodeName) await this.reserve(namespace, pod);
   }
 

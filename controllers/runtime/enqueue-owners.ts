@@ -25,7 +25,7 @@ interface EnqueueOwnersOptions<T extends ApiObject> {
   readonly kind: string;
   selectorOf(owner: T): LabelSelector | undefined;
   /** Puts an owner into the queue. */
-  wake(key: string): void;
+  enqueue(key: string): void;
 }
 
 /** Enqueues the owner of a changed dependent. For an orphan, enqueues all owners that could adopt it. */
@@ -33,18 +33,18 @@ export function enqueueOwnersHandler<T extends ApiObject>({
   owners,
   kind,
   selectorOf,
-  wake,
+  enqueue,
 }: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<ApiObject>, "canWait">> {
   const wakeController = (dependent: ApiObject): void => {
     const owner = resolveControllerRef(owners, kind, dependent);
-    if (owner) wake(keyOf(owner));
+    if (owner) enqueue(keyOf(owner));
   };
   const enqueueOwners = (dependent: ApiObject): void => {
     const { namespace, labels = {} } = dependent.metadata;
     if (controllerOf(dependent)) wakeController(dependent);
     else if (Object.keys(labels).length > 0)
       for (const owner of owners.list(namespace))
-        if (matchesLabelSelector(selectorOf(owner), labels)) wake(keyOf(owner));
+        if (matchesLabelSelector(selectorOf(owner), labels)) enqueue(keyOf(owner));
   };
   return {
     add: enqueueOwners,

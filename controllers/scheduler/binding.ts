@@ -209,10 +209,10 @@ export class BindingCycle {
       if (annotation(current, SELECTED_NODE) !== node)
         throw new Error(`binding volumes: provisioning failed for PVC "${claim.metadata.name}"`);
       // a clone has the topology of its source
-      const made = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
-      if (made && !volumeFitsNode(made, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
+      const provisioned = current.spec.volumeName ? volumes.get("", current.spec.volumeName) : undefined;
+      if (provisioned && !volumeFitsNode(provisioned, informers.informer(NODES).get("", node)?.metadata.labels ?? {}))
         throw new Error(
-          `binding volumes: pv "${made.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
+          `binding volumes: pv "${provisioned.metadata.name}" node affinity doesn't match node "${node}": no matching NodeSelectorTerms`,
         );
       if (!isBound(current)) all = false;
     }

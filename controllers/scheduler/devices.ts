@@ -92,8 +92,8 @@ export function chooseDevices(
   facts: DeviceFacts,
 ): readonly ClaimChoice[] | string {
   if (extended?.stale) return "cannot schedule extended resource claim";
-  const made = extended && extendedClaim(info.pod, extended, node);
-  const claims = made ? [...devices, made.claim] : devices;
+  const newClaim = extended && extendedClaim(info.pod, extended, node);
+  const claims = newClaim ? [...devices, newClaim.claim] : devices;
   const waiting = claims.filter((claim) => !claim.status?.allocation);
   const found = waiting.length > 0 ? allocateDevices(waiting, node, facts, budget) : [];
   if (typeof found === "string") return found;
@@ -101,7 +101,7 @@ export function chooseDevices(
   return claims.map((claim) => ({
     claim,
     ...(claim.status?.allocation ? {} : { allocation: found[waiting.indexOf(claim)] }),
-    ...(claim === made?.claim ? { mappings: made.mappings } : {}),
+    ...(claim === newClaim?.claim ? { mappings: newClaim.mappings } : {}),
   }));
 }
 

@@ -80,9 +80,9 @@ function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   const wanted = ["cpu", "memory", "ephemeral-storage", ...waiting.requests.scalars.keys()].filter(
     (name) => amountOf(waiting.requests, name) > 0,
   );
-  const places = Number(now.status?.allocatable?.pods ?? 0);
-  if (places < 1 || wanted.some((name) => amountOf(waiting.requests, name) > amountOf(size, name))) return false;
-  if (!old || places > Number(old.status?.allocatable?.pods ?? 0)) return true;
+  const maxPods = Number(now.status?.allocatable?.pods ?? 0);
+  if (maxPods < 1 || wanted.some((name) => amountOf(waiting.requests, name) > amountOf(size, name))) return false;
+  if (!old || maxPods > Number(old.status?.allocatable?.pods ?? 0)) return true;
   const before = fromList(old.status?.allocatable);
   return wanted.some((name) => amountOf(size, name) > amountOf(before, name));
 }

@@ -150,7 +150,7 @@ export class ClusterInfo {
   private readonly owned = new Map<string, Map<NodeInfo, number>>();
   private listed: NodeInfo[] | undefined;
   /** The node of each counted pod. */
-  private readonly places = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
   private readonly claimUsers = new Map<string, number>();
   /** Pods with anti-affinity: a new pod without affinity must be checked only against these. */
   readonly repelling = new Map<string, { node: NodeInfo; info: PodInfo }>();
@@ -224,34 +224,34 @@ export class ClusterInfo {
     this.removePod(info.key);
     const node = this.ensure(nodeName);
     this.count(info, node, 1);
-    const place = { node, info };
-    this.places.set(info.key, place);
-    if (info.antiAffinity.length) this.repelling.set(info.key, place);
+    const placement = { node, info };
+    this.placements.set(info.key, placement);
+    if (info.antiAffinity.length) this.repelling.set(info.key, placement);
     for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
   /** Replaces the object of a pod without relevant changes, so that the old object can be freed. */
   renewPod(key: string, pod: Pod): void {
-    const info = this.places.get(key)?.info;
+    const info = this.placements.get(key)?.info;
     if (info) info.pod = pod;
   }
 
   removePod(key: string): void {
-    const place = this.places.get(key);
-    if (!place) return;
-    this.count(place.info, place.node, -1);
-    this.places.delete(key);
+    const placement = this.placements.get(key);
+    if (!placement) return;
+    this.count(placement.info, placement.node, -1);
+    this.placements.delete(key);
     this.repelling.delete(key);
-    for (const claim of place.info.claims) {
+    for (const claim of placement.info.claims) {
       const users = (this.claimUsers.get(claim) ?? 0) - 1;
       if (users > 0) this.claimUsers.set(claim, users);
       else this.claimUsers.delete(claim);
     }
-    if (!place.node.node && place.node.pods.size === 0) this.byName.delete(place.node.name);
+    if (!placement.node.node && placement.node.pods.size === 0) this.byName.delete(placement.node.name);
   }
 
   placeOf(key: string): NodeInfo | undefined {
-    return this.places.get(key)?.node;
+    return this.placements.get(key)?.node;
   }
 
   /** Whether a pod with a node uses the claim. */

@@ -46,8 +46,8 @@ export class DeviceReservations {
         if (now.metadata.deletionTimestamp) throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
         if (allocation && now.status?.allocation)
           throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
-        const made = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
-        const stored = made ?? now.status?.allocation;
+        const stamped = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
+        const stored = stamped ?? now.status?.allocation;
         if (!stored) throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
         const { name = "", uid = "" } = pod.metadata;
         const reservedFor = [
@@ -89,8 +89,8 @@ export class DeviceReservations {
   /** Removes the pod's reservations after a failed binding. Its claims stay allocated. */
   async release(pod: Pod, choices: readonly ClaimChoice[]): Promise<void> {
     for (const { claim, mappings } of choices) {
-      const made = this.made.get(claim);
-      if (made) await this.free(made);
+      const created = this.made.get(claim);
+      if (created) await this.free(created);
       if (mappings) continue;
       await this.modify(claim, "status", (now) => {
         if (!isReservedFor(now, pod)) return undefined;

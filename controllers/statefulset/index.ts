@@ -53,7 +53,7 @@ export const statefulSetController: Controller = {
           owners: sets,
           kind: "StatefulSet",
           selectorOf: (set) => set.spec.selector,
-          wake: queue.add,
+          enqueue: queue.add,
         }),
         CHANGES_ONLY,
       ),

@@ -42,12 +42,12 @@ export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller
         return undefined;
       },
     });
-    const wake = (job: Job): void => {
+    const enqueue = (job: Job): void => {
       if (expiry(job) === undefined) return;
       if (shortestStayMs > 0) queue.addAfter(keyOf(job), shortestStayMs);
       else queue.add(keyOf(job));
     };
-    const off = jobs.handle({ add: wake, update: wake });
+    const off = jobs.handle({ add: enqueue, update: enqueue });
     return stoppable(off, queue.stop);
   },
 });
