@@ -13,8 +13,8 @@ export class DeferredInitialSync {
   /** The revision when the cluster began to serve clients. */
   #upTo = 0;
   /** Undefined when all were told. */
-  #waiting: { readonly prefix: string; readonly tell: (entry: KeyValue) => void }[] | undefined = [];
-  #isTelling = false;
+  #deferred: { readonly prefix: string; readonly notify: (entry: KeyValue) => void }[] | undefined = [];
+  #isReplayingOld = false;
 
   constructor(store: Pick<Store, "list" | "revision">) {
     this.#store = store;
@@ -26,36 +26,36 @@ export class DeferredInitialSync {
   }
 
   /** Whether a handler is just being told of an old object. Queues put such keys behind all others. */
-  readonly isOldWork = (): boolean => this.#isTelling;
+  readonly isOldWork = (): boolean => this.#isReplayingOld;
 
   /**
    * Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `replayDeferred`.
    */
-  replayExisting(prefix: string, tell: (entry: KeyValue) => void, canWait: boolean): void {
-    const waiting = canWait ? this.#waiting : undefined;
-    waiting?.push({ prefix, tell });
+  replayExisting(prefix: string, notify: (entry: KeyValue) => void, canWait: boolean): void {
+    const waiting = canWait ? this.#deferred : undefined;
+    waiting?.push({ prefix, notify });
     const { entries } = this.#store.list(prefix);
-    this.#tell(waiting ? entries.filter(({ revision }) => revision > this.#upTo) : entries, tell);
+    this.#replay(waiting ? entries.filter(({ revision }) => revision > this.#upTo) : entries, notify);
   }
 
   /** Tells the waiting handlers of all objects, in their present state. It pauses after each step. */
   *replayDeferred(): Generator<void, void> {
-    for (const { prefix, tell } of this.#waiting ?? [])
+    for (const { prefix, notify } of this.#deferred ?? [])
       for (const entries of listPages(this.#store, prefix, PAGE_SIZE)) {
-        this.#tell(entries, tell);
+        this.#replay(entries, notify);
         yield;
       }
-    this.#waiting = undefined;
+    this.#deferred = undefined;
   }
 
-  #tell(entries: readonly KeyValue[], tell: (entry: KeyValue) => void): void {
+  #replay(entries: readonly KeyValue[], notify: (entry: KeyValue) => void): void {
     try {
       for (const entry of entries) {
-        this.#isTelling = entry.revision <= this.#upTo;
-        tell(entry);
+        this.#isReplayingOld = entry.revision <= this.#upTo;
+        notify(entry);
       }
     } finally {
-      this.#isTelling = false;
+      this.#isReplayingOld = false;
     }
   }
 }

@@ -7,15 +7,15 @@ class InformerIndex {
   constructor(readonly keys: (object: ApiObject) => readonly string[]) {}
 
   change(key: string, before: ApiObject | undefined, after: ApiObject | undefined): void {
-    const was = before ? this.keys(before) : [];
-    const is = after ? this.keys(after) : [];
-    for (const k of was) {
-      if (contains(is, k)) continue;
+    const oldKeys = before ? this.keys(before) : [];
+    const newKeys = after ? this.keys(after) : [];
+    for (const k of oldKeys) {
+      if (contains(newKeys, k)) continue;
       const bucket = this.byKey.get(k);
       bucket?.delete(key);
       if (bucket?.size === 0) this.byKey.delete(k);
     }
-    for (const k of is) {
+    for (const k of newKeys) {
       let bucket = this.byKey.get(k);
       if (!bucket) {
         bucket = new Map();

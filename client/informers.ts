@@ -19,7 +19,7 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
   const unsubscribe = services.kinds.follow(({ added, removed }) => {
     for (const kind of removed) {
       const id = gvrKey(kind);
-      const next = added.find((one) => gvrKey(one) === id);
+      const next = added.find((candidate) => gvrKey(candidate) === id);
       if (next) informers.get(id)?.updateKind(next);
       else {
         informers.get(id)?.stop();
@@ -35,7 +35,7 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
         // a controller may watch a kind that this Kubernetes version does not serve yet; its informer stays empty
         const kind =
           services.kinds.find(ref.group, ref.version, ref.resource) ??
-          KINDS.find((one) => gvrKey(one) === id && !serves(services.kinds.release, one));
+          KINDS.find((candidate) => gvrKey(candidate) === id && !serves(services.kinds.release, candidate));
         if (!kind) throw new Error(`no informer for ${id}: not served`);
         informer = new StoreInformer(services, kind, initialSync);
         informers.set(id, informer);

@@ -23,7 +23,7 @@ export interface ClientCall {
 }
 
 /** Makes the call, with additional options if it is a write. */
-export type CallRunner<R> = (more?: WriteOptions) => Promise<R>;
+export type CallRunner<R> = (extraOptions?: WriteOptions) => Promise<R>;
 
 /** A function around each call. Whether it is active is checked at each call. */
 export interface ClientInterceptor {
@@ -32,11 +32,11 @@ export interface ClientInterceptor {
 }
 
 /** A client in this process whose calls all go through a wrapper. */
-export function interceptClient(inner: Client, wrapper: ClientInterceptor, user: string, agent: string): Client {
+export function interceptClient(inner: Client, interceptor: ClientInterceptor, user: string, agent: string): Client {
   return {
-    as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), wrapper, nextUser, nextAgent),
+    as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), interceptor, nextUser, nextAgent),
     resource: <T extends ApiObject>(ref: ResourceRef) =>
-      new InterceptedResourceClient<T>(inner.resource<T>(ref), wrapper, { ref, user, agent }),
+      new InterceptedResourceClient<T>(inner.resource<T>(ref), interceptor, { ref, user, agent }),
   };
 }
 
@@ -52,12 +52,12 @@ const describeWrite = (verb: string, namespace: string, body: ApiObject, subreso
 class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T> {
   constructor(
     private readonly inner: ResourceClient<T>,
-    private readonly wrapper: ClientInterceptor,
+    private readonly interceptor: ClientInterceptor,
     private readonly scope: ClientScope,
   ) {}
 
   private invoke<R>(call: ClientCall, run: CallRunner<R>): Promise<R> {
-    return this.wrapper.isIdle ? run() : this.wrapper.intercept(this.scope, call, run);
+    return this.interceptor.isIdle ? run() : this.interceptor.intercept(this.scope, call, run);
   }
 
   get(namespace: string, name: string): Promise<T> {
@@ -69,25 +69,25 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
   }
 
   create(...args: Parameters<ResourceClient<T>["create"]>): Promise<T> {
-    return this.invoke(describeWrite("create", args[0], args[1]), (more) =>
-      this.inner.create(args[0], args[1], { ...args[2], ...more }),
+    return this.invoke(describeWrite("create", args[0], args[1]), (extraOptions) =>
+      this.inner.create(args[0], args[1], { ...args[2], ...extraOptions }),
     );
   }
 
   update(...args: Parameters<ResourceClient<T>["update"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1]), (more) =>
-      this.inner.update(args[0], args[1], { ...args[2], ...more }),
+    return this.invoke(describeWrite("update", args[0], args[1]), (extraOptions) =>
+      this.inner.update(args[0], args[1], { ...args[2], ...extraOptions }),
     );
   }
 
   updateStatus(...args: Parameters<ResourceClient<T>["updateStatus"]>): Promise<T> {
-    return this.invoke(describeWrite("update", args[0], args[1], "status"), (more) =>
-      this.inner.updateStatus(args[0], args[1], { ...args[2], ...more }),
+    return this.invoke(describeWrite("update", args[0], args[1], "status"), (extraOptions) =>
+      this.inner.updateStatus(args[0], args[1], { ...args[2], ...extraOptions }),
     );
   }
 
   modify(...[namespace, name, change, options]: Parameters<ResourceClient<T>["modify"]>): Promise<T> {
-    if (this.wrapper.isIdle) return this.inner.modify(namespace, name, change, options);
+    if (this.interceptor.isIdle) return this.inner.modify(namespace, name, change, options);
     let written: T | undefined;
     const changed = (current: T): T | undefined => {
       const next = change(current);
@@ -95,20 +95,22 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
       return next;
     };
     const call = { verb: "update", namespace, name, subresource: options?.subresource, written: () => written };
-    return this.wrapper.intercept(this.scope, call, (more) =>
-      this.inner.modify(namespace, name, changed, { ...options, ...more }),
+    return this.interceptor.intercept(this.scope, call, (extraOptions) =>
+      this.inner.modify(namespace, name, changed, { ...options, ...extraOptions }),
     );
   }
 
   patch(...args: Parameters<ResourceClient<T>["patch"]>): Promise<T> {
     const [namespace, name, type, body, options] = args;
     const call = { verb: "patch", namespace, name, subresource: options?.subresource, body };
-    return this.invoke(call, (more) => this.inner.patch(namespace, name, type, body, { ...options, ...more }));
+    return this.invoke(call, (extraOptions) =>
+      this.inner.patch(namespace, name, type, body, { ...options, ...extraOptions }),
+    );
   }
 
   delete(...args: Parameters<ResourceClient<T>["delete"]>): Promise<void> {
-    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (more) =>
-      this.inner.delete(args[0], args[1], { ...args[2], ...more }),
+    return this.invoke({ verb: "delete", namespace: args[0], name: args[1] }, (extraOptions) =>
+      this.inner.delete(args[0], args[1], { ...args[2], ...extraOptions }),
     );
   }
 
@@ -119,16 +121,16 @@ class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T
   }
 
   updateScale(...args: Parameters<ResourceClient<T>["updateScale"]>): Promise<ScaleObject> {
-    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (more) =>
-      this.inner.updateScale(args[0], args[1], { ...args[2], ...more }),
+    return this.invoke(describeWrite("update", args[0], args[1], "scale"), (extraOptions) =>
+      this.inner.updateScale(args[0], args[1], { ...args[2], ...extraOptions }),
     );
   }
 
   createSubresource(...args: Parameters<ResourceClient<T>["createSubresource"]>): Promise<ApiObject> {
     const [namespace, name, subresource, body, options] = args;
     const call = { verb: "create", namespace, name, subresource, body };
-    return this.invoke(call, (more) =>
-      this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...more }),
+    return this.invoke(call, (extraOptions) =>
+      this.inner.createSubresource(namespace, name, subresource, body, { ...options, ...extraOptions }),
     );
   }
 }

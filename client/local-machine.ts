@@ -12,9 +12,9 @@ export function isProcessRunning(pid: number | undefined): boolean {
 }
 
 /** Whether two paths name the same folder, directly or through links. */
-export function isSameFolder(one: string, other: string): boolean {
+export function isSameFolder(first: string, second: string): boolean {
   try {
-    return one === other || path.relative(realpathSync.native(one), realpathSync.native(other)) === "";
+    return first === second || path.relative(realpathSync.native(first), realpathSync.native(second)) === "";
   } catch {
     return false;
   }

@@ -52,8 +52,8 @@ export class OffloadingResourceClient implements ResourceClient {
   async create(namespace: string, object: ApiObject, options: WriteOptions = {}): Promise<ApiObject> {
     if (options.dryRun || !this.writer.replicas.isLargeObject(object))
       return this.inner.create(namespace, object, options);
-    const made = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
-    return this.storedOrResponse(namespace, made);
+    const created = await this.write(namespace, { method: "POST", type: JSON_TYPE, body: object }, options);
+    return this.storedOrResponse(namespace, created);
   }
 
   update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
@@ -131,9 +131,9 @@ export class OffloadingResourceClient implements ResourceClient {
    * The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the
    * write is returned.
    */
-  private storedOrResponse(namespace: string, answer: ApiObject): ApiObject {
-    const entry = this.entry(namespace, answer.metadata.name ?? "");
-    return entry ? decodeEntry(entry, this.writer.kind()) : answer;
+  private storedOrResponse(namespace: string, response: ApiObject): ApiObject {
+    const entry = this.entry(namespace, response.metadata.name ?? "");
+    return entry ? decodeEntry(entry, this.writer.kind()) : response;
   }
 
   private async change(
@@ -162,7 +162,7 @@ export class OffloadingResourceClient implements ResourceClient {
 
   private write(
     namespace: string,
-    { name, subresource, force, ...asked }: OffloadedRequest,
+    { name, subresource, force, ...request }: OffloadedRequest,
     { fieldManager, fieldValidation = "Ignore", annotate }: WriteOptions,
   ): Promise<ApiObject> {
     const { replicas, user, userAgent } = this.writer;
@@ -172,7 +172,7 @@ export class OffloadingResourceClient implements ResourceClient {
       ...(force && { force: "true" }),
     });
     const url = `${resourcePath(this.writer.kind(), namespace, name, subresource)}?${query}`;
-    return replicas.write({ ...asked, body: goJson(asked.body), url, user, userAgent, annotate });
+    return replicas.write({ ...request, body: goJson(request.body), url, user, userAgent, annotate });
   }
 }
 
@@ -180,13 +180,13 @@ export class OffloadingResourceClient implements ResourceClient {
 function createMergePatch(before: WriteDocument, after: WriteDocument): WriteDocument {
   const patch: Record<string, unknown> = {};
   for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    const [was, is] = [before[name], after[name]];
-    if (was === is) continue;
-    if (is === undefined || is === null) patch[name] = null;
-    else if (isObject(was) && isObject(is)) {
-      const inner = createMergePatch(was, is);
+    const [oldValue, newValue] = [before[name], after[name]];
+    if (oldValue === newValue) continue;
+    if (newValue === undefined || newValue === null) patch[name] = null;
+    else if (isObject(oldValue) && isObject(newValue)) {
+      const inner = createMergePatch(oldValue, newValue);
       if (Object.keys(inner).length > 0) patch[name] = inner;
-    } else patch[name] = is;
+    } else patch[name] = newValue;
   }
   return patch;
 }

@@ -4,8 +4,8 @@ import { badRequest } from "../server/errors.js";
 import type { ResourceRef } from "./client.js";
 
 function validatePathSegment(what: string, text: string): string {
-  const faults = nameIsPathSegment(text, false);
-  if (faults.length > 0) throw badRequest(`invalid ${what} ${quote(text)}: [${faults.join(" ")}]`);
+  const errors = nameIsPathSegment(text, false);
+  if (errors.length > 0) throw badRequest(`invalid ${what} ${quote(text)}: [${errors.join(" ")}]`);
   return text;
 }
 

@@ -108,8 +108,8 @@ class PipelineResourceClient implements ResourceClient {
 
   async get(namespace: string, name: string): Promise<ApiObject> {
     const { services } = this.caller;
-    const at = this.target(namespace, name);
-    return (await read(services, at.kind, (state) => get(state, at), namespace)).object;
+    const target = this.target(namespace, name);
+    return (await read(services, target.kind, (state) => get(state, target), namespace)).object;
   }
 
   async list(namespace: string, options: ClientListOptions = {}): ReturnType<ResourceClient["list"]> {
@@ -125,8 +125,9 @@ class PipelineResourceClient implements ResourceClient {
   }
 
   async create(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
-    const at = this.target(namespace, object.metadata.name);
-    return (await create(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
+    const target = this.target(namespace, object.metadata.name);
+    return (await create(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object)))
+      .object;
   }
 
   update(namespace: string, object: ApiObject, options?: WriteOptions): Promise<ApiObject> {
@@ -143,8 +144,8 @@ class PipelineResourceClient implements ResourceClient {
     subresource: string,
     options?: WriteOptions,
   ): Promise<ApiObject> {
-    const at = this.target(namespace, object.metadata.name, subresource);
-    return (await put(this.caller.services, this.context(options), at, withTypeMeta(at.kind, object))).object;
+    const target = this.target(namespace, object.metadata.name, subresource);
+    return (await put(this.caller.services, this.context(options), target, withTypeMeta(target.kind, object))).object;
   }
 
   async modify(...[namespace, name, change, options]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
@@ -175,14 +176,14 @@ class PipelineResourceClient implements ResourceClient {
   }
 
   async getScale(namespace: string, name: string): Promise<Scale> {
-    const at = requireScale(this.target(namespace, name, "scale"));
-    return (await read(this.caller.services, at.kind, (state) => getScale(state, at))).object;
+    const target = requireScale(this.target(namespace, name, "scale"));
+    return (await read(this.caller.services, target.kind, (state) => getScale(state, target))).object;
   }
 
   async updateScale(namespace: string, scale: Scale, options?: WriteOptions): Promise<Scale> {
-    const at = requireScale(this.target(namespace, scale.metadata.name, "scale"));
+    const target = requireScale(this.target(namespace, scale.metadata.name, "scale"));
     return (
-      await writeScale(this.caller.services, this.context(options), at, {
+      await writeScale(this.caller.services, this.context(options), target, {
         applied: false,
         next: () => cloneJson(scale),
       })
@@ -193,10 +194,10 @@ class PipelineResourceClient implements ResourceClient {
     ...[namespace, name, subresource, body, options]: Parameters<ResourceClient["createSubresource"]>
   ): Promise<ApiObject> {
     const { services } = this.caller;
-    const at = this.target(namespace, name, subresource);
-    const connect = services.resources.get(`${at.kind.group}/${at.kind.resource}`)?.connect?.[subresource];
-    if (!connect) throw noSuchSubresource(at.kind, subresource);
-    return (await connect(body, at, this.context(options), services)).object;
+    const target = this.target(namespace, name, subresource);
+    const connect = services.resources.get(`${target.kind.group}/${target.kind.resource}`)?.connect?.[subresource];
+    if (!connect) throw noSuchSubresource(target.kind, subresource);
+    return (await connect(body, target, this.context(options), services)).object;
   }
 }
 

@@ -166,7 +166,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
     : undefined;
   const aggregator = new Aggregator({
     store,
-    reach: options.webhooks,
+    routing: options.webhooks,
     identity: options.frontProxy,
     own: options.usage && METRICS_API,
   });

@@ -3,7 +3,7 @@
  * loop.
  */
 
-const SHARE_MS = 4;
+const TIME_SLICE_MS = 4;
 
 const pendingTasks: (() => void)[] = [];
 let isScheduled = false;
@@ -16,12 +16,12 @@ export function scheduleTask(run: () => void): void {
 
 /** Calls a function for each item, with pauses for other work. */
 export async function forEachYielding<T>(items: Iterable<T>, run: (item: T) => void): Promise<void> {
-  let until = performance.now() + SHARE_MS;
+  let until = performance.now() + TIME_SLICE_MS;
   for (const item of items) {
     run(item);
     if (performance.now() < until) continue;
     await new Promise<void>(scheduleTask);
-    until = performance.now() + SHARE_MS;
+    until = performance.now() + TIME_SLICE_MS;
   }
 }
 
@@ -32,7 +32,7 @@ function scheduleDrain(): void {
 }
 
 function drain(): void {
-  const until = performance.now() + SHARE_MS;
+  const until = performance.now() + TIME_SLICE_MS;
   try {
     do pendingTasks.shift()?.();
     while (pendingTasks.length > 0 && performance.now() < until);

@@ -38,11 +38,11 @@ export function serveDefinitions(
     const { strategy, webhook } = spec?.conversion ?? {};
     return strategy === "Webhook" && webhook ? convertBy(webhook) : undefined;
   };
-  const look = (key: string, entry: KeyValue | undefined): void => {
+  const sync = (key: string, entry: KeyValue | undefined): void => {
     const before = served.get(key);
     const definition = entry && decodeEntry(entry, customResourceDefinition);
-    const stays = definition !== undefined && isServed(definition);
-    if (before && stays && definesSameKinds(before.definition, definition)) return;
+    const shouldServe = definition !== undefined && isServed(definition);
+    if (before && shouldServe && definesSameKinds(before.definition, definition)) return;
     const removed = before?.kinds ?? [];
     // a definition cannot replace a built-in kind
     const isFree = (kind: Kind): boolean => {
@@ -51,19 +51,19 @@ export function serveDefinitions(
         catalogue.findKind(kind.group, kind.version, kind.kind);
       return holder === undefined || removed.includes(holder);
     };
-    const added = stays ? kindsOf(definition, conversionOf(definition)).filter(isFree) : [];
-    if (stays) served.set(key, { definition, kinds: added });
+    const added = shouldServe ? kindsOf(definition, conversionOf(definition)).filter(isFree) : [];
+    if (shouldServe) served.set(key, { definition, kinds: added });
     else served.delete(key);
     if (added.length + removed.length > 0) catalogue.change({ added, removed });
   };
   const prefix = storagePrefix(customResourceDefinition);
   const { entries, revision } = store.list(prefix);
-  for (const entry of entries) look(entry.key, entry);
+  for (const entry of entries) sync(entry.key, entry);
   return store.watch({
     prefix,
     after: revision,
     onEvents: (events) => {
-      for (const { type, key, entry } of events) look(key, type === "put" ? entry : undefined);
+      for (const { type, key, entry } of events) sync(key, type === "put" ? entry : undefined);
     },
   });
 }

@@ -84,25 +84,25 @@ export const unknownResource = (): ApiError =>
   statusError(404, "NotFound", "the server could not find the requested resource", {});
 export const alreadyExists = (r: GroupResource, name: string): ApiError =>
   statusError(409, "AlreadyExists", `${qualifiedResource(r)} ${quote(name)} already exists`, statusDetails(r, name));
-export const conflict = (r: GroupResource, name: string, why: string): ApiError =>
+export const conflict = (r: GroupResource, name: string, reason: string): ApiError =>
   statusError(
     409,
     "Conflict",
-    `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${why}`,
+    `Operation cannot be fulfilled on ${qualifiedResource(r)} ${quote(name)}: ${reason}`,
     statusDetails(r, name),
   );
 /** The message of a conflict between two writes. */
 export const OPTIMISTIC_LOCK =
   "the object has been modified; please apply your changes to the latest version and try again";
-export const forbidden = (r: GroupResource, name: string, why: string): ApiError =>
+export const forbidden = (r: GroupResource, name: string, reason: string): ApiError =>
   statusError(
     403,
     "Forbidden",
     r.resource === ""
-      ? `forbidden: ${why}`
+      ? `forbidden: ${reason}`
       : name
-        ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${why}`
-        : `${qualifiedResource(r)} is forbidden: ${why}`,
+        ? `${qualifiedResource(r)} ${quote(name)} is forbidden: ${reason}`
+        : `${qualifiedResource(r)} is forbidden: ${reason}`,
     statusDetails(r, name),
   );
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
@@ -137,8 +137,8 @@ export const expired = (message: string, freshContinue?: string): ApiError => {
   return e;
 };
 /** `Internal error occurred: …` with its cause, as in NewInternalError. */
-export const internalError = (why: string): ApiError =>
-  statusError(500, "InternalError", `Internal error occurred: ${why}`, { causes: [{ message: why }] });
+export const internalError = (reason: string): ApiError =>
+  statusError(500, "InternalError", `Internal error occurred: ${reason}`, { causes: [{ message: reason }] });
 /** An error without a reason: code 500, and the message unchanged. */
 export const bareError = (message: string): ApiError => statusError(500, "", message);
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>

@@ -2,7 +2,7 @@ import type { ActivityTracker } from "./types.js";
 
 interface Deferred {
   readonly run: () => void;
-  readonly limit: NodeJS.Timeout;
+  readonly timer: NodeJS.Timeout;
 }
 
 /**
@@ -36,8 +36,8 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       if (count > deferred.size) return;
       const due = [...deferred];
       deferred.clear();
-      for (const { run, limit } of due) {
-        clearTimeout(limit);
+      for (const { run, timer } of due) {
+        clearTimeout(timer);
         run();
       }
     });
@@ -52,10 +52,10 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       else release();
     },
     defer(run, withinMs) {
-      const limit = setTimeout(() => {
+      const timer = setTimeout(() => {
         if (deferred.delete(entry)) run();
       }, withinMs);
-      const entry: Deferred = { run, limit };
+      const entry: Deferred = { run, timer };
       deferred.add(entry);
       release();
     },

@@ -108,7 +108,7 @@ export const explainKind =
   };
 
 class ComponentNotes implements DecisionNotes {
-  private readonly kept = new Map<string, readonly ControllerDecision[]>();
+  private readonly decisions = new Map<string, readonly ControllerDecision[]>();
 
   constructor(
     private readonly clock: Clock,
@@ -118,9 +118,9 @@ class ComponentNotes implements DecisionNotes {
   ) {}
 
   state(key: string, statements: readonly DecisionStatement[] = NONE): void {
-    const before = this.kept.get(key);
+    const before = this.decisions.get(key);
     if (statements.length === 0) {
-      if (before) this.kept.delete(key);
+      if (before) this.decisions.delete(key);
       return;
     }
     // most syncs state the same as the one before
@@ -136,38 +136,39 @@ class ComponentNotes implements DecisionNotes {
       const since = statement.since ?? before?.find((earlier) => isSameStatement(earlier, statement))?.since ?? now;
       return { ...statement, by: this.by, of, since };
     });
-    if (!before && this.kept.size >= this.maxKeys) this.kept.delete(this.kept.keys().next().value as string);
-    this.kept.set(key, decisions);
+    if (!before && this.decisions.size >= this.maxKeys)
+      this.decisions.delete(this.decisions.keys().next().value as string);
+    this.decisions.set(key, decisions);
   }
 
   *about(object: NamedObject): Iterable<ControllerDecision> {
     const own =
       object.kind === this.kind
-        ? this.kept.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
+        ? this.decisions.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
         : undefined;
     if (own) yield* own;
-    for (const decisions of this.kept.values())
+    for (const decisions of this.decisions.values())
       if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
   }
 }
 
 /** A journal of `maxKeys` objects per component. */
 export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal {
-  const asked: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
+  const sources: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
   return {
     notes(by, kind) {
       const notes = new ComponentNotes(clock, by, kind, maxKeys);
-      asked.push((object) => notes.about(object));
+      sources.push((object) => notes.about(object));
       return notes;
     },
     source(by, decide) {
-      const ask = (object: NamedObject): ControllerDecision[] =>
+      const source = (object: NamedObject): ControllerDecision[] =>
         decide(object)
           .slice(0, MAX_STATEMENTS)
           .map((statement) => ({ ...statement, by, of: statement.of ?? object }));
-      asked.push(ask);
-      return () => void asked.splice(asked.indexOf(ask), 1);
+      sources.push(source);
+      return () => void sources.splice(sources.indexOf(source), 1);
     },
-    about: (object) => asked.flatMap((ask) => [...ask(object)]),
+    about: (object) => sources.flatMap((source) => [...source(object)]),
   };
 }

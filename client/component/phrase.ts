@@ -11,14 +11,14 @@ export type PhraseValue = string | number | undefined | Phrase;
 /** A phrase in English. Its translations are in `controllers/why/`, by its template. */
 export const say = (english: TemplateStringsArray, ...values: readonly PhraseValue[]): Phrase => ({ english, values });
 
-const ALONE = ["", ""];
+const VERBATIM_TEMPLATE = ["", ""];
 
 /** Text that is the same in all languages: messages of the API server, and names. */
-export const verbatim = (text: string): Phrase => ({ english: ALONE, values: [text] });
+export const verbatim = (text: string): Phrase => ({ english: VERBATIM_TEMPLATE, values: [text] });
 
 /** `a, b, c` */
 export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase =>
-  others.reduce((all, one) => say`${all}, ${one}`, first ?? verbatim(""));
+  others.reduce((all, phrase) => say`${all}, ${phrase}`, first ?? verbatim(""));
 
 const isPhrase = (value: PhraseValue): value is Phrase => typeof value === "object";
 

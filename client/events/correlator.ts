@@ -43,7 +43,7 @@ export class EventCorrelator {
     const involved = o.uid
       ? join(o.uid, o.apiVersion, event.type)
       : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
-    const about = digest(involved);
+    const spamKey = digest(involved);
     const group = digest(join(involved, event.reason));
     const record = this.groups.get(group);
     const message = digest(event.message ?? "");
@@ -86,7 +86,7 @@ export class EventCorrelator {
     const { metadata, count = 1 } = observed;
     const name = metadata.name ?? "";
     this.seen.set(key, before?.time ?? now, count === 1 ? name : { name, count });
-    return this.accept(about, now) ? { key, event: observed, patch } : undefined;
+    return this.accept(spamKey, now) ? { key, event: observed, patch } : undefined;
   }
 
   /** The present name of an Event. */
@@ -100,10 +100,10 @@ export class EventCorrelator {
     if (seen) this.seen.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
   }
 
-  private accept(about: Digest, now: number): boolean {
-    const full = Math.max(now, this.buckets.get(about)?.time ?? now);
-    const accepted = full - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;
-    this.buckets.set(about, accepted ? full + SPAM_REFILL_MS : full, undefined);
+  private accept(spamKey: Digest, now: number): boolean {
+    const refilledAt = Math.max(now, this.buckets.get(spamKey)?.time ?? now);
+    const accepted = refilledAt - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;
+    this.buckets.set(spamKey, accepted ? refilledAt + SPAM_REFILL_MS : refilledAt, undefined);
     return accepted;
   }
 }

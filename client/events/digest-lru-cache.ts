@@ -43,24 +43,24 @@ export class DigestLruCache<V> {
   constructor(private readonly limit: number) {}
 
   get(key: Digest): DigestLruEntry<V> | undefined {
-    const place = this.#find(key);
-    if (place === NONE) return undefined;
-    this.#leave(place);
-    this.#join(place);
-    return { time: this.#times[place], value: this.#values[place] };
+    const slot = this.#find(key);
+    if (slot === NONE) return undefined;
+    this.#unlink(slot);
+    this.#linkAsNewest(slot);
+    return { time: this.#times[slot], value: this.#values[slot] };
   }
 
   set(key: Digest, time: number, value: V): void {
-    let place = this.#find(key);
-    if (place !== NONE) this.#leave(place);
+    let slot = this.#find(key);
+    if (slot !== NONE) this.#unlink(slot);
     else {
-      place = this.#free();
-      this.#keys[place] = key;
-      this.#enter(place);
+      slot = this.#allocateSlot();
+      this.#keys[slot] = key;
+      this.#addToBucket(slot);
     }
-    this.#join(place);
-    this.#times[place] = time;
-    this.#values[place] = value;
+    this.#linkAsNewest(slot);
+    this.#times[slot] = time;
+    this.#values[slot] = value;
   }
 
   /** The index of the link to the first place with the same remainder. */
@@ -70,45 +70,45 @@ export class DigestLruCache<V> {
 
   #find(key: Digest): number {
     if (this.#links.length === 0) return NONE;
-    let place = this.#links[this.#bucket(key)];
-    while (place !== NONE && this.#keys[place] !== key) place = this.#links[place * LINKS + NEXT];
-    return place;
+    let slot = this.#links[this.#bucket(key)];
+    while (slot !== NONE && this.#keys[slot] !== key) slot = this.#links[slot * LINKS + NEXT];
+    return slot;
   }
 
-  #enter(place: number): void {
-    const bucket = this.#bucket(this.#keys[place]);
-    this.#links[place * LINKS + NEXT] = this.#links[bucket];
-    this.#links[bucket] = place;
+  #addToBucket(slot: number): void {
+    const bucket = this.#bucket(this.#keys[slot]);
+    this.#links[slot * LINKS + NEXT] = this.#links[bucket];
+    this.#links[bucket] = slot;
   }
 
   /** A free place, or the one that was not used for longest. */
-  #free(): number {
-    const places = this.#keys.length;
-    if (places < this.limit) {
-      if (places * LINKS === this.#links.length) this.#grow();
-      return places;
+  #allocateSlot(): number {
+    const size = this.#keys.length;
+    if (size < this.limit) {
+      if (size * LINKS === this.#links.length) this.#grow();
+      return size;
     }
-    const place = this.#oldest;
-    this.#leave(place);
-    let link = this.#bucket(this.#keys[place]);
-    while (this.#links[link] !== place) link = this.#links[link] * LINKS + NEXT;
-    this.#links[link] = this.#links[place * LINKS + NEXT];
-    return place;
+    const slot = this.#oldest;
+    this.#unlink(slot);
+    let link = this.#bucket(this.#keys[slot]);
+    while (this.#links[link] !== slot) link = this.#links[link] * LINKS + NEXT;
+    this.#links[link] = this.#links[slot * LINKS + NEXT];
+    return slot;
   }
 
   #grow(): void {
     const before = this.#links;
     this.#links = new Int16Array(Math.max(8 * LINKS, before.length * 2)).fill(NONE);
-    for (let place = 0; place < this.#keys.length; place++) {
-      for (const link of [OLDER, NEWER]) this.#links[place * LINKS + link] = before[place * LINKS + link];
-      this.#enter(place);
+    for (let slot = 0; slot < this.#keys.length; slot++) {
+      for (const link of [OLDER, NEWER]) this.#links[slot * LINKS + link] = before[slot * LINKS + link];
+      this.#addToBucket(slot);
     }
   }
 
   /** Removes a place from the order of use. */
-  #leave(place: number): void {
-    const older = this.#links[place * LINKS + OLDER];
-    const newer = this.#links[place * LINKS + NEWER];
+  #unlink(slot: number): void {
+    const older = this.#links[slot * LINKS + OLDER];
+    const newer = this.#links[slot * LINKS + NEWER];
     if (older === NONE) this.#oldest = newer;
     else this.#links[older * LINKS + NEWER] = newer;
     if (newer === NONE) this.#newest = older;
@@ -116,11 +116,11 @@ export class DigestLruCache<V> {
   }
 
   /** Puts a place at the end of the order of use. */
-  #join(place: number): void {
-    this.#links[place * LINKS + OLDER] = this.#newest;
-    this.#links[place * LINKS + NEWER] = NONE;
-    if (this.#newest === NONE) this.#oldest = place;
-    else this.#links[this.#newest * LINKS + NEWER] = place;
-    this.#newest = place;
+  #linkAsNewest(slot: number): void {
+    this.#links[slot * LINKS + OLDER] = this.#newest;
+    this.#links[slot * LINKS + NEWER] = NONE;
+    if (this.#newest === NONE) this.#oldest = slot;
+    else this.#links[this.#newest * LINKS + NEWER] = slot;
+    this.#newest = slot;
   }
 }

@@ -35,16 +35,16 @@ export async function createEvent(
   events: ResourceClient<Event>,
   event: Event,
   name: string,
-  another: () => string,
+  nextName: () => string,
 ): Promise<string> {
   const { namespace = "" } = event.metadata;
-  for (let free = name; ; free = another()) {
+  for (let candidate = name; ; candidate = nextName()) {
     try {
       await events.create(
         namespace,
-        free === event.metadata.name ? event : { ...event, metadata: { ...event.metadata, name: free } },
+        candidate === event.metadata.name ? event : { ...event, metadata: { ...event.metadata, name: candidate } },
       );
-      return free;
+      return candidate;
     } catch (error) {
       if (!isAlreadyExists(error)) throw error;
     }

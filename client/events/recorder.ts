@@ -32,13 +32,13 @@ function recorderIdentity(component: string, host: string | undefined): [user: s
  * Event follow each other. Source: client-go tools/record.
  */
 export function createRecorders(deps: RecorderDeps): (component: string, host?: string) => EventRecorder {
-  const made = new Map<string, EventRecorder>();
+  const recorders = new Map<string, EventRecorder>();
   return (component, host) => {
     const id = `${component}\u0000${host ?? ""}`;
-    let recorder = made.get(id);
+    let recorder = recorders.get(id);
     if (!recorder) {
       recorder = createRecorder(deps, component, host);
-      made.set(id, recorder);
+      recorders.set(id, recorder);
     }
     return recorder;
   };
@@ -67,10 +67,10 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
           if (!isNotFound(error)) throw error;
         }
       }
-      const free = await createEvent(events, event, name, () =>
+      const finalName = await createEvent(events, event, name, () =>
         deps.eventNames(event.involvedObject.name ?? "", deps.clock.now()),
       );
-      if (free !== name) correlator.rename(key, free);
+      if (finalName !== name) correlator.rename(key, finalName);
     } catch (error) {
       if (!isNamespaceTerminating(error))
         deps.log.debug({ component, event: name, error: describeError(error) }, "the server rejected an event");

@@ -59,7 +59,7 @@ export function createEventSeriesRecorder(
 ): EventSeriesRecorder {
   const events = client.resource<Event>(EVENTS);
   const seen = new Map<Digest, SeriesRecord>();
-  const forget = (now: number): void => {
+  const evictExpired = (now: number): void => {
     // The oldest come first: an entry that is used moves to the end.
     for (const [key, entry] of seen) {
       if (seen.size < CACHE_SIZE && entry.last + WINDOW_MS > now) break;
@@ -81,7 +81,7 @@ export function createEventSeriesRecorder(
   return (about, type, reason, action, text) => {
     const { regarding, related } = "regarding" in about ? about : { regarding: about, related: undefined };
     const now = ctx.clock.now();
-    forget(now);
+    evictExpired(now);
     const involvedObject = objectReference(regarding);
     const relatedObject = related && objectReference(related);
     const key = digest(
@@ -130,9 +130,9 @@ export function createEventSeriesRecorder(
       createEvent(events, eventOf(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
     );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
-    remembered.name = written.then((free = name) => {
-      remembered.name = free;
-      return free;
+    remembered.name = written.then((finalName = name) => {
+      remembered.name = finalName;
+      return finalName;
     });
     seen.set(key, remembered);
   };

@@ -25,9 +25,9 @@ type PodClaimReference = { readonly name: string; readonly own: boolean } | "mis
 
 export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClaimReference {
   if (entry.resourceClaimName) return { name: entry.resourceClaimName, own: false };
-  const made = pod.status?.resourceClaimStatuses?.find((status) => status.name === entry.name);
-  if (!made) return "missing";
-  return made.resourceClaimName ? { name: made.resourceClaimName, own: true } : "unneeded";
+  const claimStatus = pod.status?.resourceClaimStatuses?.find((status) => status.name === entry.name);
+  if (!claimStatus) return "missing";
+  return claimStatus.resourceClaimName ? { name: claimStatus.resourceClaimName, own: true } : "unneeded";
 }
 
 /** Whether a pod uses claims: its own, or the one that the scheduler has made for its extended resources. */

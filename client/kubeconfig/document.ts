@@ -36,10 +36,10 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     }
     if (found !== undefined && !(isScalar(found) && ["", "~", "null"].includes(String(found.value ?? ""))))
       throw new KubeconfigError(`${name} is not a list`);
-    const made = new YAMLSeq(document.schema);
-    made.flow = json;
-    root.set(name, made);
-    return made;
+    const created = new YAMLSeq(document.schema);
+    created.flow = json;
+    root.set(name, created);
+    return created;
   };
   const find = (items: YAMLSeq, name: string): number =>
     items.items.findIndex((item) => isMap(item) && item.get("name") === name);

@@ -28,11 +28,11 @@ export function putCluster(
   text: string,
   connection: AdminConnection,
   owner: KubeconfigOwner,
-  gone: IsClusterGone,
+  isGone: IsClusterGone,
 ): ContextChange & { readonly text: string } {
-  const opened = openKubeconfig(text);
-  const config = opened.config();
-  const { context, cluster, user } = chooseEntryNames(config, owner, gone);
+  const document = openKubeconfig(text);
+  const config = document.config();
+  const { context, cluster, user } = chooseEntryNames(config, owner, isGone);
   const old = findByName(config.contexts, context);
   const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
@@ -41,25 +41,25 @@ export function putCluster(
     itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] ===
     fields["certificate-authority-data"];
   // users of an earlier cluster with this name are removed
-  if (!same && old) removeUsers(opened, userContexts(config, [old]));
-  opened.put("clusters", cluster, "cluster", fields);
-  opened.put("users", user, "user", { token: connection.token });
-  opened.put("contexts", context, "context", {
+  if (!same && old) removeUsers(document, userContexts(config, [old]));
+  document.put("clusters", cluster, "cluster", fields);
+  document.put("users", user, "user", { token: connection.token });
+  document.put("contexts", context, "context", {
     ...(same ? itemFields(old, "context") : {}),
     cluster,
     user,
     extensions: withOwnerExtension(same ? old : undefined, { ...owner, previousContext: previous }),
   });
-  opened.setCurrent(context);
-  return { text: opened.text(), context, previous };
+  document.setCurrent(context);
+  return { text: document.text(), context, previous };
 }
 
-const withOwnerExtension = (context: KubeconfigItem | undefined, mark: OwnerExtension): KubeconfigItem[] => [
+const withOwnerExtension = (context: KubeconfigItem | undefined, ownerExtension: OwnerExtension): KubeconfigItem[] => [
   ...contextExtensions(context).filter((extension) => extension.name !== NAME),
   {
     name: NAME,
     extension: Object.fromEntries(
-      Object.entries(mark).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
+      Object.entries(ownerExtension).flatMap(([key, value]) => (value === undefined ? [] : [[key, String(value)]])),
     ),
   },
 ];
@@ -77,51 +77,51 @@ export interface RemovedContexts {
 export function removeClusters(
   text: string,
   state?: string,
-  isSameFolder: (one: string, other: string) => boolean = Object.is,
+  isSameFolder: (folder: string, other: string) => boolean = Object.is,
 ): RemovedContexts & { readonly text: string } {
-  const opened = openKubeconfig(text);
-  const config = opened.config();
+  const document = openKubeconfig(text);
+  const config = document.config();
   const ours = config.contexts.filter((context) => {
-    const mark = readOwnerExtension(context);
-    if (state !== undefined) return mark?.state !== undefined && isSameFolder(mark.state, state);
-    const place = ownedEntryNames(context);
+    const ownerExtension = readOwnerExtension(context);
+    if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
+    const names = ownedEntryNames(context);
     // an entry without a mark comes from a version that wrote none
     return (
-      mark !== undefined ||
-      (place !== undefined && place.context === place.cluster && hasOurCA(findByName(config.clusters, place.cluster)))
+      ownerExtension !== undefined ||
+      (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))
     );
   });
   if (ours.length === 0) return { text, contexts: [], current: config.current };
   /** The users of the removed clusters. */
   const users = userContexts(config, ours);
-  const left = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
+  const remaining = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
   /** The last context before this one that is not removed. */
   const earlier = (name: string | undefined): string => {
     const seen = new Set<string>();
     for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
       seen.add(at);
-      if (findByName(left, at)) return at;
+      if (findByName(remaining, at)) return at;
     }
     return "";
   };
-  for (const context of ours) remove(opened, context);
-  removeUsers(opened, users);
-  for (const context of left) {
-    const mark = readOwnerExtension(context);
-    if (mark?.previousContext && findByName(ours, mark.previousContext))
-      opened.put("contexts", String(context.name), "context", {
+  for (const context of ours) remove(document, context);
+  removeUsers(document, users);
+  for (const context of remaining) {
+    const ownerExtension = readOwnerExtension(context);
+    if (ownerExtension?.previousContext && findByName(ours, ownerExtension.previousContext))
+      document.put("contexts", String(context.name), "context", {
         ...itemFields(context, "context"),
         extensions: withOwnerExtension(context, {
-          ...mark,
-          previousContext: earlier(mark.previousContext) || undefined,
+          ...ownerExtension,
+          previousContext: earlier(ownerExtension.previousContext) || undefined,
         }),
       });
   }
   const selected = findByName(users, config.current);
   const from = selected ? ours.find((context) => isUserOf(selected, [context]))?.name : config.current;
   const current = findByName(ours, from) ? earlier(from) : config.current;
-  if (current !== config.current) opened.setCurrent(current ?? "");
-  return { text: opened.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
+  if (current !== config.current) document.setCurrent(current ?? "");
+  return { text: document.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
 }
 
 /** Whether a kubeconfig has no entries but those of mockube clusters. False for a text that is no kubeconfig. */
@@ -138,14 +138,14 @@ export function hasOnlyOurEntries(text: string): boolean {
 const userContexts = ({ contexts }: KubeconfigEntries, ours: readonly KubeconfigItem[]): KubeconfigItem[] =>
   contexts.filter((context) => !ours.includes(context) && isUserOf(context, ours));
 
-function removeUsers(opened: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
-  for (const { name } of users) for (const list of ["contexts", "users"] as const) opened.remove(list, String(name));
+function removeUsers(document: KubeconfigDocument, users: readonly KubeconfigItem[]): void {
+  for (const { name } of users) for (const list of ["contexts", "users"] as const) document.remove(list, String(name));
 }
 
-function remove(opened: KubeconfigDocument, context: KubeconfigItem): void {
-  const place = ownedEntryNames(context);
-  opened.remove("contexts", String(context.name));
-  if (!place) return;
-  opened.remove("clusters", place.cluster);
-  opened.remove("users", place.user);
+function remove(document: KubeconfigDocument, context: KubeconfigItem): void {
+  const names = ownedEntryNames(context);
+  document.remove("contexts", String(context.name));
+  if (!names) return;
+  document.remove("clusters", names.cluster);
+  document.remove("users", names.user);
 }

@@ -22,7 +22,7 @@ interface KubeconfigNames {
 }
 
 /** Whether the cluster of an entry with this mark and address no longer exists. */
-export type IsClusterGone = (mark: OwnerExtension, server: string) => boolean;
+export type IsClusterGone = (ownerExtension: OwnerExtension, server: string) => boolean;
 
 export const itemFields = (item: KubeconfigItem | undefined, field: string): Readonly<Record<string, unknown>> => {
   const value = item?.[field];
@@ -53,7 +53,7 @@ export const contextServer = (config: KubeconfigEntries, context: KubeconfigItem
 export function chooseEntryNames(
   config: KubeconfigEntries,
   { state }: KubeconfigOwner,
-  gone: IsClusterGone,
+  isGone: IsClusterGone,
 ): KubeconfigNames {
   const own =
     state === undefined
@@ -62,7 +62,7 @@ export function chooseEntryNames(
   if (own) return ownedEntryNames(own) as KubeconfigNames;
   for (let n = 1; ; n++) {
     const name = n === 1 ? NAME : `${NAME}-${n}`;
-    if (isFree(config, name, gone)) return { context: name, cluster: name, user: adminUserName(name) };
+    if (isFree(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };
   }
 }
 
@@ -75,17 +75,20 @@ export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | unde
 }
 
 /** Whether no other entry uses these names, apart from those of mockube clusters that no longer exist. */
-function isFree(config: KubeconfigEntries, name: string, gone: IsClusterGone): boolean {
+function isFree(config: KubeconfigEntries, name: string, isGone: IsClusterGone): boolean {
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
   const user = findByName(config.users, adminUserName(name));
   if (user && Object.keys(itemFields(user, "user")).some((field) => field !== "token")) return false;
   return config.contexts.every((context) => {
-    const place = ownedEntryNames(context);
-    if (context.name !== name && place?.cluster !== name) return true;
-    const mark = readOwnerExtension(context);
+    const names = ownedEntryNames(context);
+    if (context.name !== name && names?.cluster !== name) return true;
+    const ownerExtension = readOwnerExtension(context);
     // an entry without a mark comes from a version that wrote none, or from the user
-    return place?.cluster === name && (mark === undefined || gone(mark, contextServer(config, context)));
+    return (
+      names?.cluster === name &&
+      (ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context)))
+    );
   });
 }
 

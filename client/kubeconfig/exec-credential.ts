@@ -54,27 +54,27 @@ export function execPlugin(
   if (!VERSIONS.includes(config.apiVersion))
     throw new KubeconfigError(`exec plugin: invalid apiVersion "${config.apiVersion}"`);
   let last: Promise<ExecCredential & { readonly expires: number }> | undefined;
-  const ask = async () => {
+  const fetchCredential = async () => {
     const interactive = isInteractive(effectiveInteractiveMode(config));
     const spec = { ...(config.provideClusterInfo && { cluster: toExecCluster(cluster, ca) }), interactive };
     const info = JSON.stringify({ kind: "ExecCredential", apiVersion: config.apiVersion, spec });
     return parseExecCredential(await runPlugin(config, info, interactive), config.apiVersion);
   };
   const renew = (): NonNullable<typeof last> => {
-    const asked = ask();
-    last = asked;
+    const pending = fetchCredential();
+    last = pending;
     // after an error, the next call runs the command again
-    asked.catch(() => {
-      if (last === asked) last = undefined;
+    pending.catch(() => {
+      if (last === pending) last = undefined;
     });
-    return asked;
+    return pending;
   };
   const issued = async (): Promise<ExecCredential> => {
-    const asked = last;
-    const known = await asked;
-    if (known && known.expires >= now()) return known;
+    const pending = last;
+    const cached = await pending;
+    if (cached && cached.expires >= now()) return cached;
     // another call may have run the command meanwhile
-    return last === asked ? renew() : issued();
+    return last === pending ? renew() : issued();
   };
   return {
     issued,
@@ -109,7 +109,7 @@ function runPlugin(
 ): Promise<string> {
   const more = Object.fromEntries(env.map(({ name, value }) => [name, value]));
   return new Promise((resolve, reject) => {
-    const fail = (why: string, hint?: string): void => reject(new CredentialError(`exec: ${why}`, hint));
+    const fail = (reason: string, hint?: string): void => reject(new CredentialError(`exec: ${reason}`, hint));
     const child = spawn(command, args, {
       env: { ...process.env, ...more, KUBERNETES_EXEC_INFO: info },
       stdio: [interactive ? "inherit" : "ignore", "pipe", "inherit"],
@@ -131,7 +131,7 @@ function runPlugin(
 
 async function parseExecCredential(
   output: string,
-  wanted: string,
+  expectedVersion: string,
 ): Promise<ExecCredential & { readonly expires: number }> {
   const { value } = await yamlToJson(output).catch((error: Error) => {
     throw new CredentialError(`decoding stdout: ${error.message}`);
@@ -139,9 +139,9 @@ async function parseExecCredential(
   const { apiVersion, kind, status } = (typeof value === "object" && value !== null ? value : {}) as Readonly<
     Record<string, unknown>
   >;
-  if (apiVersion !== wanted || kind !== "ExecCredential")
+  if (apiVersion !== expectedVersion || kind !== "ExecCredential")
     throw new CredentialError(
-      `exec plugin is configured to use API version ${wanted}, plugin returned version ${String(apiVersion ?? "none")}`,
+      `exec plugin is configured to use API version ${expectedVersion}, plugin returned version ${String(apiVersion ?? "none")}`,
     );
   if (typeof status !== "object" || status === null)
     throw new CredentialError("exec plugin didn't return a status field");

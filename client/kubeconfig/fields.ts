@@ -14,7 +14,7 @@ interface FieldReader<T> {
   /** The type as Go prints it. */
   readonly go: string;
   /** Reads the value; undefined and null give Go's zero value. */
-  read(value: unknown, place: FieldLocation): T;
+  read(value: unknown, location: FieldLocation): T;
 }
 type FieldValue<R> = R extends FieldReader<infer T> ? T : never;
 
@@ -26,9 +26,9 @@ function mismatch(value: unknown, { struct, path }: FieldLocation, go: string): 
 
 const scalar = <T extends string | boolean>(go: string, zero: T): FieldReader<T> => ({
   go,
-  read(value, place) {
+  read(value, location) {
     if (value === undefined || value === null) return zero;
-    if (typeof value !== typeof zero) throw mismatch(value, place, go);
+    if (typeof value !== typeof zero) throw mismatch(value, location, go);
     return value as T;
   },
 });
@@ -38,19 +38,19 @@ const flag = scalar<boolean>("bool", false);
 /** Base64. */
 const bytes: FieldReader<Buffer> = {
   go: "[]uint8",
-  read(value, place) {
-    const read = canonicalBase64(text.read(value, place));
-    if (typeof read !== "string") throw new KubeconfigError(String(read.why));
+  read(value, location) {
+    const read = canonicalBase64(text.read(value, location));
+    if (typeof read !== "string") throw new KubeconfigError(String(read.reason));
     return Buffer.from(read, "base64");
   },
 };
 
 const list = <T>(item: FieldReader<T>): FieldReader<readonly T[]> => ({
   go: `[]${item.go}`,
-  read(value, place) {
+  read(value, location) {
     if (value === undefined || value === null) return [];
-    if (!Array.isArray(value)) throw mismatch(value, place, this.go);
-    return value.map((one) => item.read(one, place));
+    if (!Array.isArray(value)) throw mismatch(value, location, this.go);
+    return value.map((element) => item.read(element, location));
   },
 });
 
@@ -59,10 +59,10 @@ const isMap = (value: unknown): value is Readonly<Record<string, unknown>> =>
 
 const map = <T>(item: FieldReader<T>): FieldReader<Readonly<Record<string, T>>> => ({
   go: `map[string]${item.go}`,
-  read(value, place) {
+  read(value, location) {
     if (value === undefined || value === null) return {};
-    if (!isMap(value)) throw mismatch(value, place, this.go);
-    return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, item.read(one, place)]));
+    if (!isMap(value)) throw mismatch(value, location, this.go);
+    return Object.fromEntries(Object.entries(value).map(([key, element]) => [key, item.read(element, location)]));
   },
 });
 
@@ -71,16 +71,16 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
   fields: F,
 ): FieldReader<{ readonly [K in keyof F]: FieldValue<F[K]> }> => ({
   go: `v1.${name}`,
-  read(value, place) {
-    if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, place, this.go);
-    const given = value ?? {};
+  read(value, location) {
+    if (value !== undefined && value !== null && !isMap(value)) throw mismatch(value, location, this.go);
+    const input = value ?? {};
     const at = (field: string): FieldLocation => ({
       struct: name,
-      path: place.path === "" ? field : `${place.path}.${field}`,
+      path: location.path === "" ? field : `${location.path}.${field}`,
     });
     const read = Object.entries(fields).map(([field, type]) => [
       field,
-      type.read(Object.hasOwn(given, field) ? given[field] : undefined, at(field)),
+      type.read(Object.hasOwn(input, field) ? input[field] : undefined, at(field)),
     ]);
     return Object.fromEntries(read) as { [K in keyof F]: FieldValue<F[K]> };
   },
@@ -89,7 +89,7 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
 /** For Go's pointers: a missing value is undefined. */
 const optional = <T>(type: FieldReader<T>): FieldReader<T | undefined> => ({
   go: type.go,
-  read: (value, place) => (value === undefined || value === null ? undefined : type.read(value, place)),
+  read: (value, location) => (value === undefined || value === null ? undefined : type.read(value, location)),
 });
 const anything: FieldReader<unknown> = { go: "runtime.RawExtension", read: (value) => value };
 
@@ -159,8 +159,8 @@ export function decodeKubeconfig(value: unknown): Kubeconfig {
   const config = CONFIG.read(value, { struct: "Config", path: "" });
   for (const field of ["clusters", "users", "contexts"] as const) {
     const names = config[field].map(({ name }) => name);
-    const twice = names.find((name, i) => names.indexOf(name) < i);
-    if (twice !== undefined) throw new KubeconfigError(`duplicate name "${twice}" in ${field}`);
+    const duplicate = names.find((name, i) => names.indexOf(name) < i);
+    if (duplicate !== undefined) throw new KubeconfigError(`duplicate name "${duplicate}" in ${field}`);
   }
   return config;
 }

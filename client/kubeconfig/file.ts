@@ -21,21 +21,22 @@ export async function modifyKubeconfig(
 ): Promise<void> {
   const target = followLinks(path.resolve(file));
   fs.mkdirSync(path.dirname(target), { recursive: true });
-  const found = fs.statSync(target, { throwIfNoEntry: false });
-  if (found?.isDirectory()) throw new KubeconfigError(`${file} is a folder, not a kubeconfig`);
+  const stats = fs.statSync(target, { throwIfNoEntry: false });
+  if (stats?.isDirectory()) throw new KubeconfigError(`${file} is a folder, not a kubeconfig`);
   // a pipe or a device is written to directly, because it must not be replaced by a file
-  if (found && !found.isFile()) return fs.writeFileSync(target, await change(""));
-  if (found) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
+  if (stats && !stats.isFile()) return fs.writeFileSync(target, await change(""));
+  if (stats) fs.accessSync(target, fs.constants.R_OK | fs.constants.W_OK);
   for (const deadline = performance.now() + LOCK_WAIT_MS; ; ) {
     const old = read(target);
     const next = await change(decodeKubeconfigText(file, old));
     if (next === old.toString()) return;
-    const made = writeReplacement(target, next, found);
+    const replacement = writeReplacement(target, next, stats);
     try {
       // the slow work is done before, because a process that is killed while it holds the lock leaves the lock behind
-      if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, made))) return;
+      if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, replacement)))
+        return;
     } finally {
-      fs.rmSync(made.name, { force: true });
+      fs.rmSync(replacement.name, { force: true });
     }
   }
 }
@@ -61,24 +62,24 @@ function followLinks(file: string): string {
 interface ReplacementFile {
   readonly name: string;
   /** Whether the new file has the same owner as the old one: only root can give a file to another user. */
-  readonly fits: boolean;
+  readonly hasSameOwner: boolean;
 }
 
 /** Writes the new text to the disk, in a temporary file next to the old one. */
-function writeReplacement(target: string, text: string, found: fs.Stats | undefined): ReplacementFile {
+function writeReplacement(target: string, text: string, stats: fs.Stats | undefined): ReplacementFile {
   const name = `${target}.${randomBytes(6).toString("hex")}`;
   const descriptor = fs.openSync(name, "wx", 0o600);
   try {
     fs.writeFileSync(descriptor, text);
-    if (!found) return { name, fits: true };
-    if (found.size > 0) fs.fsyncSync(descriptor);
+    if (!stats) return { name, hasSameOwner: true };
+    if (stats.size > 0) fs.fsyncSync(descriptor);
     const { uid, gid } = fs.fstatSync(descriptor);
     try {
-      if (uid !== found.uid || gid !== found.gid) fs.fchownSync(descriptor, found.uid, found.gid);
-      fs.fchmodSync(descriptor, found.mode & 0o777);
-      return { name, fits: true };
+      if (uid !== stats.uid || gid !== stats.gid) fs.fchownSync(descriptor, stats.uid, stats.gid);
+      fs.fchmodSync(descriptor, stats.mode & 0o777);
+      return { name, hasSameOwner: true };
     } catch {
-      return { name, fits: false };
+      return { name, hasSameOwner: false };
     }
   } finally {
     fs.closeSync(descriptor);
@@ -86,10 +87,10 @@ function writeReplacement(target: string, text: string, found: fs.Stats | undefi
 }
 
 /** False if another program has changed the file since it was read. */
-function replace(target: string, old: Buffer, text: string, { name, fits }: ReplacementFile): boolean {
+function replace(target: string, old: Buffer, text: string, { name, hasSameOwner }: ReplacementFile): boolean {
   if (!read(target).equals(old)) return false;
   try {
-    if (fits) {
+    if (hasSameOwner) {
       fs.renameSync(name, target);
       return true;
     }

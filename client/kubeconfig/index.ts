@@ -26,21 +26,22 @@ export async function writeKubeconfig(
   state: string | undefined,
 ): Promise<ContextChange> {
   const owner: KubeconfigOwner = state === undefined ? { pid: process.pid } : { state };
-  const alone = renderKubeconfig(connection, owner);
+  const standalone = renderKubeconfig(connection, owner);
   const server = /^ {4}server: .*$/m;
-  let placed: ContextChange = { context: NAME };
+  let change: ContextChange = { context: NAME };
   if (state === undefined) runningServers.add(connection.server);
   await modifyKubeconfig(file, async (text) => {
-    placed = { context: NAME };
+    change = { context: NAME };
     // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need
     // not be loaded
-    if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(alone)?.[0] ?? "") === alone) return alone;
+    if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(standalone)?.[0] ?? "") === standalone)
+      return standalone;
     const { putCluster } = await import("./edit.js");
     const { text: changed, ...where } = withFileInError(file, () => putCluster(text, connection, owner, isClusterGone));
-    placed = where;
+    change = where;
     return changed;
   });
-  return placed;
+  return change;
 }
 
 /**
@@ -49,7 +50,8 @@ export async function writeKubeconfig(
  */
 export async function addUser(files: readonly string[], user: UserCertificate, namespace?: string): Promise<string> {
   const { hasCurrent, putUser } = await import("./user.js");
-  const file = files.find((one) => existsSync(one) && hasCurrent(readFileSync(one, "utf8"))) ?? files[0];
+  const file =
+    files.find((candidate) => existsSync(candidate) && hasCurrent(readFileSync(candidate, "utf8"))) ?? files[0];
   let context = "";
   await modifyKubeconfig(file, (text) => {
     const { text: changed, ...where } = withFileInError(file, () => putUser(text, user, namespace));

@@ -25,13 +25,15 @@ export interface MergedKubeconfig {
  * there are several. Errors: KubeconfigError, and the system's if there is no file at all.
  */
 export async function loadKubeconfigs(files: readonly string[]): Promise<MergedKubeconfig> {
-  const read = await Promise.allSettled(files.map(loadKubeconfig));
-  const failed = read.flatMap((one) => (one.status === "rejected" ? [one.reason as NodeJS.ErrnoException] : []));
+  const results = await Promise.allSettled(files.map(loadKubeconfig));
+  const failed = results.flatMap((result) =>
+    result.status === "rejected" ? [result.reason as NodeJS.ErrnoException] : [],
+  );
   const broken = failed.filter(({ code }) => code !== "ENOENT");
   if (broken.length > 0)
     throw broken.length === 1 ? broken[0] : new KubeconfigError(`[${broken.map(({ message }) => message).join(", ")}]`);
   if (failed.length === files.length) throw failed[0] ?? new KubeconfigError("no kubeconfig was specified");
-  return merge(read.flatMap((one) => (one.status === "fulfilled" ? [one.value] : [])));
+  return merge(results.flatMap((result) => (result.status === "fulfilled" ? [result.value] : [])));
 }
 
 function merge(configs: readonly Kubeconfig[]): MergedKubeconfig {

@@ -32,7 +32,7 @@ export const clusterFields = ({ server, ca }: AdminConnection) => ({
 });
 
 /** A kubeconfig with one cluster, one user, and one context, which is the current one. */
-export function renderKubeconfig(connection: AdminConnection, mark?: OwnerExtension): string {
+export function renderKubeconfig(connection: AdminConnection, extension?: OwnerExtension): string {
   const { server, "certificate-authority-data": ca } = clusterFields(connection);
   return `apiVersion: v1
 kind: Config
@@ -50,15 +50,15 @@ contexts:
   context:
     cluster: ${NAME}
     user: ${adminUserName(NAME)}
-${mark ? renderExtension(mark) : ""}current-context: ${NAME}
+${extension ? renderExtension(extension) : ""}current-context: ${NAME}
 preferences: {}
 `;
 }
 
-const renderExtension = (mark: OwnerExtension): string => `    extensions:
+const renderExtension = (extension: OwnerExtension): string => `    extensions:
     - name: ${NAME}
       extension:
-${Object.entries(mark)
+${Object.entries(extension)
   .filter(([, value]) => value !== undefined)
   .map(([key, value]) => `        ${key}: ${JSON.stringify(value)}\n`)
   .join("")}`;

@@ -48,7 +48,7 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
   return [
     ...(server ? [] : [`no server found for cluster "${name}"`]),
     ...(proxy
-      ? validateProxyUrl(proxy).map((fault) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${fault}`)
+      ? validateProxyUrl(proxy).map((error) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`)
       : []),
     // client-go's words, although it refuses the kubeconfig and neither value overrides the other
     ...(file && data.length > 0
@@ -75,8 +75,8 @@ function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
     "client-key": key,
     "client-key-data": keyData,
   } = user;
-  const ways = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
-  const isNobody =
+  const authMethods = [...(user.token ? ["token"] : []), ...(user.username || user.password ? ["basicAuth"] : [])];
+  const hasImpersonationFields =
     user["as-uid"] !== "" || user["as-groups"].length > 0 || Object.keys(user["as-user-extra"]).length > 0;
   const certProblems = [
     ...(cert && certData.length > 0
@@ -94,10 +94,12 @@ function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
   return [
     ...(cert || certData.length > 0 ? certProblems : []),
     ...(user.exec ? validateExecConfig(name, user.exec, user["auth-provider"] !== undefined) : []),
-    ...(ways.length > 1
-      ? [`more than one authentication method found for ${name}; found [${ways.join(" ")}], only one is allowed`]
+    ...(authMethods.length > 1
+      ? [`more than one authentication method found for ${name}; found [${authMethods.join(" ")}], only one is allowed`]
       : []),
-    ...(isNobody && !user.as ? [`requesting uid, groups or user-extra for ${name} without impersonating a user`] : []),
+    ...(hasImpersonationFields && !user.as
+      ? [`requesting uid, groups or user-extra for ${name} without impersonating a user`]
+      : []),
   ];
 }
 
@@ -130,7 +132,7 @@ function validateReadable(what: string, file: string, name: string): string[] {
     return [];
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    const why = code === "ENOENT" ? "no such file or directory" : code === "EACCES" ? "permission denied" : message;
-    return [`unable to read ${what} ${file} for ${name} due to open ${file}: ${why}`];
+    const reason = code === "ENOENT" ? "no such file or directory" : code === "EACCES" ? "permission denied" : message;
+    return [`unable to read ${what} ${file} for ${name} due to open ${file}: ${reason}`];
   }
 }

@@ -15,14 +15,14 @@ export function putUser(
   user: UserCertificate,
   namespace?: string,
 ): { readonly text: string; readonly context: string } {
-  const opened = openKubeconfig(text);
-  const { contexts, current } = opened.config();
+  const document = openKubeconfig(text);
+  const { contexts, current } = document.config();
   const { cluster } = itemFields(findByName(contexts, current), "context");
   if (typeof cluster !== "string") throw new KubeconfigError("it has no current context");
   const context = contextName(user.name, cluster);
-  opened.put("users", context, "user", userFields(user));
-  opened.put("contexts", context, "context", { cluster, user: context, ...(namespace ? { namespace } : {}) });
-  return { text: opened.text(), context };
+  document.put("users", context, "user", userFields(user));
+  document.put("contexts", context, "context", { cluster, user: context, ...(namespace ? { namespace } : {}) });
+  return { text: document.text(), context };
 }
 
 /** Whether `putUser` made the context for one of these clusters. */

@@ -20,7 +20,7 @@ import { createRequestSender, type RestClientOptions, realSleep, type SendReques
 /** The informers of the same process: the client reads there what it modifies, and puts there what it has written. */
 export interface ObjectCache {
   /** The object, if an informer of its resource has it. */
-  present(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
+  cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
   written(ref: ResourceRef, object: ApiObject): void;
 }
 
@@ -42,7 +42,7 @@ export function createRemoteClient(
     send: createRequestSender(server, options),
     informers,
     pause: options.pause ?? realSleep,
-    changing: new Map(),
+    locks: new Map(),
   };
   return clientAs(shared, fieldManager);
 }
@@ -55,7 +55,7 @@ interface RemoteClientState {
    * The objects that are being modified: the changes of this process follow each other, and have no conflicts among
    * themselves.
    */
-  readonly changing: Map<string, { readonly inTurn: Limiter; users: number }>;
+  readonly locks: Map<string, { readonly limiter: Limiter; users: number }>;
 }
 
 const clientAs = (shared: RemoteClientState, manager: string): Client => ({
@@ -117,9 +117,9 @@ class RemoteResourceClient implements ResourceClient {
 
   /** Sends a write whose answer is the whole object, except for that of `scale`. */
   private async write(call: RemoteCall): Promise<ApiObject> {
-    const written = await this.request<ApiObject>(call);
-    if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, written);
-    return written;
+    const stored = await this.request<ApiObject>(call);
+    if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, stored);
+    return stored;
   }
 
   async get(namespace: string, name: string): Promise<ApiObject> {
@@ -162,7 +162,7 @@ class RemoteResourceClient implements ResourceClient {
     validateResourceName(name);
     const { subresource = "" } = options;
     return this.withObjectLock(namespace, name, async () => {
-      let current = this.shared.informers?.present(this.ref, namespace, name) ?? (await this.get(namespace, name));
+      let current = this.shared.informers?.cached(this.ref, namespace, name) ?? (await this.get(namespace, name));
       for (let tries = 1; ; tries++) {
         const next = change(current);
         if (!next || sameJson(next, current)) return current;
@@ -187,15 +187,15 @@ class RemoteResourceClient implements ResourceClient {
 
   /** Runs one change after the other for each object. */
   private async withObjectLock<T>(namespace: string, name: string, work: () => Promise<T>): Promise<T> {
-    const { changing } = this.shared;
+    const { locks } = this.shared;
     const path = resourcePath(this.ref, namespace, name);
-    const turns = changing.get(path) ?? { inTurn: createLimiter(), users: 0 };
-    changing.set(path, turns);
-    turns.users++;
+    const lock = locks.get(path) ?? { limiter: createLimiter(), users: 0 };
+    locks.set(path, lock);
+    lock.users++;
     try {
-      return await turns.inTurn(work);
+      return await lock.limiter(work);
     } finally {
-      if (--turns.users === 0) changing.delete(path);
+      if (--lock.users === 0) locks.delete(path);
     }
   }
 

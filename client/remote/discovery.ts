@@ -23,7 +23,7 @@ export async function isServed(
   const get = <T>(path: string): Promise<T> => send<T>({ method: "GET", path, ref, ...options });
   if (group) {
     const { groups } = await get<DiscoveredGroups>("/apis");
-    if (!groups?.some(({ name, versions }) => name === group && versions.some((one) => one.version === version)))
+    if (!groups?.some(({ name, versions }) => name === group && versions.some((entry) => entry.version === version)))
       return false;
   }
   const { resources } = await get<DiscoveredResources>(group ? `/apis/${group}/${version}` : `/api/${version}`);

@@ -46,8 +46,8 @@ export function errorFromResponse(
   { code, type, text, retryAfter }: ReceivedResponse,
   { method, ref, name = "" }: RequestSubject,
 ): ApiError {
-  const told = parseStatus(text);
-  if (told) return new ApiError({ ...told, code: told.code ?? code });
+  const status = parseStatus(text);
+  if (status) return new ApiError({ ...status, code: status.code ?? code });
   const { group, resource } = ref;
   const about = [method.toLowerCase(), qualifiedResource(ref), name].filter(Boolean).join(" ");
   return new UnexpectedResponse({

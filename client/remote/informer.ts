@@ -39,23 +39,23 @@ export class RemoteInformer extends IndexedInformer {
     if (namespace) return this.#sorted(namespace);
     this.#all ??= [...this.#objects.keys()]
       .sort((a, b) => compareKeys(`${a}/`, `${b}/`))
-      .flatMap((space) => this.#sorted(space));
+      .flatMap((byName) => this.#sorted(byName));
     return this.#all;
   }
 
   #sorted(namespace: string): readonly ApiObject[] {
-    const space = this.#objects.get(namespace);
-    if (!space) return NONE;
+    const byName = this.#objects.get(namespace);
+    if (!byName) return NONE;
     let found = this.#listed.get(namespace);
     if (!found) {
-      found = [...space].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
+      found = [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
       this.#listed.set(namespace, found);
     }
     return found;
   }
 
   protected *entries(): Generator<[string, ApiObject]> {
-    for (const space of this.#objects.values()) for (const object of space.values()) yield [keyOf(object), object];
+    for (const byName of this.#objects.values()) for (const object of byName.values()) yield [keyOf(object), object];
   }
 
   /** `mentioning` saves no work here: the objects are parsed already. */
@@ -69,18 +69,18 @@ export class RemoteInformer extends IndexedInformer {
   put(object: ApiObject, isReset = false): void {
     const { namespace = "", name = "", uid } = object.metadata;
     const before = this.get(namespace, name);
-    const [is, was] = [resourceVersionOf(object), resourceVersionOf(before)];
-    if (before && !(isReset ? is !== was : isNewerResourceVersion(is, was))) return;
+    const [newVersion, oldVersion] = [resourceVersionOf(object), resourceVersionOf(before)];
+    if (before && !(isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion))) return;
     // another object has the name now, and the deletion of the first one was not heard
     if (before && before.metadata.uid !== uid) this.#drop(before);
-    this.#keep(object, before?.metadata.uid === uid ? before : undefined);
+    this.#store(object, before?.metadata.uid === uid ? before : undefined);
   }
 
   /** An object is gone, or no longer selected. `object` is its last state. */
   remove(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
-    const known = this.get(namespace, name);
-    if (known && !isNewerResourceVersion(resourceVersionOf(known), resourceVersionOf(object))) this.#drop(object);
+    const cached = this.get(namespace, name);
+    if (cached && !isNewerResourceVersion(resourceVersionOf(cached), resourceVersionOf(object))) this.#drop(object);
   }
 
   /**
@@ -89,9 +89,9 @@ export class RemoteInformer extends IndexedInformer {
    */
   replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));
-    for (const known of this.list(namespace))
-      if (!present.has(keyOf(known)) && (isReset || !isNewerResourceVersion(resourceVersionOf(known), version)))
-        this.#drop(known);
+    for (const cached of this.list(namespace))
+      if (!present.has(keyOf(cached)) && (isReset || !isNewerResourceVersion(resourceVersionOf(cached), version)))
+        this.#drop(cached);
     for (const object of objects) this.put(object, isReset);
   }
 
@@ -99,19 +99,19 @@ export class RemoteInformer extends IndexedInformer {
     this.handlers.clear();
   }
 
-  #keep(object: ApiObject, before: ApiObject | undefined): void {
+  #store(object: ApiObject, before: ApiObject | undefined): void {
     const { namespace = "", name = "" } = object.metadata;
-    const space = this.#objects.get(namespace) ?? new Map<string, ApiObject>();
-    this.#objects.set(namespace, space.set(name, object));
+    const byName = this.#objects.get(namespace) ?? new Map<string, ApiObject>();
+    this.#objects.set(namespace, byName.set(name, object));
     this.#changed({ key: keyOf(object), before, object, isDeleted: false });
   }
 
   #drop(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
-    const space = this.#objects.get(namespace);
-    const before = space?.get(name);
-    space?.delete(name);
-    if (space?.size === 0) this.#objects.delete(namespace);
+    const byName = this.#objects.get(namespace);
+    const before = byName?.get(name);
+    byName?.delete(name);
+    if (byName?.size === 0) this.#objects.delete(namespace);
     this.#changed({ key: keyOf(object), before, object, isDeleted: true });
   }
 

@@ -46,13 +46,13 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     random,
     pause,
   };
-  const made = new Map<string, ReflectedInformer>();
+  const informers = new Map<string, ReflectedInformer>();
   const reflected = (ref: ResourceRef): ReflectedInformer => {
-    const known = made.get(gvrKey(ref));
-    if (known) return known;
-    const selection = selections.find((one) => gvrKey(one.ref) === gvrKey(ref)) ?? { ref };
+    const existing = informers.get(gvrKey(ref));
+    if (existing) return existing;
+    const selection = selections.find((candidate) => gvrKey(candidate.ref) === gvrKey(ref)) ?? { ref };
     const informer = new ReflectedInformer(shared, selection, selection.beside && reflected(selection.beside.ref));
-    made.set(gvrKey(ref), informer);
+    informers.set(gvrKey(ref), informer);
     return informer;
   };
   return {
@@ -60,13 +60,13 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
     async ready(refs) {
       await Promise.all(refs.map(reflected).map((informer) => informer.synced));
     },
-    present: (ref, namespace, name) => made.get(gvrKey(ref))?.informer.get(namespace, name),
-    written: (ref, object) => made.get(gvrKey(ref))?.written(object),
+    cached: (ref, namespace, name) => informers.get(gvrKey(ref))?.informer.get(namespace, name),
+    written: (ref, object) => informers.get(gvrKey(ref))?.written(object),
     reconnect() {
-      for (const informer of made.values()) informer.reconnect();
+      for (const informer of informers.values()) informer.reconnect();
     },
     stop() {
-      for (const informer of made.values()) informer.stop();
+      for (const informer of informers.values()) informer.stop();
     },
   };
 }

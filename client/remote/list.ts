@@ -25,7 +25,7 @@ export interface ListRequest extends ClientListOptions {
   readonly namespace: string;
   readonly userAgent?: string;
   /** Called for each object, which belongs to the caller. */
-  readonly keep?: (object: ApiObject) => ApiObject;
+  readonly transform?: (object: ApiObject) => ApiObject;
 }
 
 /** The server has forgotten the resourceVersion, or the page that follows. */
@@ -44,14 +44,14 @@ export function listQuery(
 /** All objects of one state, read page by page. Source: client-go tools/pager. */
 export async function listAll(
   send: SendRequest,
-  { keep = (object) => object, ...request }: ListRequest,
+  { transform = (object) => object, ...request }: ListRequest,
 ): Promise<ListedObjects> {
   const { ref, namespace, userAgent } = request;
-  const ask = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
+  const fetchPage = (more: Readonly<Record<string, string>>): Promise<RemoteListPage> =>
     send({ method: "GET", path: `${resourcePath(ref, namespace)}?${listQuery(request, more)}`, ref, userAgent });
   const items: ApiObject[] = [];
   for (let next = ""; ; ) {
-    const page: RemoteListPage | undefined = await ask({
+    const page: RemoteListPage | undefined = await fetchPage({
       limit: String(PAGE_SIZE),
       ...(next && { continue: next }),
     }).catch((error: unknown) => {
@@ -60,10 +60,10 @@ export async function listAll(
     });
     // the list took too long, and one request gets all
     if (!page) items.length = 0;
-    const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await ask({}));
+    const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await fetchPage({}));
     // items of built-in kinds come without their type
     const type = { kind: kind.replace(/List$/, ""), apiVersion };
-    for (const item of found ?? []) items.push(keep(item.kind ? item : { ...type, ...item }));
+    for (const item of found ?? []) items.push(transform(item.kind ? item : { ...type, ...item }));
     next = metadata.continue ?? "";
     if (!next) return { items, resourceVersion: metadata.resourceVersion ?? "" };
   }

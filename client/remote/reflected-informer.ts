@@ -47,46 +47,46 @@ export class ReflectedInformer {
   readonly informer: RemoteInformer;
   readonly #reflectors = new Map<string, Reflector>();
   /** Informers with objects that are needed beside those of this one. */
-  readonly #companions: ReflectedInformer[] = [];
+  readonly #dependents: ReflectedInformer[] = [];
   /**
    * The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten
    * listeners on one.
    */
-  readonly #leaving = new Map<string, AbortController>();
-  readonly #keep: (object: ApiObject) => ApiObject;
+  readonly #closing = new Map<string, AbortController>();
+  readonly #transform: (object: ApiObject) => ApiObject;
 
   constructor(
     private readonly options: InformerOptions,
     private readonly selection: InformerSelection,
-    private readonly neighbour: ReflectedInformer | undefined,
+    private readonly primary: ReflectedInformer | undefined,
   ) {
     this.informer = new RemoteInformer(selection.ref.resource);
-    this.#keep = selection.isLean ? stripManagedFieldSets : unchanged;
-    if (!neighbour) {
+    this.#transform = selection.isLean ? stripManagedFieldSets : unchanged;
+    if (!primary) {
       this.#open(selection.namespace ?? "");
       return;
     }
-    neighbour.#companions.push(this);
-    neighbour.informer.handle({ delete: (object) => this.#leave(namespaceOf(object)) });
-    void this.#accompany(neighbour.informer.list());
+    primary.#dependents.push(this);
+    primary.informer.handle({ delete: (object) => this.#closeWhenUnused(namespaceOf(object)) });
+    void this.#openNamespacesOf(primary.informer.list());
   }
 
   /** Resolves when all objects are there. */
   get synced(): Promise<unknown> {
     const own = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
-    return this.neighbour ? this.neighbour.synced.then(own) : own();
+    return this.primary ? this.primary.synced.then(own) : own();
   }
 
   /** The answer to a write, which often arrives before the watch tells of it. */
   written(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
-    const reflector = this.#reflectors.get(this.neighbour || this.selection.namespace ? namespace : "");
+    const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
     // what the watch has told already may be newer: the object can be gone since
     if (!reflector?.isBefore(resourceVersion)) return;
     const isSelected =
       !(this.selection.fieldSelector || this.selection.labelSelector) ||
       this.informer.get(namespace, name) !== undefined;
-    if (isSelected) this.informer.put(this.#keep(object));
+    if (isSelected) this.informer.put(this.#transform(object));
   }
 
   reconnect(): void {
@@ -94,7 +94,7 @@ export class ReflectedInformer {
   }
 
   stop(): void {
-    for (const leaving of this.#leaving.values()) leaving.abort();
+    for (const closing of this.#closing.values()) closing.abort();
     for (const reflector of this.#reflectors.values()) reflector.stop();
     this.informer.stop();
   }
@@ -104,9 +104,9 @@ export class ReflectedInformer {
     const { ref, labelSelector, fieldSelector } = this.selection;
     const reflector = new Reflector({
       ...options,
-      request: { ref, namespace, labelSelector, fieldSelector, userAgent, keep: this.#keep },
+      request: { ref, namespace, labelSelector, fieldSelector, userAgent, transform: this.#transform },
       informer: this.informer,
-      prepare: (objects) => Promise.all(this.#companions.map((companion) => companion.#accompany(objects))),
+      prepare: (objects) => Promise.all(this.#dependents.map((dependent) => dependent.#openNamespacesOf(objects))),
       report: (error) => report(error, ref),
     });
     this.#reflectors.set(namespace, reflector);
@@ -117,7 +117,7 @@ export class ReflectedInformer {
    * Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects
    * are shown without.
    */
-  async #accompany(objects: readonly ApiObject[]): Promise<void> {
+  async #openNamespacesOf(objects: readonly ApiObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
     await Promise.all(
@@ -128,15 +128,15 @@ export class ReflectedInformer {
   }
 
   /** Closes a namespace some time after the last object has gone for which it is open. */
-  async #leave(namespace: string): Promise<void> {
+  async #closeWhenUnused(namespace: string): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
-    const isNeeded = (): boolean => this.neighbour?.informer.list(namespace).some(counts) === true;
-    if (!this.#reflectors.has(namespace) || this.#leaving.has(namespace) || isNeeded()) return;
-    const leaving = new AbortController();
-    this.#leaving.set(namespace, leaving);
-    await this.options.pause(NAMESPACE_LINGER_MS, leaving.signal);
-    this.#leaving.delete(namespace);
-    if (leaving.signal.aborted || isNeeded()) return;
+    const isNeeded = (): boolean => this.primary?.informer.list(namespace).some(counts) === true;
+    if (!this.#reflectors.has(namespace) || this.#closing.has(namespace) || isNeeded()) return;
+    const closing = new AbortController();
+    this.#closing.set(namespace, closing);
+    await this.options.pause(NAMESPACE_LINGER_MS, closing.signal);
+    this.#closing.delete(namespace);
+    if (closing.signal.aborted || isNeeded()) return;
     this.#reflectors.get(namespace)?.stop();
     this.#reflectors.delete(namespace);
     this.informer.replace(namespace, [], "", true);

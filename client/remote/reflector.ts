@@ -52,9 +52,9 @@ export class Reflector {
   /** The version up to which changes were heard. Undefined: the objects have to be listed. */
   #position: string | undefined;
   /** The last position, also where it is no longer valid. */
-  #reached = "";
+  #lastVersion = "";
   /** The connection broke, and another server may answer next: one that has begun anew. */
-  #isInDoubt = false;
+  #mayHaveReset = false;
   #delay = BACKOFF_INITIAL_MS;
   #failedAt = Number.NEGATIVE_INFINITY;
   #isStopped = false;
@@ -77,7 +77,7 @@ export class Reflector {
 
   /** Resumes the watch on a new connection, without waiting for the backoff. */
   reconnect(): void {
-    this.#isInDoubt = true;
+    this.#mayHaveReset = true;
     this.#attempt.abort();
   }
 
@@ -91,12 +91,13 @@ export class Reflector {
     while (!this.#isStopped) {
       this.#attempt = new AbortController();
       try {
-        if (this.#isInDoubt && this.#position !== undefined && (await this.#hasBegunAnew())) this.#position = undefined;
-        this.#isInDoubt = false;
+        if (this.#mayHaveReset && this.#position !== undefined && (await this.#hasServerReset()))
+          this.#position = undefined;
+        this.#mayHaveReset = false;
         this.#position ??= await this.#list();
-        const began = performance.now();
+        const startTime = performance.now();
         const events = await this.#watch(this.#position);
-        if (events === 0 && performance.now() - began < VERY_SHORT_WATCH_MS) await this.#backOff();
+        if (events === 0 && performance.now() - startTime < VERY_SHORT_WATCH_MS) await this.#backOff();
       } catch (error) {
         if (!this.#attempt.signal.aborted) await this.#fail(error as Error);
       }
@@ -106,7 +107,7 @@ export class Reflector {
   /** The informer keeps its objects after any error, unless discovery confirms that the resource is not served. */
   async #fail(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
-    if (!hasServerStatus(error)) this.#isInDoubt = true;
+    if (!hasServerStatus(error)) this.#mayHaveReset = true;
     else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#position = undefined;
     if (await this.#meansNotServed(error)) {
       this.#position = undefined;
@@ -142,12 +143,12 @@ export class Reflector {
   /**
    * Whether the server is at an earlier version than the one that was heard last. A watch from there would stay silent.
    */
-  async #hasBegunAnew(): Promise<boolean> {
+  async #hasServerReset(): Promise<boolean> {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
     const path = `${resourcePath(ref, namespace)}?limit=1`;
     const { metadata } = await send<ApiObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
-    return isNewerResourceVersion(this.#reached, metadata.resourceVersion);
+    return isNewerResourceVersion(this.#lastVersion, metadata.resourceVersion);
   }
 
   /** Returns the version of the list. */
@@ -161,10 +162,10 @@ export class Reflector {
         request.namespace,
         items,
         resourceVersion,
-        isNewerResourceVersion(this.#reached, resourceVersion),
+        isNewerResourceVersion(this.#lastVersion, resourceVersion),
       ),
     );
-    this.#reached = resourceVersion;
+    this.#lastVersion = resourceVersion;
     this.#settle.resolve();
     return resourceVersion;
   }
@@ -185,23 +186,23 @@ export class Reflector {
     let events = 0;
     try {
       for await (const lines of readLineBatches(response)) {
-        await this.#hear(lines.map(parseEvent));
+        await this.#handleEvents(lines.map(parseEvent));
         events += lines.length;
       }
     } catch (error) {
       if (error instanceof ApiError) throw error;
-      this.#isInDoubt = true;
+      this.#mayHaveReset = true;
     } finally {
       response.destroy();
     }
     return events;
   }
 
-  async #hear(lines: readonly ReceivedEvent[]): Promise<void> {
+  async #handleEvents(lines: readonly ReceivedEvent[]): Promise<void> {
     const { informer, prepare, request } = this.options;
     const events = lines.map(({ type, object }) => ({
       type,
-      object: type === "ERROR" || type === "BOOKMARK" ? object : request.keep(object),
+      object: type === "ERROR" || type === "BOOKMARK" ? object : request.transform(object),
     }));
     await prepare(events.flatMap(({ type, object }) => (type === "ADDED" || type === "MODIFIED" ? [object] : [])));
     for (const { type, object } of events) {
@@ -210,7 +211,7 @@ export class Reflector {
       if (type === "DELETED") runHandlers(() => informer.remove(object));
       else if (type !== "BOOKMARK") runHandlers(() => informer.put(object));
       this.#position = object.metadata.resourceVersion;
-      this.#reached = this.#position ?? this.#reached;
+      this.#lastVersion = this.#position ?? this.#lastVersion;
     }
   }
 }

@@ -51,9 +51,9 @@ export function createRequestSender(
   server: ApiConnection,
   { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {},
 ): SendRequest {
-  const inTurn = createLimiter(atOnce);
+  const limiter = createLimiter(atOnce);
   // thousands of pods that start at once have several Events each, and Leases must not wait for those
-  const eventsInTurn = createLimiter(Math.ceil(atOnce / 4));
+  const eventLimiter = createLimiter(Math.ceil(atOnce / 4));
   const send = async (request: RestRequest): Promise<ReceivedResponse> => {
     const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
     const headers = {
@@ -67,15 +67,15 @@ export function createRequestSender(
   const sendWithRetries = async (request: RestRequest): Promise<unknown> => {
     for (let tries = 0; ; tries++) {
       const isLast = tries === MAX_RETRIES;
-      const lane = request.ref.resource === "events" ? eventsInTurn : inTurn;
-      const answer = await lane(() => send(request)).catch((error: NodeJS.ErrnoException) => {
+      const lane = request.ref.resource === "events" ? eventLimiter : limiter;
+      const response = await lane(() => send(request)).catch((error: NodeJS.ErrnoException) => {
         // a write may have been done before the connection broke, so only its caller knows whether it can be repeated
         if (isLast || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
         return undefined;
       });
-      if (answer && answer.code < 300) return decodeResponse(answer, request);
-      const seconds = answer ? retryAfterSeconds(answer) : 1;
-      if (answer && (isLast || seconds === undefined)) throw errorFromResponse(answer, request);
+      if (response && response.code < 300) return decodeResponse(response, request);
+      const seconds = response ? retryAfterSeconds(response) : 1;
+      if (response && (isLast || seconds === undefined)) throw errorFromResponse(response, request);
       await pause((seconds ?? 0) * 1000, request.signal);
     }
   };
@@ -107,15 +107,15 @@ export async function readResponse(response: IncomingMessage): Promise<ReceivedR
  * A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty
  * list.
  */
-function decodeResponse(answer: ReceivedResponse, request: RequestSubject): unknown {
+function decodeResponse(response: ReceivedResponse, request: RequestSubject): unknown {
   try {
-    const content = readJson(answer.text) as Partial<ApiObject>;
+    const content = readJson(response.text) as Partial<ApiObject>;
     const isList = request.method === "GET" && !request.name;
     if (isList ? content.kind?.endsWith("List") : content.metadata) return content;
   } catch {
     // not JSON, or not an object
   }
-  throw errorFromResponse(answer, request);
+  throw errorFromResponse(response, request);
 }
 
 /** Outside of strings: hashes in strings often have as many digits. */

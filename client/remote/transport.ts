@@ -7,8 +7,8 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { Agent, type ClientRequestArgs, type IncomingMessage, request } from "node:http";
-import { connect as connectPlainly, isIP, type Socket } from "node:net";
-import { checkServerIdentity, connect as connectSafely, createSecureContext, type SecureContext } from "node:tls";
+import { connect as connectTcp, isIP, type Socket } from "node:net";
+import { checkServerIdentity, connect as connectTls, createSecureContext, type SecureContext } from "node:tls";
 import {
   connectThrough,
   type FindProxy,
@@ -41,7 +41,7 @@ export interface RestTransport {
    * Resolves when an answer begins, with any status. Rejects if there is none: with a CredentialError if no request was
    * sent.
    */
-  request(method: string, path: string, asking?: TransportRequestOptions): Promise<IncomingMessage>;
+  request(method: string, path: string, options?: TransportRequestOptions): Promise<IncomingMessage>;
   /**
    * For callers that write HTTP themselves: opens a connection, and returns the headers with the user's credentials.
    */
@@ -69,9 +69,9 @@ export function createTransport(
   };
   const proxy = access.proxy ? new URL(access.proxy) : access.proxy === false ? undefined : findProxy(target);
   const contexts = cachingSecureContext(access);
-  const tokenNow = cachingTokenSource(access);
-  const certificateNow = cachingCertificateLoader(access);
-  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.issued() ?? certificateNow();
+  const getToken = cachingTokenSource(access);
+  const getCertificate = cachingCertificateLoader(access);
+  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.issued() ?? getCertificate();
 
   const open = async (
     { host: to, port: at, isSecure }: ProxyEndpoint,
@@ -80,7 +80,7 @@ export function createTransport(
   ): Promise<Socket> => {
     const name = access.servername ?? to;
     const socket = isSecure
-      ? connectSafely({
+      ? connectTls({
           ...(over ? { socket: over } : { host: to, port: at }),
           secureContext: contexts(issued),
           rejectUnauthorized: !access.insecure,
@@ -88,14 +88,14 @@ export function createTransport(
           checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
           ALPNProtocols: ["http/1.1"],
         })
-      : connectPlainly({ host: to, port: at });
-    const late = Object.assign(new Error(`${to}:${at} does not answer`), { code: "ETIMEDOUT" });
-    const limit = setTimeout(() => socket.destroy(late), DIAL_TIMEOUT_MS);
+      : connectTcp({ host: to, port: at });
+    const timeoutError = Object.assign(new Error(`${to}:${at} does not answer`), { code: "ETIMEDOUT" });
+    const timer = setTimeout(() => socket.destroy(timeoutError), DIAL_TIMEOUT_MS);
     try {
       await once(socket, isSecure ? "secureConnect" : "connect");
       return socket.setKeepAlive(true, KEEP_ALIVE_MS);
     } finally {
-      clearTimeout(limit);
+      clearTimeout(timer);
     }
   };
   /** `isTunnel`: opens a tunnel even if the proxy could forward unencrypted requests itself. */
@@ -108,7 +108,7 @@ export function createTransport(
     return hop.isSecure ? open(hop, issued, through) : through;
   };
   const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
-    const token = (await tokenNow()) ?? issued?.token;
+    const token = (await getToken()) ?? issued?.token;
     const { username, password } = access.login ?? {};
     return {
       ...(token && { authorization: `Bearer ${token}` }),
@@ -118,8 +118,8 @@ export function createTransport(
   };
 
   const agent = new CertificateAgent((issued) => connect(issued));
-  const isWhole = isForwarded(proxy, target);
-  const prefix = (isWhole ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
+  const usesAbsoluteUrl = isForwarded(proxy, target);
+  const prefix = (usesAbsoluteUrl ? `${protocol}//${host}` : "") + pathname.replace(/\/$/, "");
   const send = (
     options: AgentRequestOptions,
     body: string | undefined,
@@ -162,7 +162,7 @@ export function createTransport(
         ...length,
         ...headers,
         ...(await headersFor(issued)),
-        ...(isWhole && proxy && proxyHeaders(proxy)),
+        ...(usesAbsoluteUrl && proxy && proxyHeaders(proxy)),
       };
       const options: AgentRequestOptions = {
         agent,
@@ -233,13 +233,13 @@ function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCre
 
 /** Reads the token again when its file may have changed. If the file cannot be read, the last token is used. */
 function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<string | undefined> {
-  let known = token;
+  let cached = token;
   let until = 0;
   return async () => {
-    if (!tokenFile || performance.now() < until) return known;
-    known = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || known;
+    if (!tokenFile || performance.now() < until) return cached;
+    cached = (await readFile(tokenFile, "utf8").catch(() => "")).trim() || cached;
     until = performance.now() + TOKEN_FILE_MS;
-    return known;
+    return cached;
   };
 }
 
@@ -250,7 +250,7 @@ function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<s
 function cachingCertificateLoader({
   certificateFiles: files,
 }: ServerAccess): () => Promise<ExecCredential | undefined> {
-  let known: Promise<ExecCredential | undefined> = Promise.resolve(undefined);
+  let cached: Promise<ExecCredential | undefined> = Promise.resolve(undefined);
   let until = 0;
   const read = async (paths: NonNullable<typeof files>): Promise<ExecCredential> => {
     const [cert, key] = await Promise.all([readFile(paths.cert, "utf8"), readFile(paths.key, "utf8")]);
@@ -259,10 +259,10 @@ function cachingCertificateLoader({
     return { cert, key };
   };
   return () => {
-    if (!files || performance.now() < until) return known;
+    if (!files || performance.now() < until) return cached;
     until = performance.now() + CERTIFICATE_FILES_MS;
-    known = known.then((last) => read(files).catch(() => last));
-    return known;
+    cached = cached.then((last) => read(files).catch(() => last));
+    return cached;
   };
 }
 

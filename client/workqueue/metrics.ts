@@ -18,15 +18,15 @@ export class WorkQueueMetrics {
   private readonly queues = new Map<string, QueueMetrics>();
 
   of(name: string): QueueMetrics {
-    const known = this.queues.get(name) ?? {
+    const metrics = this.queues.get(name) ?? {
       adds: 0,
       retries: 0,
       depth: 0,
       waits: new Histogram(BUCKETS),
       work: new Histogram(BUCKETS),
     };
-    this.queues.set(name, known);
-    return known;
+    this.queues.set(name, metrics);
+    return metrics;
   }
 
   text(): string {

@@ -6,40 +6,40 @@ const LOW_PRIORITY_BATCH = 32;
  * controller-runtime's priority queue.
  */
 export class PendingKeys {
-  readonly #fresh: string[] = [];
-  readonly #old = new Set<string>();
+  readonly #normal: string[] = [];
+  readonly #lowPriority = new Set<string>();
 
   get isEmpty(): boolean {
-    return this.#fresh.length + this.#old.size === 0;
+    return this.#normal.length + this.#lowPriority.size === 0;
   }
 
   add(key: string): void {
-    this.#fresh.push(key);
+    this.#normal.push(key);
   }
 
   addLowPriority(key: string): void {
-    this.#old.add(key);
+    this.#lowPriority.add(key);
   }
 
   /** Returns whether the key waited as old work. */
   removeLowPriority(key: string): boolean {
-    return this.#old.delete(key);
+    return this.#lowPriority.delete(key);
   }
 
   /** Hands keys to `work` while `mayTake` allows it, which is told how many were taken so far. */
   take(mayTake: (taken: number) => boolean, work: (key: string) => unknown): void {
     let taken = 0;
-    while (taken < this.#fresh.length && mayTake(taken)) work(this.#fresh[taken++]);
-    this.#fresh.splice(0, taken);
-    for (const key of this.#old) {
+    while (taken < this.#normal.length && mayTake(taken)) work(this.#normal[taken++]);
+    this.#normal.splice(0, taken);
+    for (const key of this.#lowPriority) {
       if (taken >= LOW_PRIORITY_BATCH || !mayTake(taken++)) return;
-      this.#old.delete(key);
+      this.#lowPriority.delete(key);
       work(key);
     }
   }
 
   clear(): void {
-    this.#fresh.length = 0;
-    this.#old.clear();
+    this.#normal.length = 0;
+    this.#lowPriority.clear();
   }
 }

@@ -44,7 +44,7 @@ export function createWorkQueue(
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
   const { batchDelayMs } = options;
-  const count = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
+  const metrics = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
    * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of
    * `ctx.activity`; those of a patient queue share one.
@@ -65,13 +65,13 @@ export function createWorkQueue(
     if (scheduled[when]) return;
     scheduled[when] = true;
     if (batchDelayMs !== undefined) ctx.activity.begin();
-    const go = (): void => {
+    const run = (): void => {
       scheduled[when] = false;
       pump();
       if (batchDelayMs !== undefined) ctx.activity.end();
     };
-    if (when === "soon") setImmediate(go);
-    else ctx.activity.defer(go, batchDelayMs as number);
+    if (when === "soon") setImmediate(run);
+    else ctx.activity.defer(run, batchDelayMs as number);
   };
 
   const pump = (): void => {
@@ -80,7 +80,7 @@ export function createWorkQueue(
     schedule();
   };
 
-  const line = (key: string): void => {
+  const push = (key: string): void => {
     waiting.add(key);
     if (options.canDelay?.(key) === false) urgent.add(key);
   };
@@ -88,22 +88,22 @@ export function createWorkQueue(
   const enqueue = (key: string): void => {
     const size = options.sizeOf?.(key) ?? 0;
     if (size < LARGE_WORKLOAD_PODS) {
-      line(key);
+      push(key);
       return;
     }
     // deferred work must hold a count of its own
     if (batchDelayMs !== undefined) ctx.activity.begin();
     ctx.activity.defer(() => {
-      if (!stopped) line(key);
+      if (!stopped) push(key);
       schedule();
       if (batchDelayMs !== undefined) ctx.activity.end();
     }, size * DELAY_MS_PER_POD);
   };
 
   const work = async (key: string): Promise<void> => {
-    const began = performance.now();
-    count.waits.observe((began - (dirty.get(key) ?? began)) / 1000);
-    count.depth--;
+    const startTime = performance.now();
+    metrics.waits.observe((startTime - (dirty.get(key) ?? startTime)) / 1000);
+    metrics.depth--;
     dirty.delete(key);
     urgent.delete(key);
     running.add(key);
@@ -123,7 +123,7 @@ export function createWorkQueue(
       }
     }
     running.delete(key);
-    count.work.observe((performance.now() - began) / 1000);
+    metrics.work.observe((performance.now() - startTime) / 1000);
     if (dirty.has(key) && !stopped) enqueue(key);
     schedule();
     ctx.activity.end();
@@ -134,8 +134,8 @@ export function createWorkQueue(
     const isOld = ctx.isOldWork?.() === true;
     if (!dirty.has(key)) {
       dirty.set(key, performance.now());
-      count.adds++;
-      count.depth++;
+      metrics.adds++;
+      metrics.depth++;
       if (batchDelayMs === undefined) ctx.activity.begin();
     } else if (isOld || !waiting.removeLowPriority(key)) return;
     // A running key waits again when it is done.
@@ -147,22 +147,22 @@ export function createWorkQueue(
 
   const addAfter = (key: string, ms: number, periodic?: RecurringTimerKind): void => {
     if (stopped) return;
-    count.retries++;
+    metrics.retries++;
     if (ms <= 0) {
       add(key);
       return;
     }
     const earlier = delayed.get(key);
     // no caller waited for the periodic timer, but one may wait for the scheduled one
-    const isWanted = earlier?.repeats === "periodic" && periodic === "scheduled";
-    const due = Math.min(ctx.clock.now() + ms, isWanted ? earlier.due : Number.POSITIVE_INFINITY);
-    if (earlier && earlier.due <= due && !isWanted) return;
+    const becomesScheduled = earlier?.repeats === "periodic" && periodic === "scheduled";
+    const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? earlier.due : Number.POSITIVE_INFINITY);
+    if (earlier && earlier.due <= due && !becomesScheduled) return;
     if (earlier) ctx.clock.clearTimeout(earlier.timer);
-    const again = (): void => {
+    const requeue = (): void => {
       delayed.delete(key);
       add(key);
     };
-    const timer = ctx.clock.setTimeout(again, due - ctx.clock.now(), periodic);
+    const timer = ctx.clock.setTimeout(requeue, due - ctx.clock.now(), periodic);
     delayed.set(key, { due, timer, repeats: periodic });
   };
 
@@ -176,7 +176,7 @@ export function createWorkQueue(
       delayed.clear();
       // Running work ends its own count.
       if (batchDelayMs === undefined) for (const _ of dirty) ctx.activity.end();
-      count.depth -= dirty.size;
+      metrics.depth -= dirty.size;
       dirty.clear();
       waiting.clear();
     },

@@ -42,9 +42,9 @@ export function createBackendResolver(
     const { namespace = "", name = "", port = 443 } = service ?? {};
     const trust = trusts.of(caBundle, insecureSkipTLSVerify);
     const { host } = resolveService(store, namespace, name, port);
-    const at = `${host.includes(":") ? `[${host}]` : host}:${port}`;
+    const hostPort = `${host.includes(":") ? `[${host}]` : host}:${port}`;
     return {
-      host: at,
+      host: hostPort,
       rejectsRedirects: true,
       async connect() {
         try {
@@ -56,7 +56,7 @@ export function createBackendResolver(
         }
       },
       addHeaders(headers) {
-        headers.set("Host", [at]);
+        headers.set("Host", [hostPort]);
         setAuthProxyHeaders(headers, user);
       },
     };

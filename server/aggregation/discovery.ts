@@ -34,30 +34,33 @@ interface AggregatedGroup {
 const EMPTY = { group: "", version: "", kind: "" };
 const kindOf = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
 /** Some client versions fail when the field is absent. */
-const withKind = <T extends Subresource>(one: T): T => ({ ...one, responseKind: one.responseKind ?? EMPTY });
+const withKind = <T extends Subresource>(resource: T): T => ({
+  ...resource,
+  responseKind: resource.responseKind ?? EMPTY,
+});
 
 /** Source: apiserver pkg/endpoints ConvertGroupVersionIntoToDiscovery. */
 function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[] {
-  const below = (name: string): object[] =>
+  const subresourcesOf = (name: string): object[] =>
     listed
-      .filter((one) => one.name.startsWith(`${name}/`))
-      .map((one) => ({
-        subresource: one.name.slice(name.length + 1),
-        responseKind: kindOf(one),
-        verbs: one.verbs ?? [],
+      .filter((resource) => resource.name.startsWith(`${name}/`))
+      .map((resource) => ({
+        subresource: resource.name.slice(name.length + 1),
+        responseKind: kindOf(resource),
+        verbs: resource.verbs ?? [],
       }));
   return listed
-    .filter((one) => !one.name.includes("/"))
-    .map((one) => {
-      const subresources = below(one.name);
+    .filter((resource) => !resource.name.includes("/"))
+    .map((resource) => {
+      const subresources = subresourcesOf(resource.name);
       return {
-        resource: one.name,
-        responseKind: kindOf(one),
-        scope: one.namespaced ? "Namespaced" : "Cluster",
-        singularResource: one.singularName ?? "",
-        verbs: one.verbs ?? [],
-        ...(one.shortNames?.length ? { shortNames: one.shortNames } : {}),
-        ...(one.categories?.length ? { categories: one.categories } : {}),
+        resource: resource.name,
+        responseKind: kindOf(resource),
+        scope: resource.namespaced ? "Namespaced" : "Cluster",
+        singularResource: resource.singularName ?? "",
+        verbs: resource.verbs ?? [],
+        ...(resource.shortNames?.length ? { shortNames: resource.shortNames } : {}),
+        ...(resource.categories?.length ? { categories: resource.categories } : {}),
         ...(subresources.length > 0 ? { subresources } : {}),
       };
     });
@@ -69,21 +72,21 @@ export async function discover(
   group: string,
   version: string,
 ): Promise<DiscoveredVersion> {
-  const way = getTransport();
-  const all = await get(way, "/apis", ACCEPT);
+  const transport = getTransport();
+  const all = await get(transport, "/apis", ACCEPT);
   if (all.status === 200 && all.type.includes(LIST)) {
     const { items = [] } = JSON.parse(all.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
     const found = items
       .find(({ metadata }) => metadata?.name === group)
-      ?.versions?.find((one) => one.version === version);
-    const resources = found?.resources?.map((one) => ({
-      ...withKind(one),
-      ...(one.subresources ? { subresources: one.subresources.map(withKind) } : {}),
+      ?.versions?.find((resource) => resource.version === version);
+    const resources = found?.resources?.map((resource) => ({
+      ...withKind(resource),
+      ...(resource.subresources ? { subresources: resource.subresources.map(withKind) } : {}),
     }));
     return { version, ...(resources ? { resources } : {}) };
   }
   const path = group === "" ? `/api/${version}` : `/apis/${group}/${version}`;
-  const { status, body } = await get(way, path, "application/json");
+  const { status, body } = await get(transport, path, "application/json");
   if (status !== 200) throw new Error(`failed to download legacy discovery for ${path}: ${status}`);
   const { resources = [] } = JSON.parse(body.toString()) as { readonly resources?: readonly APIResource[] };
   return { version, resources: toAggregatedDiscovery(resources) };

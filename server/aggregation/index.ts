@@ -43,7 +43,7 @@ const ATTEMPTS = 5;
 
 interface AggregatorOptions {
   readonly store: StoreView;
-  readonly reach?: ServiceRouting;
+  readonly routing?: ServiceRouting;
   readonly identity?: (() => Identity | undefined) | undefined;
   /** The APIService of an API that this server provides itself, instead of an aggregated server in simulated pods. */
   readonly own?: string;
@@ -68,20 +68,20 @@ const isAvailable = ({ conditions = [] }: APIServiceStatus): boolean =>
 function encodedQuery(url: string): string {
   const at = url.indexOf("?");
   if (at < 0 || at === url.length - 1) return "";
-  const given = new URLSearchParams(url.slice(at + 1));
-  given.sort();
-  return `?${given.toString().replaceAll("*", "%2A").replaceAll("%7E", "~")}`;
+  const params = new URLSearchParams(url.slice(at + 1));
+  params.sort();
+  return `?${params.toString().replaceAll("*", "%2A").replaceAll("%7E", "~")}`;
 }
 
 export class Aggregator {
   private readonly backends: BackendResolver;
   /** By the name of the APIService. */
-  private readonly known = new Map<string, Promise<DiscoveredVersion | undefined>>();
+  private readonly discoveryCache = new Map<string, Promise<DiscoveredVersion | undefined>>();
 
   private readonly documents = new Map<string, Promise<AggregatedOpenApi>>();
 
   constructor(private readonly options: AggregatorOptions) {
-    this.backends = createBackendResolver(options.store, options.reach, options.identity);
+    this.backends = createBackendResolver(options.store, options.routing, options.identity);
   }
 
   private find(
@@ -104,9 +104,9 @@ export class Aggregator {
     const { request, reply } = call;
     const found = this.find(group, version);
     if (!found?.available) return sendPlainText(reply, 503, "service unavailable");
-    let way: ProxyTransport;
+    let transport: ProxyTransport;
     try {
-      way = this.backends(found.spec, user);
+      transport = this.backends(found.spec, user);
     } catch (error) {
       return error instanceof WebhookConfigError
         ? sendPlainText(reply, 500, error.message)
@@ -117,11 +117,11 @@ export class Aggregator {
     const query = encodedQuery(request.url);
     const connection = getUpgradeConnection(request.raw);
     // every client asks for the resources of a version before anything else
-    if (pathname.split("/").filter(Boolean).length === 3) way = { ...way, timeoutMs: DISCOVERY_MS };
+    if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_MS };
     try {
       await (connection
-        ? upgrade(call, way, connection, path + query)
-        : forward(call, way, { path, query, prefix: "" }));
+        ? upgrade(call, transport, connection, path + query)
+        : forward(call, transport, { path, query, prefix: "" }));
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       await sendPlainText(reply, 503, error.message);
@@ -132,10 +132,10 @@ export class Aggregator {
   isOutside({ service }: APIServiceSpec): boolean {
     if (!service) return false;
     const { namespace = "", name = "", port = 443 } = service;
-    const { store, reach } = this.options;
+    const { store, routing } = this.options;
     try {
       const { isExternal, annotations } = resolveService(store, namespace, name, port);
-      return isExternal || findServiceProgram(reach?.programs, namespace, name, port, annotations) !== undefined;
+      return isExternal || findServiceProgram(routing?.programs, namespace, name, port, annotations) !== undefined;
     } catch {
       return false;
     }
@@ -146,16 +146,16 @@ export class Aggregator {
     const name = `${version}.${group}`;
     if (name === this.options.own && !this.isOutside(rest)) return undefined;
     const path = name === "v1." ? `/api/${version}` : `/apis/${group}/${version}`;
-    let fault: string | undefined;
+    let failure: string | undefined;
     for (
-      let attempt = 0, began = performance.now();
-      attempt < ATTEMPTS && performance.now() - began < 5000;
+      let attempt = 0, startTime = performance.now();
+      attempt < ATTEMPTS && performance.now() - startTime < 5000;
       attempt++
     ) {
       try {
-        const way = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
-        const url = `https://${way.host}${path}`;
-        fault = await get(way, path).then(
+        const transport = this.backends({ ...rest, group, version }, AGGREGATOR_USER);
+        const url = `https://${transport.host}${path}`;
+        failure = await get(transport, path).then(
           ({ status }) =>
             status >= 200 && status < 300
               ? undefined
@@ -165,13 +165,13 @@ export class Aggregator {
       } catch (error) {
         return publicMessage(error);
       }
-      if (fault === undefined) break;
+      if (failure === undefined) break;
     }
     // its resources may have changed
-    this.known.delete(name);
+    this.discoveryCache.delete(name);
     this.documents.delete(name);
-    if (fault === undefined) await this.discovered(group, version, true);
-    return fault;
+    if (failure === undefined) await this.discovered(group, version, true);
+    return failure;
   }
 
   /** The available aggregated APIs, in the order of their APIServices. */
@@ -186,14 +186,14 @@ export class Aggregator {
   }
 
   /** The OpenAPI documents of the available servers. The promises stay the same until a server is checked again. */
-  described(): readonly Promise<AggregatedOpenApi>[] {
+  openApiDocuments(): readonly Promise<AggregatedOpenApi>[] {
     return this.available().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
-      const known =
+      const cached =
         this.documents.get(name) ??
         downloadOpenApi(() => this.backends(spec, AGGREGATOR_USER), spec.group, spec.version);
-      this.documents.set(name, known);
-      return known;
+      this.documents.set(name, cached);
+      return cached;
     });
   }
 
@@ -201,9 +201,9 @@ export class Aggregator {
   async empty(namespace: string): Promise<RemainingContent> {
     const all = await Promise.all(
       this.available().map(async (spec): Promise<RemainingContent> => {
-        const known = await this.discovered(spec.group, spec.version);
-        return known
-          ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, known, namespace)
+        const cached = await this.discovered(spec.group, spec.version);
+        return cached
+          ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)
           : { remaining: new Map(), errors: [] };
       }),
     );
@@ -220,7 +220,7 @@ export class Aggregator {
   async read({ group, version, path, query, about }: AggregatedQuestion): Promise<string> {
     const found = this.find(group, version);
     const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
-    const answer = async (): Promise<AggregatedResponse> => {
+    const fetchResponse = async (): Promise<AggregatedResponse> => {
       if (!found) return emptyResponse(404);
       try {
         return found.available
@@ -231,22 +231,22 @@ export class Aggregator {
         return emptyResponse(503);
       }
     };
-    const { status, type, body } = await answer();
+    const { status, type, body } = await fetchResponse();
     const text = body.toString();
     if (status < 200 || status > 206) throw new Error(responseErrorText(status, type, text, `get ${about}`));
     return text;
   }
 
   /** The resources of a server, possibly as of its last check; undefined when it does not answer. */
-  discovered(group: string, version: string, isThere = false): Promise<DiscoveredVersion | undefined> {
+  discovered(group: string, version: string, assumeAvailable = false): Promise<DiscoveredVersion | undefined> {
     const name = `${version}.${group}`;
     const found = this.find(group, version);
-    if (!found?.available && !isThere) return Promise.resolve(undefined);
-    let known = this.known.get(name);
-    if (!known && found) {
-      known = discover(() => this.backends(found.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
-      this.known.set(name, known);
+    if (!found?.available && !assumeAvailable) return Promise.resolve(undefined);
+    let cached = this.discoveryCache.get(name);
+    if (!cached && found) {
+      cached = discover(() => this.backends(found.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
+      this.discoveryCache.set(name, cached);
     }
-    return known ?? Promise.resolve(undefined);
+    return cached ?? Promise.resolve(undefined);
   }
 }

@@ -36,10 +36,10 @@ export async function deleteNamespaceContent(
 ): Promise<RemainingContent> {
   const remaining = new Map<string, number>();
   const errors: string[] = [];
-  const isOurs = ({ scope, verbs = [] }: DeletableResource): boolean =>
+  const isDeletable = ({ scope, verbs = [] }: DeletableResource): boolean =>
     scope === "Namespaced" && ["deletecollection", "list"].every((verb) => verbs.includes(verb));
   await Promise.all(
-    (resources as readonly DeletableResource[]).filter(isOurs).map(async ({ resource = "" }) => {
+    (resources as readonly DeletableResource[]).filter(isDeletable).map(async ({ resource = "" }) => {
       const path = `/apis/${group}/${version}/namespaces/${namespace}/${resource}`;
       try {
         bodyOrThrow(await send(transport, "DELETE", path, "application/json"));

@@ -19,16 +19,16 @@ const TIMEOUT_MS = 5000;
 /** The OpenAPI documents of large servers have several megabytes. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
-async function read(answer: IncomingMessage): Promise<Buffer> {
+async function read(response: IncomingMessage): Promise<Buffer> {
   const parts: Buffer[] = [];
   let size = 0;
-  for await (const part of answer as AsyncIterable<Buffer>) {
+  for await (const part of response as AsyncIterable<Buffer>) {
     size += part.length;
     if (size > MAX_BYTES) throw new Error(`more than ${MAX_BYTES} bytes`);
     parts.push(part);
   }
   const bytes = Buffer.concat(parts);
-  return answer.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
+  return response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
 }
 
 /** Throws errors with Go's text. */
@@ -40,13 +40,13 @@ export async function send(
 ): Promise<AggregatedResponse> {
   let end = (): void => {};
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timedOut = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       reject(new Error("context deadline exceeded (Client.Timeout exceeded while awaiting headers)"));
       end();
     }, TIMEOUT_MS);
   });
-  const asked = async (): Promise<AggregatedResponse> => {
+  const exchange = async (): Promise<AggregatedResponse> => {
     const connection = await transport.connect();
     end = () => connection.destroy();
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
@@ -62,7 +62,7 @@ export async function send(
     };
   };
   try {
-    return await Promise.race([asked(), late]);
+    return await Promise.race([exchange(), timedOut]);
   } catch (error) {
     throw error instanceof ProxyDialError ? error : new Error(responseError(error as Error));
   } finally {

@@ -34,24 +34,24 @@ export class AuditBroadcaster {
 
   /** Begins the record of a request. Receivers that join later get none of its events. */
   record(request: AuditRequest): RequestAudit {
-    const all = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
-    return all.length === 1 ? all[0] : combineRecorders(all);
+    const recorders = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
+    return recorders.length === 1 ? recorders[0] : combineRecorders(recorders);
   }
 }
 
-function combineRecorders(all: readonly RequestAudit[]): RequestAudit {
-  const each = (tell: (one: RequestAudit) => void): void => {
-    for (const one of all) tell(one);
+function combineRecorders(recorders: readonly RequestAudit[]): RequestAudit {
+  const forAll = (notify: (recorder: RequestAudit) => void): void => {
+    for (const recorder of recorders) notify(recorder);
   };
   return {
-    wants: LEVELS[Math.max(...all.map((one) => LEVELS.indexOf(one.wants)))],
-    authenticated: (user) => each((one) => one.authenticated(user)),
-    impersonating: (user, constraint) => each((one) => one.impersonating(user, constraint)),
-    authorized: (allowed, reason) => each((one) => one.authorized(allowed, reason)),
-    annotate: (key, value, level) => each((one) => one.annotate(key, value, level)),
-    logRequestObject: (metadata, text) => each((one) => one.logRequestObject(metadata, text)),
-    logResponseObject: (status, text) => each((one) => one.logResponseObject(status, text)),
-    started: (code) => each((one) => one.started(code)),
-    ended: () => each((one) => one.ended()),
+    level: LEVELS[Math.max(...recorders.map((recorder) => LEVELS.indexOf(recorder.level)))],
+    authenticated: (user) => forAll((recorder) => recorder.authenticated(user)),
+    impersonating: (user, constraint) => forAll((recorder) => recorder.impersonating(user, constraint)),
+    authorized: (allowed, reason) => forAll((recorder) => recorder.authorized(allowed, reason)),
+    annotate: (key, value, level) => forAll((recorder) => recorder.annotate(key, value, level)),
+    logRequestObject: (metadata, text) => forAll((recorder) => recorder.logRequestObject(metadata, text)),
+    logResponseObject: (status, text) => forAll((recorder) => recorder.logResponseObject(status, text)),
+    started: (code) => forAll((recorder) => recorder.started(code)),
+    ended: () => forAll((recorder) => recorder.ended()),
   };
 }

@@ -54,33 +54,33 @@ const member = (name: string, text: string | undefined): string => (text === und
 /** Source: time.RFC3339Nano: the fraction has no trailing zeros. */
 const shortTime = (time: string): string => time.replace(/\.?0+Z$/, "Z");
 
-let last = Number.NaN;
-let written = "";
+let cachedMs = Number.NaN;
+let cachedText = "";
 
 /** A metav1.MicroTime. Most calls have the same time as the one before. */
 export function microTime(ms: number): string {
-  if (ms !== last) {
-    written = `${new Date(ms).toISOString().slice(0, -1)}000Z`;
-    last = ms;
+  if (ms !== cachedMs) {
+    cachedText = `${new Date(ms).toISOString().slice(0, -1)}000Z`;
+    cachedMs = ms;
   }
-  return written;
+  return cachedText;
 }
 
 const users = new WeakMap<UserInfo, AuditUser>();
 
 export function toAuditUser(user: UserInfo): AuditUser {
-  let shown = users.get(user);
-  if (!shown) {
+  let auditUser = users.get(user);
+  if (!auditUser) {
     const { name, uid, groups, extra } = user;
-    shown = {
+    auditUser = {
       username: name || undefined,
       uid: uid || undefined,
       groups: groups.length ? [...groups] : undefined,
       extra: extra && Object.keys(extra).length ? sorted(extra as Record<string, string[]>) : undefined,
     };
-    users.set(user, shown);
+    users.set(user, auditUser);
   }
-  return shown;
+  return auditUser;
 }
 
 /** A map with sorted keys, as Go writes it. */
@@ -94,8 +94,8 @@ export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> =
 export function withoutManagedFields(text: string): string {
   if (!text.includes('"managedFields"')) return text;
   const value = parseExactly(text) as ManagedObject;
-  for (const one of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)])
-    delete one?.metadata?.managedFields;
+  for (const item of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)])
+    delete item?.metadata?.managedFields;
   return escaped(exactText(value));
 }
 

@@ -77,9 +77,9 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   };
   return {
     write(line) {
-      const quiet = quietJson(line);
-      stream.write(quiet);
-      size += quiet.length;
+      const sanitized = quietJson(line);
+      stream.write(sanitized);
+      size += sanitized.length;
       if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE)
         rotation ??= rotate()
           .catch(fail)
@@ -109,10 +109,10 @@ async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now:
     .map((other) => ({ other, at: timeOf(other.slice(name.length + 1, other.length - ext.length)) }))
     .filter(({ at }) => !Number.isNaN(at))
     .sort((a, b) => b.at - a.at);
-  const spare = old.filter(
+  const expired = old.filter(
     ({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS),
   );
-  for (const { other } of spare) await rm(path.join(dir, other), { force: true });
+  for (const { other } of expired) await rm(path.join(dir, other), { force: true });
 }
 
 /** Reads the time in a file name: `2026-07-01T08-00-00.000`. */

@@ -85,9 +85,9 @@ function ruleErrors(
 }
 
 function groupErrors({ group = "", resources = [], resourceNames = [] }: GroupResources, field: string): FieldError[] {
-  const faults = group === "" || group === "*" ? [] : nameIsDNSSubdomain(group, false);
+  const errors = group === "" || group === "*" ? [] : nameIsDNSSubdomain(group, false);
   return [
-    ...(faults.length ? [invalid(`${field}.group`, group, faults.join(","))] : []),
+    ...(errors.length ? [invalid(`${field}.group`, group, errors.join(","))] : []),
     ...(resourceNames.length && !resources.length
       ? [invalid(`${field}.resourceNames`, resourceNames, "using resourceNames requires at least one resource")]
       : []),

@@ -79,14 +79,17 @@ function ruleMatchesResource({ namespaces, resources }: PolicyRule, request: Res
 
 function groupMatches(
   { group = "", resources, resourceNames }: GroupResources,
-  { group: asked, resource, subresource, name }: ResourceAttributes,
+  { group: requestGroup, resource, subresource, name }: ResourceAttributes,
 ): boolean {
-  if (group !== asked && group !== "*") return false;
+  if (group !== requestGroup && group !== "*") return false;
   if (!isNonEmpty(resources)) return true;
   if (isNonEmpty(resourceNames) && !resourceNames.includes(name)) return false;
-  const whole = subresource ? `${resource}/${subresource}` : resource;
+  const fullResource = subresource ? `${resource}/${subresource}` : resource;
   return resources.some(
-    (one) =>
-      one === whole || one === "*" || (subresource !== "" && one === `*/${subresource}`) || one === `${resource}/*`,
+    (pattern) =>
+      pattern === fullResource ||
+      pattern === "*" ||
+      (subresource !== "" && pattern === `*/${subresource}`) ||
+      pattern === `${resource}/*`,
   );
 }

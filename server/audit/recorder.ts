@@ -36,7 +36,7 @@ const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "po
 export class AuditRecorder implements AuditRecord {
   private readonly received: number;
   private config: RequestAuditConfig | undefined;
-  private known: UserInfo | undefined;
+  private user: UserInfo | undefined;
   private verb = "";
   private objectRef: ObjectReference | undefined;
   private isLongRunning = false;
@@ -47,7 +47,7 @@ export class AuditRecorder implements AuditRecord {
   private readonly annotations: Record<string, string> = {};
   private state: "open" | "started" | "ended" = "open";
   stage: AuditStage = "RequestReceived";
-  private staged = 0;
+  private stageTime = 0;
 
   constructor(
     private readonly sink: AuditSink,
@@ -59,7 +59,7 @@ export class AuditRecorder implements AuditRecord {
   /** The user is authenticated. */
   authenticated(user: UserInfo): void {
     this.evaluatePolicy(user);
-    this.known = user;
+    this.user = user;
     this.emit("RequestReceived", this.received);
   }
 
@@ -110,9 +110,9 @@ export class AuditRecorder implements AuditRecord {
   started(code: number): void {
     if (this.state !== "open") return;
     this.status = { ...(this.status ?? { metadata: {} }), code };
-    const isKnown = this.known !== undefined;
-    this.state = isKnown ? "started" : "ended";
-    if (!isKnown || this.isLongRunning) this.emit("ResponseStarted");
+    const isAuthenticated = this.user !== undefined;
+    this.state = isAuthenticated ? "started" : "ended";
+    if (!isAuthenticated || this.isLongRunning) this.emit("ResponseStarted");
     else this.ended();
   }
 
@@ -149,12 +149,12 @@ export class AuditRecorder implements AuditRecord {
   }
 
   /** The level at which the request is recorded. */
-  get wants(): AuditLevel {
+  get level(): AuditLevel {
     return (this.config ?? this.evaluatePolicy(undefined)).level;
   }
 
   private isLevelEnabled(level: AuditLevel): boolean {
-    return LEVELS.indexOf(this.wants) >= LEVELS.indexOf(level);
+    return LEVELS.indexOf(this.level) >= LEVELS.indexOf(level);
   }
 
   private omitFields(text: string | undefined): string | undefined {
@@ -165,7 +165,7 @@ export class AuditRecorder implements AuditRecord {
     const config = this.config ?? this.evaluatePolicy(undefined);
     if (config.level === "None" || config.omitStages.includes(stage)) return;
     this.stage = stage;
-    this.staged = at;
+    this.stageTime = at;
     this.sink.emit(this.sink.readsLazily ? this : this.snapshot);
   }
 
@@ -186,7 +186,7 @@ export class AuditRecorder implements AuditRecord {
       stage: this.stage,
       requestURI: auditRequest.requestURI,
       verb: this.verb,
-      user: this.known ? toAuditUser(this.known) : {},
+      user: this.user ? toAuditUser(this.user) : {},
       impersonatedUser: impersonated && toAuditUser(impersonated.user),
       authenticationMetadata: constraint ? { impersonationConstraint: constraint } : undefined,
       sourceIPs: auditRequest.sourceIPs.length ? [...auditRequest.sourceIPs] : undefined,
@@ -200,7 +200,7 @@ export class AuditRecorder implements AuditRecord {
     const { annotations } = this;
     return {
       requestReceivedTimestamp: microTime(this.received),
-      stageTimestamp: microTime(this.staged),
+      stageTimestamp: microTime(this.stageTime),
       annotations: Object.keys(annotations).length ? sorted(annotations) : undefined,
     };
   }

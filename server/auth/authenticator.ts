@@ -27,7 +27,7 @@ export type MaybePromise<T> = T | Promise<T>;
 
 export interface Authenticator {
   /** The user of a request: anonymous without credentials, undefined (401) with invalid ones. */
-  request(asking: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
+  request(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
    * The user of a bearer token, for one of these audiences (none: the API server's own). Throws BadCredential, with
    * upstream's message, for an invalid token; a token that is empty before its first space is anonymous, as in a
@@ -39,8 +39,8 @@ export interface Authenticator {
 /** Invalid credentials. Only the log and a TokenReview contain the reason. */
 export class InvalidCredentialsError extends Error {}
 
-export function reject(why: string): never {
-  throw new InvalidCredentialsError(why);
+export function reject(reason: string): never {
+  throw new InvalidCredentialsError(reason);
 }
 
 /**
@@ -50,10 +50,10 @@ export function reject(why: string): never {
 export type TokenAuthenticator = (
   token: string,
   audiences: readonly string[],
-  note?: AuthenticationRequest["note"],
+  annotate?: AuthenticationRequest["note"],
 ) => MaybePromise<TokenAuthResult | undefined>;
 /** One way to authenticate a whole request, such as by the connection's certificate; returns the same as KnowsToken. */
-export type RequestAuthenticator = (asking: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
+export type RequestAuthenticator = (request: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
 /** The API server itself, by the name of its issuer. */
 export const DEFAULT_AUDIENCES: readonly string[] = ["https://kubernetes.default.svc.cluster.local"];
@@ -77,52 +77,52 @@ interface AuthenticatorConfig {
  * refusal.
  */
 export function createAuthenticator({
-  audiences: own,
+  audiences: apiAudiences,
   requests = [],
   tokens,
   anonymous = true,
   onFailure,
 }: AuthenticatorConfig): Authenticator {
-  const userOf = (token: string, note: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
+  const userOf = (token: string, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
     then(
-      firstSuccess(tokens, (knows) => knows(token, own, note)),
+      firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate)),
       (owner) => owner?.user ?? rejectToken(),
     );
   // every request of a connection has the same header
   let last: { readonly header: string; readonly token: string | undefined } | undefined;
-  const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note }) => {
+  const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
     if (!header) return undefined;
     if (last?.header !== header) last = { header, token: parseBearerToken(header) };
-    return last.token === undefined ? undefined : userOf(last.token, note);
+    return last.token === undefined ? undefined : userOf(last.token, annotate);
   };
   /** Browsers cannot set headers for a WebSocket, so the token is in the list of protocols. */
-  const byProtocol: RequestAuthenticator = ({ headers, note }) => {
-    const given = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
-    if (!given) return undefined;
-    if (given === "malformed") return reject("invalid base64.bearer.authorization token");
-    return then(userOf(given.token, note), (user) => {
+  const byProtocol: RequestAuthenticator = ({ headers, note: annotate }) => {
+    const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
+    if (!parsed) return undefined;
+    if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
+    return then(userOf(parsed.token, annotate), (user) => {
       // the server must answer with one of the other protocols
-      headers["sec-websocket-protocol"] = given.protocols;
+      headers["sec-websocket-protocol"] = parsed.protocols;
       return user;
     });
   };
   const authenticators = [...requests, byHeader, byProtocol];
   return {
-    request: (asking) =>
+    request: (request) =>
       recover(
         () =>
           then(
-            firstSuccess(authenticators, (knows) => knows(asking)),
+            firstSuccess(authenticators, (authenticate) => authenticate(request)),
             (user) => (user ? addAuthenticatedGroup(user) : anonymous ? ANONYMOUS : undefined),
           ),
         onFailure,
       ),
-    token(token, wanted) {
-      const audiences = wanted.length ? wanted : own;
-      const shown = parseBearerToken(`Bearer ${token}`);
-      if (shown === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
+    token(token, requestedAudiences) {
+      const audiences = requestedAudiences.length ? requestedAudiences : apiAudiences;
+      const bearerToken = parseBearerToken(`Bearer ${token}`);
+      if (bearerToken === undefined) return anonymous ? { user: ANONYMOUS, audiences } : rejectToken();
       return then(
-        firstSuccess([rejectLoopbackToken, ...tokens], (knows) => knows(shown, audiences)),
+        firstSuccess([rejectLoopbackToken, ...tokens], (authenticate) => authenticate(bearerToken, audiences)),
         (owner = rejectToken()) => ({ ...owner, user: addAuthenticatedGroup(owner.user) }),
       );
     },
@@ -153,16 +153,16 @@ function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise
 /** Returns undefined instead of throwing BadCredential. */
 function recover<T>(
   run: () => MaybePromise<T>,
-  onError: (why: string) => void = () => {},
+  onError: (reason: string) => void = () => {},
 ): MaybePromise<T | undefined> {
-  const refused = (error: unknown): undefined => {
+  const handleError = (error: unknown): undefined => {
     onError(failureReason(error));
   };
   try {
     const value = run();
-    return value instanceof Promise ? value.catch(refused) : value;
+    return value instanceof Promise ? value.catch(handleError) : value;
   } catch (error) {
-    return refused(error);
+    return handleError(error);
   }
 }
 
@@ -174,22 +174,24 @@ function failureReason(error: unknown): string {
 /** The first success; without one, throws all reasons together. Source: authentication/request/union. */
 function firstSuccess<W, T>(
   authenticators: readonly W[],
-  ask: (authenticator: W) => MaybePromise<T | undefined>,
+  attempt: (authenticator: W) => MaybePromise<T | undefined>,
   from = 0,
-  wrong: string[] = [],
+  reasons: string[] = [],
 ): MaybePromise<T | undefined> {
-  const keep = (error: unknown): undefined => {
-    wrong.push(failureReason(error));
+  const recordFailure = (error: unknown): undefined => {
+    reasons.push(failureReason(error));
   };
   for (let at = from; at < authenticators.length; at++) {
     try {
-      const answer = ask(authenticators[at]);
-      if (answer instanceof Promise)
-        return answer.catch(keep).then((found) => found ?? firstSuccess(authenticators, ask, at + 1, wrong));
-      if (answer) return answer;
+      const result = attempt(authenticators[at]);
+      if (result instanceof Promise)
+        return result
+          .catch(recordFailure)
+          .then((found) => found ?? firstSuccess(authenticators, attempt, at + 1, reasons));
+      if (result) return result;
     } catch (error) {
-      keep(error);
+      recordFailure(error);
     }
   }
-  return wrong.length ? reject(aggregate(wrong)) : undefined;
+  return reasons.length ? reject(aggregate(reasons)) : undefined;
 }

@@ -11,19 +11,19 @@ import type { ObjectFinder } from "./serviceaccounts/claims.js";
 
 /** The tokens are valid for these audiences: the API server's. */
 export const bootstrapTokenAuthenticator =
-  (find: ObjectFinder, own: readonly string[], now: () => number): TokenAuthenticator =>
-  (text, wanted) => {
+  (find: ObjectFinder, apiAudiences: readonly string[], now: () => number): TokenAuthenticator =>
+  (text, requestedAudiences) => {
     const token = parseBootstrapToken(text);
-    const held = token && find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));
-    const login = held && bootstrapLogin(held, now());
-    if (!login || login.id !== token.id || !isSame(login.secret, token.secret)) return undefined;
-    const audiences = own.filter((audience) => wanted.includes(audience));
+    const secret = token && find("secrets", BOOTSTRAP_NAMESPACE, bootstrapSecretName(token.id));
+    const login = secret && bootstrapLogin(secret, now());
+    if (!login || login.id !== token.id || !constantTimeEqual(login.secret, token.secret)) return undefined;
+    const audiences = apiAudiences.filter((audience) => requestedAudiences.includes(audience));
     return audiences.length > 0
       ? { user: { name: `system:bootstrap:${token.id}`, groups: login.groups }, audiences }
       : undefined;
   };
 
-function isSame(one: string, other: string): boolean {
-  const [a, b] = [Buffer.from(one), Buffer.from(other)];
+function constantTimeEqual(expected: string, actual: string): boolean {
+  const [a, b] = [Buffer.from(expected), Buffer.from(actual)];
   return a.length === b.length && timingSafeEqual(a, b);
 }

@@ -33,7 +33,7 @@ export function readAuthorities(text: string): ClientCaBundle {
 interface ClientCertificate {
   readonly certificate: Certificate;
   readonly others: readonly Certificate[];
-  known?: CertificateVerification;
+  verification?: CertificateVerification;
 }
 
 /** A result that is valid for the same authorities and for a period of time. */
@@ -61,19 +61,19 @@ export function clientCertificateAuthenticator(
   return ({ socket }) => {
     const certificates = getPeerCertificates(socket);
     if (!certificates) return undefined;
-    let shown = connections.get(socket);
-    if (!shown) {
-      shown = read(certificates);
-      connections.set(socket, shown);
+    let client = connections.get(socket);
+    if (!client) {
+      client = read(certificates);
+      connections.set(socket, client);
     }
     const [time, current] = [now(), authorities()];
-    let { known } = shown;
-    if (known?.authorities !== current || time < known.from || known.until < time) {
-      known = verifyClientCertificate(shown, current, time);
-      shown.known = known;
+    let { verification } = client;
+    if (verification?.authorities !== current || time < verification.from || verification.until < time) {
+      verification = verifyClientCertificate(client, current, time);
+      client.verification = verification;
     }
-    if (known.fault !== undefined) throw new InvalidCredentialsError(known.fault);
-    return known.user;
+    if (verification.fault !== undefined) throw new InvalidCredentialsError(verification.fault);
+    return verification.user;
   };
 }
 

@@ -37,8 +37,8 @@ export function hasImpersonationHeaders(headers: object): boolean {
  * missing.
  */
 export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
-  const values = (wanted: string): string[] =>
-    raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === wanted);
+  const values = (target: string): string[] =>
+    raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === target);
   const name = values("impersonate-user")[0] ?? "";
   const uid = values("impersonate-uid")[0] ?? "";
   const groups = values("impersonate-group");
@@ -86,20 +86,20 @@ interface ImpersonationMode {
   /** "" is the older mode. */
   readonly name: string;
   /** Whether the mode is for such users; only constrained modes are asked. */
-  applies(wanted: UserInfo, requestor: UserInfo): boolean;
+  applies(target: UserInfo, requestor: UserInfo): boolean;
 }
 
 const MODES: readonly ImpersonationMode[] = [
-  { name: "associated-node", applies: (wanted, requestor) => nameOnly(wanted) && isOwnNode(requestor, wanted.name) },
-  { name: "arbitrary-node", applies: (wanted) => nameOnly(wanted) && parseNodeUsername(wanted.name) !== undefined },
+  { name: "associated-node", applies: (target, requestor) => nameOnly(target) && isOwnNode(requestor, target.name) },
+  { name: "arbitrary-node", applies: (target) => nameOnly(target) && parseNodeUsername(target.name) !== undefined },
   {
     name: "serviceaccount",
-    applies: (wanted) => nameOnly(wanted) && splitServiceAccountUsername(wanted.name) !== undefined,
+    applies: (target) => nameOnly(target) && splitServiceAccountUsername(target.name) !== undefined,
   },
   {
     name: "user-info",
-    applies: (wanted) =>
-      parseNodeUsername(wanted.name) === undefined && splitServiceAccountUsername(wanted.name) === undefined,
+    applies: (target) =>
+      parseNodeUsername(target.name) === undefined && splitServiceAccountUsername(target.name) === undefined,
   },
   { name: "", applies: () => true },
 ];
@@ -116,24 +116,24 @@ interface ImpersonatedUser {
  */
 export function createImpersonation(
   authorizer: Authorizer,
-): (attributes: AuthorizationAttributes, wanted: UserInfo) => ImpersonatedUser {
+): (attributes: AuthorizationAttributes, target: UserInfo) => ImpersonatedUser {
   const last = new Map<string, ImpersonationMode>();
-  return (attributes, wanted) => {
+  return (attributes, target) => {
     const before = last.get(attributes.user.name);
-    let refusal: unknown;
+    let firstError: unknown;
     for (const mode of before ? [before, ...MODES.filter((m) => m !== before)] : MODES) {
-      if (!mode.applies(wanted, attributes.user)) continue;
+      if (!mode.applies(target, attributes.user)) continue;
       try {
-        const user = authorizeImpersonation(authorizer, mode.name, attributes, wanted);
+        const user = authorizeImpersonation(authorizer, mode.name, attributes, target);
         if (last.size >= 10_000) last.clear();
         last.set(attributes.user.name, mode);
         return { user, constraint: mode.name && `impersonate:${mode.name}` };
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;
-        refusal ??= error;
+        firstError ??= error;
       }
     }
-    throw refusal;
+    throw firstError;
   };
 }
 
@@ -142,14 +142,14 @@ function authorizeImpersonation(
   authorizer: Authorizer,
   mode: string,
   attributes: AuthorizationAttributes,
-  wanted: UserInfo,
+  target: UserInfo,
 ): UserInfo {
   const check = (a: AuthorizationAttributes): void => {
     const { allowed, reason } = authorizer.authorize(a);
     if (!allowed) throw forbiddenStatusError(a, reason);
   };
   if (mode) check({ ...attributes, verb: `impersonate-on:${mode}:${attributes.verb}` });
-  const right = (resource: string, name: string, more: Partial<ResourceAttributes> = {}): ResourceAttributes => ({
+  const permission = (resource: string, name: string, more: Partial<ResourceAttributes> = {}): ResourceAttributes => ({
     user: attributes.user,
     verb: mode ? `impersonate:${mode}` : "impersonate",
     group: "authentication.k8s.io",
@@ -162,22 +162,29 @@ function authorizeImpersonation(
   // in the older mode, users, groups and accounts are in the legacy group
   const legacy = mode ? {} : { group: "" };
 
-  const account = splitServiceAccountUsername(wanted.name);
-  const node = mode ? parseNodeUsername(wanted.name) : undefined;
-  if (account) check(right("serviceaccounts", account.name, { ...legacy, namespace: account.namespace }));
-  else if (node !== undefined) check(right("nodes", mode === "associated-node" ? "*" : node));
-  else check(right("users", wanted.name, legacy));
-  if (wanted.uid) check(right("uids", wanted.uid));
-  checkGroups(wanted.groups, mode !== "", (name) => right("groups", name, legacy), check);
-  checkExtra(wanted.extra ?? {}, mode !== "", (name, subresource) => right("userextras", name, { subresource }), check);
+  const account = splitServiceAccountUsername(target.name);
+  const node = mode ? parseNodeUsername(target.name) : undefined;
+  if (account) check(permission("serviceaccounts", account.name, { ...legacy, namespace: account.namespace }));
+  else if (node !== undefined) check(permission("nodes", mode === "associated-node" ? "*" : node));
+  else check(permission("users", target.name, legacy));
+  if (target.uid) check(permission("uids", target.uid));
+  checkGroups(target.groups, mode !== "", (name) => permission("groups", name, legacy), check);
+  checkExtra(
+    target.extra ?? {},
+    mode !== "",
+    (name, subresource) => permission("userextras", name, { subresource }),
+    check,
+  );
 
-  let { groups } = wanted;
+  let { groups } = target;
   if (node !== undefined) groups = ["system:nodes"];
   else if (account && !groups.length)
     groups = ["system:serviceaccounts", `system:serviceaccounts:${account.namespace}`];
-  const must =
-    wanted.name === ANONYMOUS ? UNAUTHENTICATED : groups.includes(UNAUTHENTICATED) ? undefined : AUTHENTICATED;
-  return must && !groups.includes(must) ? { ...wanted, groups: [...groups, must] } : { ...wanted, groups };
+  const requiredGroup =
+    target.name === ANONYMOUS ? UNAUTHENTICATED : groups.includes(UNAUTHENTICATED) ? undefined : AUTHENTICATED;
+  return requiredGroup && !groups.includes(requiredGroup)
+    ? { ...target, groups: [...groups, requiredGroup] }
+    : { ...target, groups };
 }
 
 const allowed = (check: (a: AuthorizationAttributes) => void, a: AuthorizationAttributes): boolean => {
@@ -192,43 +199,43 @@ const allowed = (check: (a: AuthorizationAttributes) => void, a: AuthorizationAt
 function checkGroups(
   groups: readonly string[],
   constrained: boolean,
-  right: (name: string) => AuthorizationAttributes,
+  permission: (name: string) => AuthorizationAttributes,
   check: (a: AuthorizationAttributes) => void,
 ): void {
   if (constrained) {
     if (groups.includes(""))
-      throw forbiddenStatusError(right(""), "impersonating the empty string group is not allowed");
+      throw forbiddenStatusError(permission(""), "impersonating the empty string group is not allowed");
     if (groups.includes(PRIVILEGED_GROUP))
-      throw forbiddenStatusError(right(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
-    if (groups.length >= WILDCARD_CHECK_THRESHOLD && allowed(check, right("*"))) return;
+      throw forbiddenStatusError(permission(PRIVILEGED_GROUP), "impersonating the system:masters group is not allowed");
+    if (groups.length >= WILDCARD_CHECK_THRESHOLD && allowed(check, permission("*"))) return;
   }
-  for (const group of groups) check(right(group));
+  for (const group of groups) check(permission(group));
 }
 
 function checkExtra(
   extra: Readonly<Record<string, readonly string[]>>,
   constrained: boolean,
-  right: (name: string, key: string) => AuthorizationAttributes,
+  permission: (name: string, key: string) => AuthorizationAttributes,
   check: (a: AuthorizationAttributes) => void,
 ): void {
   const entries = Object.entries(extra);
   if (constrained && entries.length) {
-    const fault = validateExtra(entries);
-    if (fault) throw forbiddenStatusError(right("", ""), fault);
+    const error = validateExtra(entries);
+    if (error) throw forbiddenStatusError(permission("", ""), error);
     const many =
       entries.length >= WILDCARD_CHECK_THRESHOLD ||
       entries.reduce((sum, [, values]) => sum + values.length, 0) >= WILDCARD_CHECK_THRESHOLD;
-    if (many && allowed(check, right("*", "*"))) return;
+    if (many && allowed(check, permission("*", "*"))) return;
   }
-  for (const [key, values] of entries) for (const value of values) check(right(value, key));
+  for (const [key, values] of entries) for (const value of values) check(permission(value, key));
 }
 
 /** Source: validateExtra. Keys are in lower case already, because headers are. */
 function validateExtra(entries: readonly (readonly [string, readonly string[]])[]): string | undefined {
   for (const [key, values] of entries) {
     if (key === "") return "impersonating the empty string key in extra is not allowed";
-    const faults = isDomainPrefixedPath("extra.key", key).map((f) => `${f.field}: ${f.message}`);
-    if (faults.length) return `impersonating an invalid key in extra is not allowed: ${aggregate(faults)}`;
+    const errors = isDomainPrefixedPath("extra.key", key).map((f) => `${f.field}: ${f.message}`);
+    if (errors.length) return `impersonating an invalid key in extra is not allowed: ${aggregate(errors)}`;
     if (key !== key.toLowerCase()) return `impersonating a non-lowercase key in extra is not allowed: ${quote(key)}`;
     if (values.includes("")) return "impersonating the empty string value in extra is not allowed";
   }

@@ -14,11 +14,11 @@ interface ProtocolToken {
  */
 export function protocolToken(header: string | undefined): ProtocolToken | "malformed" | undefined {
   const protocols = (header ?? "").split(",").map((protocol) => protocol.trim());
-  const given = protocols.filter((protocol) => protocol.startsWith(PREFIX));
-  if (given.length === 0) return undefined;
+  const tokenProtocols = protocols.filter((protocol) => protocol.startsWith(PREFIX));
+  if (tokenProtocols.length === 0) return undefined;
   const others = protocols.filter((protocol) => !protocol.startsWith(PREFIX));
-  const encoded = given[0].slice(PREFIX.length);
-  if (given.length > 1 || !/^[\w-]*$/.test(encoded)) return "malformed";
+  const encoded = tokenProtocols[0].slice(PREFIX.length);
+  if (tokenProtocols.length > 1 || !/^[\w-]*$/.test(encoded)) return "malformed";
   const bytes = Buffer.from(encoded, "base64url");
   if (!isUtf8(bytes)) return "malformed";
   if (bytes.length === 0) return undefined;

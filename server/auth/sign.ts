@@ -129,7 +129,7 @@ export function issueCertificate(
  * decide everything else. Argument and result are PEM in base64.
  */
 export async function signRequest(ca: KeyAndCert, request: string, terms: CertificateTemplate): Promise<string> {
-  const asked = parseCertificateRequest(request);
-  checkSignature(asked);
-  return Buffer.from(issueCertificate(ca, asked, terms), "latin1").toString("base64");
+  const csr = parseCertificateRequest(request);
+  checkSignature(csr);
+  return Buffer.from(issueCertificate(ca, csr, terms), "latin1").toString("base64");
 }

@@ -13,17 +13,20 @@ const digest = (text: string): Buffer => createHash("sha256").update(text).diges
 /** Authenticates the tokens of a static table. They are valid for these audiences: the API server's. */
 export function staticTokenAuthenticator(
   tokens: ReadonlyMap<string, UserInfo>,
-  own: readonly string[],
+  apiAudiences: readonly string[],
 ): TokenAuthenticator {
   const users = [...tokens].map(([token, user]) => ({ digest: digest(token), user }));
   // every request of a connection has the same token, so its hash is cached
   let last: { token: string; user: UserInfo } | undefined;
-  return (token, wanted) => {
-    const audiences = wanted === own ? own : own.filter((audience) => wanted.includes(audience));
+  return (token, requestedAudiences) => {
+    const audiences =
+      requestedAudiences === apiAudiences
+        ? apiAudiences
+        : apiAudiences.filter((audience) => requestedAudiences.includes(audience));
     if (audiences.length === 0) return undefined;
     if (last?.token !== token) {
-      const given = digest(token);
-      const user = users.find((u) => timingSafeEqual(u.digest, given))?.user;
+      const tokenDigest = digest(token);
+      const user = users.find((u) => timingSafeEqual(u.digest, tokenDigest))?.user;
       if (!user) return undefined;
       last = { token, user };
     }

@@ -40,13 +40,13 @@ export function registerCustomKinds(
   const { kinds, store } = services;
   let work: Promise<void> = Promise.resolve();
   // one after the other, so that each uses the current catalogue
-  const look = (group: string, version: string): void => {
+  const enqueueSync = (group: string, version: string): void => {
     if (group === apiService.group || builtInPriority(group, version)) return;
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);
   };
-  const unfollow = kinds.follow(({ added, removed }) => {
+  const unsubscribe = kinds.follow(({ added, removed }) => {
     for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`)))
-      look(...split(groupVersion, "/"));
+      enqueueSync(...split(groupVersion, "/"));
   });
   const prefix = storagePrefix(apiService);
   const watcher = store.watch({
@@ -55,19 +55,19 @@ export function registerCustomKinds(
     onEvents: (events) => {
       for (const { key } of events) {
         const [version, group] = split(key.slice(prefix.length), ".");
-        if (kinds.hasVersion(group, version)) look(group, version);
+        if (kinds.hasVersion(group, version)) enqueueSync(group, version);
       }
     },
   });
-  for (const { name, versions } of kinds.groups) for (const version of versions) look(name, version);
+  for (const { name, versions } of kinds.groups) for (const version of versions) enqueueSync(name, version);
   for (const { key } of store.list(prefix).entries) {
     const [version, group] = split(key.slice(prefix.length), ".");
-    if (!kinds.hasVersion(group, version)) look(group, version);
+    if (!kinds.hasVersion(group, version)) enqueueSync(group, version);
   }
   return {
     settled: () => work,
     stop() {
-      unfollow();
+      unsubscribe();
       watcher.stop();
     },
   };

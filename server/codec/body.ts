@@ -148,9 +148,9 @@ export async function decodeBody(
       checkConvertible(gvk, expected);
     } else {
       // no expected type fills in missing values
-      const given = source.gvk(EMPTY_GVK);
-      if (given.kind === "") throw missing("Kind");
-      gvk = given;
+      const input = source.gvk(EMPTY_GVK);
+      if (input.kind === "") throw missing("Kind");
+      gvk = input;
       decoded = source.decode(expected.schema, gvk);
     }
     const known = knownIn(options.release ?? NEWEST, expected.schema, decoded.object);

@@ -44,10 +44,10 @@ export function decodeCustomText(
   schema: CustomSchema,
   body: { readonly text: string; readonly value: ExactJson; readonly keys: number },
 ): Decoded {
-  const twice = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
+  const duplicates = body.keys >= 0 && body.keys === countKeysDeep(body.value) ? [] : duplicateFields(body.text);
   const { object, strictErrors } =
     body.keys >= 0 ? decodeInPlace(schema, body.value as unknown as ApiObject) : decodeCustom(schema, body.value);
-  return { object, strictErrors: [...twice, ...strictErrors] };
+  return { object, strictErrors: [...duplicates, ...strictErrors] };
 }
 
 /** The object in its stored form. `kept` are parts that are canonical already. */
@@ -60,10 +60,10 @@ export function canonicalCustom(_schema: CustomSchema, object: ApiObject, kept: 
 
 /** Drops empty lists and maps of the metadata, as Go does when it writes the struct. */
 function decodeMetadata(
-  given: unknown,
+  input: unknown,
   path = "metadata",
 ): { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] } {
-  const value = given as ExactJson;
+  const value = input as ExactJson;
   const { storing } = fastDecodeState;
   fastDecodeState.storing = true;
   try {

@@ -24,19 +24,19 @@ class ParsedValueNode {
 const STRING_CACHE_SIZE = 251;
 
 const [QUOTE, BACKSLASH, COMMA, COLON, OPEN_LIST, CLOSE_LIST, OPEN_OBJECT, CLOSE_OBJECT] = [...'"\\,:[]{}'].map(
-  (sign) => sign.charCodeAt(0),
+  (char) => char.charCodeAt(0),
 );
 
 const toDataView = ({ buffer, byteOffset, length }: Buffer): DataView => new DataView(buffer, byteOffset, length);
 
 export class IncrementalJsonParser {
-  #before: Buffer = Buffer.alloc(0);
-  #whole = new ParsedValueNode();
-  #bytes: Buffer = this.#before;
+  #previous: Buffer = Buffer.alloc(0);
+  #root = new ParsedValueNode();
+  #bytes: Buffer = this.#previous;
   #at = 0;
   /** The same two texts, to compare several bytes at a time. */
-  #wordsBefore = toDataView(this.#before);
-  #words = this.#wordsBefore;
+  #previousView = toDataView(this.#previous);
+  #view = this.#previousView;
   /** Up to the place `#sameUntil`, the bytes are those of the text before, where they stand `#shift` places later. */
   #shift = 0;
   #sameUntil = -1;
@@ -45,17 +45,17 @@ export class IncrementalJsonParser {
   /** The same result as that of JSON.parse, and the same errors. */
   parse(bytes: Buffer): unknown {
     this.#bytes = bytes;
-    this.#words = toDataView(bytes);
+    this.#view = toDataView(bytes);
     this.#at = 0;
     this.#sameUntil = -1;
     try {
-      this.#value(this.#whole, 0);
+      this.#value(this.#root, 0);
       this.#expect(undefined);
-      this.#before = bytes;
-      this.#wordsBefore = this.#words;
-      return this.#whole.value;
+      this.#previous = bytes;
+      this.#previousView = this.#view;
+      return this.#root.value;
     } catch {
-      this.#whole = new ParsedValueNode();
+      this.#root = new ParsedValueNode();
       // white space, nesting that is too deep for this reader, or no JSON
       return JSON.parse(bytes.toString());
     }
@@ -141,9 +141,9 @@ export class IncrementalJsonParser {
   }
 
   #compare(shift: number): void {
-    const words = this.#words;
-    const before = this.#wordsBefore;
-    const end = Math.min(this.#bytes.length, this.#before.length - shift);
+    const words = this.#view;
+    const before = this.#previousView;
+    const end = Math.min(this.#bytes.length, this.#previous.length - shift);
     let i = this.#at;
     // Equal numbers have equal bytes, except for the two zeros. But the text before is JSON, which has no zero bytes.
     while (i + 8 <= end && words.getFloat64(i, true) === before.getFloat64(i + shift, true)) i += 8;

@@ -31,7 +31,7 @@ const MAX_DEPTH = 10_000;
  * Deeper values stay text: code that walks documents recursively (decoding, patches, comparisons) must not exhaust the
  * stack. An overflow while a regular expression is compiled would even end the process.
  */
-export const WALKED_DEPTH = 500;
+export const MAX_PARSED_DEPTH = 500;
 
 const isDigit = (c: number): boolean => c >= 48 && c <= 57;
 
@@ -62,7 +62,7 @@ export function countJsonKeys(text: string): number {
       if (isDigit(text.charCodeAt(start)) && /^\d+"\s*:/.test(text.slice(start, start + 24))) return -1;
     } else if (c === 58) keys++;
     else if (c === 123 || c === 91) {
-      if (++depth > WALKED_DEPTH) return -1;
+      if (++depth > MAX_PARSED_DEPTH) return -1;
     } else if (c === 125 || c === 93) depth--;
     else if (isDigit(c)) {
       const start = i;
@@ -224,7 +224,7 @@ export function parseExactly(text: string): ExactJson {
   let done: ExactJson | undefined;
 
   /** Adds a finished value to its object or list. */
-  const place = (value: ExactJson): void => {
+  const addValue = (value: ExactJson): void => {
     const top = open[open.length - 1];
     if (!top) done = value;
     else if (top.entries) top.entries.push([top.key, value]);
@@ -234,9 +234,9 @@ export function parseExactly(text: string): ExactJson {
     const { entries, items, start } = open.pop() as JsonContainer;
     scan.at++;
     const depth = open.length + 1;
-    if (depth > WALKED_DEPTH)
-      place(depth === WALKED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
-    else place(entries ? objectFromEntries(entries) : items);
+    if (depth > MAX_PARSED_DEPTH)
+      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
+    else addValue(entries ? objectFromEntries(entries) : items);
   };
   const key = (top: JsonContainer): void => {
     scan.space();
@@ -260,7 +260,7 @@ export function parseExactly(text: string): ExactJson {
         continue;
       }
       close();
-    } else place(scan.scalar());
+    } else addValue(scan.scalar());
     // after a finished value: the next one, or the end of the object or list around it
     for (;;) {
       scan.space();
@@ -320,7 +320,7 @@ export function findFloatOverflow(value: unknown): string | undefined {
 export function nestsTooDeep(value: unknown): boolean {
   let level: unknown[] = [value];
   for (let depth = 0; level.length > 0; depth++) {
-    if (depth > WALKED_DEPTH * 2) return true;
+    if (depth > MAX_PARSED_DEPTH * 2) return true;
     level = level.flatMap((item) =>
       typeof item === "object" && item !== null
         ? Object.values(item).filter((v) => typeof v === "object" && v !== null)
@@ -333,13 +333,13 @@ export function nestsTooDeep(value: unknown): boolean {
 /** Whether valid JSON text is nested deeper than the limit. */
 function tooDeep(text: string): boolean {
   // such a deep value needs at least this many brackets
-  if (text.length <= 2 * WALKED_DEPTH) return false;
+  if (text.length <= 2 * MAX_PARSED_DEPTH) return false;
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     const c = text.charCodeAt(i);
     if (c === 34) i = endOfString(text, i);
     else if (c === 123 || c === 91) {
-      if (++depth > WALKED_DEPTH) return true;
+      if (++depth > MAX_PARSED_DEPTH) return true;
     } else if (c === 125 || c === 93) depth--;
   }
   return false;

@@ -34,7 +34,7 @@ export const fastDecodeState: {
 };
 
 /** Returns the canonical value; undefined for null, and for values that Go reads as the zero value. */
-export type Decoder = (value: ExactJson, track: DecodeTracker | undefined) => unknown;
+export type Decoder = (value: ExactJson, tracker: DecodeTracker | undefined) => unknown;
 
 /** When a field is written: unless undefined, unless falsy (scalars with omitempty), always. */
 type FieldPresence = "present" | "truthy" | "always";
@@ -119,8 +119,8 @@ const seesZeroTime = (struct: string, { type, pointer }: FieldFact): boolean =>
 /** Keeps the zero time until the object is stored, where it becomes null. */
 const keepingZeroTime =
   (decode: Decoder): Decoder =>
-  (value, track) => {
-    const time = value === ZERO_TIME ? undefined : decode(value, track);
+  (value, tracker) => {
+    const time = value === ZERO_TIME ? undefined : decode(value, tracker);
     if (time !== undefined || value === null) return time;
     return fastDecodeState.storing ? null : ZERO_TIME;
   };
@@ -148,9 +148,9 @@ function zeroValueFactory(type: TypeRef): () => unknown {
 /** The decoder of a struct by definition name. */
 export function structDecoder(name: string): Decoder {
   let plan: StructPlan | undefined;
-  return (value, track) => {
+  return (value, tracker) => {
     plan ??= getStructPlan(name);
-    return decodeStruct(plan, value, track);
+    return decodeStruct(plan, value, tracker);
   };
 }
 
@@ -174,9 +174,14 @@ function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
 }
 
 /** Handles a value of the wrong type: blind runs end, tracked ones record the error and ignore the value. */
-function typeMismatch(value: ExactJson, type: string, track: DecodeTracker | undefined, withNumber = false): undefined {
-  if (!track) throw RETRY;
-  track.mismatch(jsonTypeName(value, withNumber), type);
+function typeMismatch(
+  value: ExactJson,
+  type: string,
+  tracker: DecodeTracker | undefined,
+  withNumber = false,
+): undefined {
+  if (!tracker) throw RETRY;
+  tracker.mismatch(jsonTypeName(value, withNumber), type);
   return undefined;
 }
 
@@ -191,16 +196,16 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
   const go = goType(type);
   switch (type.name) {
     case "string":
-      return (value, track) =>
-        typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, track);
+      return (value, tracker) =>
+        typeof value === "string" ? value : value === null ? undefined : typeMismatch(value, go, tracker);
     case "bool":
-      return (value, track) =>
-        typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, track);
+      return (value, tracker) =>
+        typeof value === "boolean" ? value : value === null ? undefined : typeMismatch(value, go, tracker);
     case "float64":
-      return (value, track) => {
+      return (value, tracker) => {
         if (typeof value === "number" || typeof value === "bigint") return Number(value);
         if (value instanceof NumberText && Number.isFinite(value.value)) return value.value;
-        return value === null ? undefined : typeMismatch(value, go, track, true);
+        return value === null ? undefined : typeMismatch(value, go, tracker, true);
       };
     case "bytes":
       return bytesDecoder(go);
@@ -208,7 +213,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
       const [low, high] = RANGES[type.name];
       const min = Number(low);
       const max = Number(high);
-      return (value, track) => {
+      return (value, tracker) => {
         if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return value;
         if (value === null) return undefined;
         // integers beyond 2^53 are bigints
@@ -216,7 +221,7 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
         if (typeof exact === "bigint") {
           if (exact >= low && exact <= high) return Number.isSafeInteger(Number(exact)) ? Number(exact) : exact;
         }
-        return typeMismatch(value, go, track, true);
+        return typeMismatch(value, go, tracker, true);
       };
     }
   }
@@ -224,19 +229,19 @@ function scalarDecoder(type: TypeRef & { k: "scalar" }): Decoder {
 
 function bytesDecoder(go: string): Decoder {
   const byte = scalarDecoder({ k: "scalar", name: "uint8" });
-  return (value, track) => {
+  return (value, tracker) => {
     if (typeof value === "string") {
       const text = canonicalBase64(value);
       if (typeof text === "string") return text;
-      if (!track) throw RETRY;
-      track.note(text.why as string);
+      if (!tracker) throw RETRY;
+      tracker.recordError(text.reason as string);
       return undefined;
     }
     if (value === null) return undefined;
     // Go reads a list of numbers as bytes
     if (Array.isArray(value))
-      return Buffer.from(value.map((item) => (byte(item, track) as number | undefined) ?? 0)).toString("base64");
-    return typeMismatch(value, go, track);
+      return Buffer.from(value.map((item) => (byte(item, tracker) as number | undefined) ?? 0)).toString("base64");
+    return typeMismatch(value, go, tracker);
   };
 }
 
@@ -244,18 +249,18 @@ function listDecoder(type: TypeRef & { k: "list" }, keepsEmpty: boolean): Decode
   const item = compileDecoder(type.of, false);
   const zero = zeroValueFactory(type.of);
   const go = goType(type);
-  return (value, track) => {
-    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, go, track);
+  return (value, tracker) => {
+    if (!Array.isArray(value)) return value === null ? undefined : typeMismatch(value, go, tracker);
     const n = value.length;
     if (n === 0 && !keepsEmpty && !type.message && fastDecodeState.storing) return undefined;
     const out: unknown[] = new Array(n);
-    const path = track?.path;
+    const path = tracker?.path;
     for (let i = 0; i < n; i++) {
-      if (track) track.path = `${path}[${i}]`;
-      const read = value[i] === undefined ? undefined : item(value[i], track);
+      if (tracker) tracker.path = `${path}[${i}]`;
+      const read = value[i] === undefined ? undefined : item(value[i], tracker);
       out[i] = read === undefined ? zero() : read;
     }
-    if (track) track.path = path as string;
+    if (tracker) tracker.path = path as string;
     return out;
   };
 }
@@ -265,25 +270,25 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
   // a protobuf map entry without bytes is read as empty bytes, not as missing
   const zero = type.of.k === "scalar" && type.of.name === "bytes" ? () => "" : zeroValueFactory(type.of);
   const go = goType(type);
-  return (value, track) => {
+  return (value, tracker) => {
     if (value === null) return undefined;
-    if (isNoObject(value)) return typeMismatch(value, go, track);
-    if (value instanceof JsonEntries && !track) throw RETRY;
+    if (isNonObject(value)) return typeMismatch(value, go, tracker);
+    if (value instanceof JsonEntries && !tracker) throw RETRY;
     const entries = value instanceof JsonEntries ? value.list : undefined;
     const found = entries ? new Map(entries) : undefined;
     const keys = found ? [...found.keys()] : Object.keys(value);
     if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
     const out: Record<string, unknown> = {};
-    if (track) {
+    if (tracker) {
       // Findings have the order of the text, entries the order of the keys.
-      const path = track.path;
+      const path = tracker.path;
       const read = new Map<string, unknown>();
       for (const [key, each] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
-        if (read.has(key)) track.addStrictError("duplicate field", key);
-        track.path = track.path ? `${path}.${key}` : key;
-        read.set(key, item(each, track));
-        track.path = path;
+        if (read.has(key)) tracker.addStrictError("duplicate field", key);
+        tracker.path = tracker.path ? `${path}.${key}` : key;
+        read.set(key, item(each, tracker));
+        tracker.path = path;
       }
       for (const key of keys.sort(byBytes)) define(out, key, read.get(key) ?? zero());
       return out;
@@ -319,13 +324,13 @@ function countKeys(value: unknown): void {
 function specialDecoder(name: GoSpecial): Decoder {
   if (name.startsWith("JSONSchemaProps")) return schemaOrDecoder(name);
   const read = READERS[name as keyof typeof READERS];
-  return (value, track) => {
+  return (value, tracker) => {
     if (value === null) return undefined;
     if (fastDecodeState.counting && typeof value === "object") countKeys(value);
     const out = read(value);
     if (!(out instanceof InvalidSpecialValue)) return out;
-    if (!track) throw RETRY;
-    return track.abort(out.why);
+    if (!tracker) throw RETRY;
+    return tracker.abort(out.reason);
   };
 }
 
@@ -344,8 +349,8 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
     false,
   );
   const strings = listDecoder({ k: "list", of: { k: "scalar", name: "string" } }, false);
-  const inner = (decode: Decoder, value: ExactJson, track: DecodeTracker | undefined): unknown => {
-    if (!track) {
+  const inner = (decode: Decoder, value: ExactJson, tracker: DecodeTracker | undefined): unknown => {
+    if (!tracker) {
       const { unknown } = fastDecodeState;
       const out = decode(value, undefined);
       fastDecodeState.unknown = unknown;
@@ -356,97 +361,99 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
     try {
       out = decode(value, own);
     } catch (error) {
-      if (error instanceof TypeMismatchError) track.abort(error.mismatch);
+      if (error instanceof TypeMismatchError) tracker.abort(error.mismatch);
       throw error;
     }
-    if (own.error) track.abort(own.error.mismatch ?? own.error.message);
+    if (own.error) tracker.abort(own.error.mismatch ?? own.error.message);
     return out;
   };
-  return (value, track) => {
+  return (value, tracker) => {
     if (name === "JSONSchemaPropsOrBool") {
       if (typeof value === "boolean") return value;
-      if (jsonTypeName(value) === "object" && value !== null) return inner(schema, value, track);
-      if (!track) throw RETRY;
-      return track.abort("boolean or JSON schema expected");
+      if (jsonTypeName(value) === "object" && value !== null) return inner(schema, value, tracker);
+      if (!tracker) throw RETRY;
+      return tracker.abort("boolean or JSON schema expected");
     }
     if (value === null || typeof value !== "object" || value instanceof NumberText || value instanceof RawText)
       return undefined;
-    if (!Array.isArray(value)) return inner(schema, value, track);
-    return inner(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, track);
+    if (!Array.isArray(value)) return inner(schema, value, tracker);
+    return inner(name === "JSONSchemaPropsOrArray" ? schemas : strings, value, tracker);
   };
 }
 
-function decodeStruct(plan: StructPlan, value: ExactJson, track: DecodeTracker | undefined): unknown {
+function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker | undefined): unknown {
   if (value === null) return undefined;
-  if (isNoObject(value)) return typeMismatch(value, plan.type, track);
-  if (value instanceof JsonEntries && !track) throw RETRY;
+  if (isNonObject(value)) return typeMismatch(value, plan.type, tracker);
+  if (value instanceof JsonEntries && !tracker) throw RETRY;
   const { slots, index, always } = plan;
   const read: unknown[] = new Array(slots.length);
-  let due = always ?? 0;
-  if (track) trackedFields(plan, value, track, read);
+  let pendingBits = always ?? 0;
+  if (tracker) trackedFields(plan, value, tracker, read);
   else
     for (const key in value) {
-      const each = (value as Record<string, ExactJson>)[key];
-      if (each === undefined) continue;
+      const item = (value as Record<string, ExactJson>)[key];
+      if (item === undefined) continue;
       if (fastDecodeState.counting) fastDecodeState.keys++;
       const i = index.get(key);
       if (i === undefined) {
         fastDecodeState.unknown++;
         continue;
       }
-      read[i] = fastDecodeState.kept?.has(each) ? each : slots[i].decode(each, undefined);
-      due |= 1 << i;
+      read[i] = fastDecodeState.kept?.has(item) ? item : slots[i].decode(item, undefined);
+      pendingBits |= 1 << i;
     }
   const out: Record<string, unknown> = {};
-  if (track || always === undefined) for (let i = 0; i < slots.length; i++) put(out, slots[i], read[i]);
+  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) put(out, slots[i], read[i]);
   // a volume has one of thirty sources: only fields that are present are visited, the lowest bit first
   else
-    for (; due !== 0; due &= due - 1) {
-      const i = 31 - Math.clz32(due & -due);
+    for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
+      const i = 31 - Math.clz32(pendingBits & -pendingBits);
       put(out, slots[i], read[i]);
     }
   return out;
 }
 
-function put(out: Record<string, unknown>, slot: FieldSlot, got: unknown): void {
-  if (slot.write === "always") out[slot.name] = got === undefined ? slot.zero() : got;
-  else if (got !== undefined && (slot.write === "present" || got)) out[slot.name] = got;
+function put(out: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
+  if (slot.write === "always") out[slot.name] = value === undefined ? slot.zero() : value;
+  else if (value !== undefined && (slot.write === "present" || value)) out[slot.name] = value;
 }
 
-function trackedFields(plan: StructPlan, value: object, track: DecodeTracker, read: unknown[]): void {
+function trackedFields(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
   const { slots, index } = plan;
-  const { path, struct, fields } = track;
-  const given = new Map<number, ExactJson>();
+  const { path, struct, fields } = tracker;
+  const seenValues = new Map<number, ExactJson>();
   const entries = value instanceof JsonEntries ? value.list : Object.entries(value as Record<string, ExactJson>);
-  for (const [key, each] of entries) {
-    if (each === undefined) continue;
+  for (const [key, item] of entries) {
+    if (item === undefined) continue;
     const i = index.get(key);
     if (i === undefined) {
-      track.addStrictError("unknown field", key);
+      tracker.addStrictError("unknown field", key);
       continue;
     }
     const slot = slots[i];
-    const before = given.get(i);
-    if (before !== undefined) track.addStrictError("duplicate field", key);
-    track.path = path ? `${path}.${key}` : key;
-    track.struct = plan.go;
-    track.fields = [...fields, ...slot.context];
-    read[i] = slot.decode(each, track);
-    track.path = path;
-    track.struct = struct;
-    track.fields = fields;
-    const now = before === undefined ? each : overlay(slot.field.type, slot.field.pointer, before, each);
-    given.set(i, now);
+    const before = seenValues.get(i);
+    if (before !== undefined) tracker.addStrictError("duplicate field", key);
+    tracker.path = path ? `${path}.${key}` : key;
+    tracker.struct = plan.go;
+    tracker.fields = [...fields, ...slot.context];
+    read[i] = slot.decode(item, tracker);
+    tracker.path = path;
+    tracker.struct = struct;
+    tracker.fields = fields;
+    const merged = before === undefined ? item : overlay(slot.field.type, slot.field.pointer, before, item);
+    seenValues.set(i, merged);
     // The errors are recorded already, so the combination of both values is decoded without a track.
-    if (before !== undefined && !track.error) read[i] = slot.decode(now, new DecodeTracker());
+    if (before !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
   }
 }
 
-const isNoObject = (value: ExactJson): value is Exclude<ExactJson, { [key: string]: ExactJson } | JsonEntries | null> =>
+const isNonObject = (
+  value: ExactJson,
+): value is Exclude<ExactJson, { [key: string]: ExactJson } | JsonEntries | null> =>
   typeof value !== "object" || Array.isArray(value) || value instanceof NumberText || value instanceof RawText;
 
 const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
-  value !== null && !isNoObject(value) && !(value instanceof JsonEntries);
+  value !== null && !isNonObject(value) && !(value instanceof JsonEntries);
 
 /**
  * The result when Go reads a second value into the first: structs and list items keep fields that the second one omits,

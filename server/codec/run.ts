@@ -13,11 +13,11 @@ export interface Decoded {
 
 /** Decodes slowly and records all errors. `path` is that of the value. */
 export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""): Decoded {
-  const track = new DecodeTracker();
-  track.path = path;
-  const object = decoder(value, track);
-  if (track.error) throw new DecodeError(track.error.message);
-  return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: track.strict };
+  const tracker = new DecodeTracker();
+  tracker.path = path;
+  const object = decoder(value, tracker);
+  if (tracker.error) throw new DecodeError(tracker.error.message);
+  return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strict };
 }
 
 /** Decodes in blind mode; undefined when a tracked run is needed. */

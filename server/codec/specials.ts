@@ -10,7 +10,7 @@ import type { TypeMismatch } from "./tracker.js";
 
 /** Why a special type refuses a value: a message, or a type mismatch that still needs its context. */
 export class InvalidSpecialValue {
-  constructor(readonly why: string | TypeMismatch) {}
+  constructor(readonly reason: string | TypeMismatch) {}
 }
 
 /** Go's name for the JSON type of a value; numbers with their text where Go prints it. */

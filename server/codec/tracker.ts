@@ -61,7 +61,7 @@ export class DecodeTracker {
   }
 
   /** Records another error after which Go continues. */
-  note(message: string): void {
+  recordError(message: string): void {
     this.error ??= { message };
   }
 

@@ -56,9 +56,9 @@ function struct(name: string, value: unknown, path: string, unknown: string[]): 
   let out: Record<string, unknown> | undefined;
   const below = (key: string): string => (path ? `${path}.${key}` : key);
   for (const field of mustStruct(name).fields) {
-    const given = getOwnValue(object, field.name);
-    const converted = check(field.type, given, below(field.name), unknown);
-    if (converted === given) continue;
+    const input = getOwnValue(object, field.name);
+    const converted = check(field.type, input, below(field.name), unknown);
+    if (converted === input) continue;
     out ??= { ...object };
     out[field.name] = converted;
   }
@@ -77,8 +77,8 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
       if (type.name.startsWith("JSONSchemaProps")) return value;
       const read = READERS[type.name as keyof typeof READERS](value as never);
       if (!(read instanceof InvalidSpecialValue)) return value;
-      if (typeof read.why === "string") throw new DecodeError(read.why);
-      throw new DecodeError(`json: cannot unmarshal ${read.why.value} into Go value of type ${read.why.type}`);
+      if (typeof read.reason === "string") throw new DecodeError(read.reason);
+      throw new DecodeError(`json: cannot unmarshal ${read.reason.value} into Go value of type ${read.reason.type}`);
     }
     case "struct":
       return struct(type.name, value, path, unknown);
@@ -111,7 +111,8 @@ function scalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): 
       return value.map((item) => (item === null ? 0 : scalar({ k: "scalar", name: "uint8" }, item, kindOf(item))));
     if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
     const text = canonicalBase64(value as string);
-    if (text instanceof InvalidSpecialValue) throw new DecodeError(`error decoding from json: ${text.why as string}`);
+    if (text instanceof InvalidSpecialValue)
+      throw new DecodeError(`error decoding from json: ${text.reason as string}`);
     return value;
   }
   const wants = type.name === "string" || type.name === "bool" ? type.name : "number";

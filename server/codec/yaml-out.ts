@@ -142,12 +142,12 @@ class Emitter {
     this.indention = this.indention && keepsIndention;
   }
 
-  node(value: unknown, place: YamlPosition): void {
-    if (Array.isArray(value)) this.sequence(value, place);
+  node(value: unknown, position: YamlPosition): void {
+    if (Array.isArray(value)) this.sequence(value, position);
     else if (value !== null && typeof value === "object" && !(value instanceof NumberText))
-      this.mapping(entriesOf(value), place);
-    else if (typeof value === "string") this.string(value, place);
-    else this.scalar([...plainText(value)], "plain", place);
+      this.mapping(entriesOf(value), position);
+    else if (typeof value === "string") this.string(value, position);
+    else this.scalar([...plainText(value)], "plain", position);
   }
 
   private sequence(items: readonly unknown[], { indent, inMapping }: YamlPosition): void {
@@ -187,10 +187,10 @@ class Emitter {
     }
   }
 
-  private string(text: string, place: YamlPosition): void {
+  private string(text: string, position: YamlPosition): void {
     const chars = [...text];
     const wanted: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
-    this.scalar(chars, wanted, place);
+    this.scalar(chars, wanted, position);
   }
 
   private scalar(chars: readonly string[], wanted: Style, { indent, key = false }: YamlPosition): void {

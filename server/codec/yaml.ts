@@ -50,9 +50,9 @@ function needsYaml(value: ExactJson): boolean {
 }
 
 /** Reads the first document. Throws DecodeError: `yaml: line 3: …`. */
-export async function yamlToJson(given: string | Uint8Array): Promise<YamlJson> {
-  const source = decodeSource(given);
-  const isJson = source.fault === undefined && source.text.startsWith("{");
+export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> {
+  const source = decodeSource(input);
+  const isJson = source.error === undefined && source.text.startsWith("{");
   return (isJson ? jsonInYaml(source.text.slice(0, -4)) : undefined) ?? readYaml(source);
 }
 

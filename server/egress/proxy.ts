@@ -15,11 +15,11 @@ export interface ProxyEndpoint {
 }
 
 const PORTS: Readonly<Record<string, number>> = { "http:": 80, "https:": 443, "socks5:": 1080, "socks5h:": 1080 };
-const ANSWER_MS = 60_000;
+const RESPONSE_TIMEOUT_MS = 60_000;
 const MAX_HEAD_BYTES = 64 * 1024;
 
 const isSocks = ({ protocol }: URL): boolean => protocol.startsWith("socks5");
-const bare = (host: string): string => host.replace(/^\[|\]$/g, "");
+const stripBrackets = (host: string): string => host.replace(/^\[|\]$/g, "");
 export const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string =>
   `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
@@ -36,10 +36,12 @@ export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTar
 /** The header that authenticates mockube to a proxy. */
 export function proxyHeaders({ username, password }: URL): { "proxy-authorization"?: string } {
   if (username === "" && password === "") return {};
-  return { "proxy-authorization": `Basic ${Buffer.from(`${plain(username)}:${plain(password)}`).toString("base64")}` };
+  return {
+    "proxy-authorization": `Basic ${Buffer.from(`${percentDecode(username)}:${percentDecode(password)}`).toString("base64")}`,
+  };
 }
 
-function plain(text: string): string {
+function percentDecode(text: string): string {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -60,7 +62,7 @@ export async function connectThrough(
   if (!Object.hasOwn(PORTS, protocol))
     throw new Error(`the proxy ${proxyText(proxy)} is not supported: it must have http, https or socks5`);
   const hop = {
-    host: bare(hostname),
+    host: stripBrackets(hostname),
     port: Number(port) || PORTS[protocol],
     isSecure: protocol === "https:",
   };
@@ -68,7 +70,7 @@ export async function connectThrough(
     throw new Error(`proxyconnect tcp: ${error.message}`);
   });
   if (isForwarded(proxy, target)) return socket;
-  const reader = new ProxyResponseReader(socket, ANSWER_MS);
+  const reader = new ProxyResponseReader(socket, RESPONSE_TIMEOUT_MS);
   try {
     if (!isSocks(proxy)) await requestTunnel(socket, reader, proxy, hostPort(target));
     else
@@ -76,7 +78,7 @@ export async function connectThrough(
         socket,
         reader,
         target,
-        username ? { name: plain(username), password: plain(password) } : undefined,
+        username ? { name: percentDecode(username), password: percentDecode(password) } : undefined,
       ).catch((error: Error) => {
         throw new Error(`socks connect tcp ${hostPort(hop)}->${hostPort(target)}: ${error.message}`);
       });
@@ -93,7 +95,7 @@ async function requestTunnel(socket: Duplex, reader: ProxyResponseReader, proxy:
   const headers = Object.entries({ host: at, ...proxyHeaders(proxy) }).map(([name, value]) => `${name}: ${value}\r\n`);
   socket.write(`CONNECT ${at} HTTP/1.1\r\n${headers.join("")}\r\n`);
   const [first = ""] = (await reader.until("\r\n\r\n", MAX_HEAD_BYTES)).split("\r\n");
-  const [, code, said] = /^HTTP\/1\.\d (\d{3}) ?(.*)$/.exec(first) ?? [];
+  const [, code, statusText] = /^HTTP\/1\.\d (\d{3}) ?(.*)$/.exec(first) ?? [];
   if (code === undefined) throw new Error(`malformed HTTP response ${JSON.stringify(first)}`);
-  if (code !== "200") throw new Error(said || STATUS_CODES[code] || "unknown status code");
+  if (code !== "200") throw new Error(statusText || STATUS_CODES[code] || "unknown status code");
 }

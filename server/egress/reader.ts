@@ -4,8 +4,8 @@ import type { Duplex } from "node:stream";
 export class ProxyResponseReader {
   #wake: () => void = () => {};
   #error: Error | undefined;
-  readonly #limit: NodeJS.Timeout;
-  readonly #look = (): void => this.#wake();
+  readonly #timer: NodeJS.Timeout;
+  readonly #onReadable = (): void => this.#wake();
   readonly #end = (error?: Error): void => {
     this.#error ??= error ?? new Error("EOF");
     this.#wake();
@@ -15,8 +15,8 @@ export class ProxyResponseReader {
     private readonly socket: Duplex,
     timeoutMs: number,
   ) {
-    socket.on("readable", this.#look).on("error", this.#end).on("end", this.#end).on("close", this.#end);
-    this.#limit = setTimeout(() => this.#end(new Error("context deadline exceeded")), timeoutMs);
+    socket.on("readable", this.#onReadable).on("error", this.#end).on("end", this.#end).on("close", this.#end);
+    this.#timer = setTimeout(() => this.#end(new Error("context deadline exceeded")), timeoutMs);
   }
 
   /** Reads this many bytes. */
@@ -31,18 +31,18 @@ export class ProxyResponseReader {
     }
   }
 
-  /** Reads text up to and including `end`. Throws when it is longer than `most`. */
-  async until(end: string, most: number): Promise<string> {
-    for (let text = ""; text.length < most; ) {
+  /** Reads text up to and including `end`. Throws when it is longer than `maxBytes`. */
+  async until(end: string, maxBytes: number): Promise<string> {
+    for (let text = ""; text.length < maxBytes; ) {
       text += (await this.take(1)).toString("latin1");
       if (text.endsWith(end)) return text;
     }
-    throw new Error(`the proxy's answer has more than ${most} bytes`);
+    throw new Error(`the proxy's answer has more than ${maxBytes} bytes`);
   }
 
   /** Stops reading, so that other code can use the connection. */
   release(): void {
-    clearTimeout(this.#limit);
-    this.socket.off("readable", this.#look).off("error", this.#end).off("end", this.#end).off("close", this.#end);
+    clearTimeout(this.#timer);
+    this.socket.off("readable", this.#onReadable).off("error", this.#end).off("end", this.#end).off("close", this.#end);
   }
 }

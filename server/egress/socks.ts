@@ -13,7 +13,7 @@ const [NO_LOGIN, PASSWORD, NO_ACCEPTABLE_METHODS] = [0, 2, 0xff];
 const CONNECT = 1;
 const [IPV4, NAME, IPV6] = [1, 3, 4];
 
-const REFUSALS = [
+const REPLY_ERRORS = [
   "general SOCKS server failure",
   "connection not allowed by ruleset",
   "network unreachable",
@@ -31,17 +31,17 @@ export async function socksHandshake(
   { host, port }: { readonly host: string; readonly port: number },
   login?: Login,
 ): Promise<void> {
-  const ways = login ? [NO_LOGIN, PASSWORD] : [NO_LOGIN];
-  socket.write(Buffer.from([VERSION, ways.length, ...ways]));
-  const [version, way] = await reader.take(2);
+  const methods = login ? [NO_LOGIN, PASSWORD] : [NO_LOGIN];
+  socket.write(Buffer.from([VERSION, methods.length, ...methods]));
+  const [version, method] = await reader.take(2);
   check(version);
-  if (way === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
-  if (login && way === PASSWORD) await logIn(socket, reader, login);
-  else if (way !== NO_LOGIN) throw new Error(`unsupported authentication method ${way}`);
+  if (method === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
+  if (login && method === PASSWORD) await logIn(socket, reader, login);
+  else if (method !== NO_LOGIN) throw new Error(`unsupported authentication method ${method}`);
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
-  const [answered, refusal = 0, , kind = 0] = await reader.take(4);
-  check(answered);
-  if (refusal !== 0) throw new Error(`unknown error ${REFUSALS[refusal - 1] ?? `unknown code: ${refusal}`}`);
+  const [replyVersion, status = 0, , kind = 0] = await reader.take(4);
+  check(replyVersion);
+  if (status !== 0) throw new Error(`unknown error ${REPLY_ERRORS[status - 1] ?? `unknown code: ${status}`}`);
   // the address and port from which the proxy connects
   const sizes: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
   const size = kind === NAME ? (await reader.take(1))[0] : sizes[kind];
@@ -57,9 +57,9 @@ async function logIn(socket: Duplex, reader: ProxyResponseReader, { name, passwo
   const [user, secret] = [Buffer.from(name), Buffer.from(password)];
   if (user.length > 255 || secret.length > 255) throw new Error("invalid username/password");
   socket.write(Buffer.from([1, user.length, ...user, secret.length, ...secret]));
-  const [version, refusal] = await reader.take(2);
+  const [version, status] = await reader.take(2);
   if (version !== 1) throw new Error("invalid username/password version");
-  if (refusal !== 0) throw new Error("username/password authentication failed");
+  if (status !== 0) throw new Error("username/password authentication failed");
 }
 
 function addressBytes(host: string): number[] {

@@ -24,31 +24,29 @@ export const oneOf = (list: readonly string[]): string =>
 
 /** The options that are set. Throws for an unknown one. */
 export function checkOptionNames(options: object, allowed: readonly string[]): Readonly<Record<string, unknown>> {
-  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-  for (const name of Object.keys(given))
+  const input = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
+  for (const name of Object.keys(input))
     if (!allowed.includes(name))
       throw invalidFault(
         `there is no option ${name}, only ${oneOf(allowed)}${didYouMean(name, allowed).replace(/^ /, ". ")}`,
       );
-  return given;
+  return input;
 }
 
-export function checkInteger(name: string, value: unknown, least: number, most?: number): void {
+export function checkInteger(name: string, value: unknown, min: number, max?: number): void {
   if (
     value === undefined ||
-    (Number.isSafeInteger(value) &&
-      (value as number) >= least &&
-      (value as number) <= (most ?? Number.POSITIVE_INFINITY))
+    (Number.isSafeInteger(value) && (value as number) >= min && (value as number) <= (max ?? Number.POSITIVE_INFINITY))
   )
     return;
   throw invalidFault(
-    `${name} must be a whole number, ${most === undefined ? `${least} or more` : `from ${least} to ${most}`}`,
+    `${name} must be a whole number, ${max === undefined ? `${min} or more` : `from ${min} to ${max}`}`,
   );
 }
 
-export function checkStrings(given: Readonly<Record<string, unknown>>, names: readonly string[]): void {
+export function checkStrings(input: Readonly<Record<string, unknown>>, names: readonly string[]): void {
   for (const name of names) {
-    const value = given[name];
+    const value = input[name];
     if (value === undefined || typeof value === "string") continue;
     if (!Array.isArray(value) || value.length === 0 || !value.every((text) => typeof text === "string"))
       throw invalidFault(`${name} must be a string or a list of strings`);

@@ -50,7 +50,7 @@ const anyOf = (
 ): ((text: string) => boolean) => {
   if (wanted === undefined) return () => true;
   const patterns = [wanted].flat().map(compile);
-  return (text) => patterns.some((fits) => fits(text));
+  return (text) => patterns.some((matches) => matches(text));
 };
 
 function namePattern(text: string): (name: string) => boolean {
@@ -65,9 +65,9 @@ export function nameRule<How extends string>(
   fault: NameFaultOptions<How>,
   possible: readonly How[],
 ): FaultRule<string, How> {
-  const given = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
+  const input = checkOptionNames(fault, ["dns", "name", ...HOW_OFTEN]);
   if (!possible.includes(fault.dns)) throw invalidFault(`dns must be ${oneOf(possible)}`);
-  checkStrings(given, ["name"]);
+  checkStrings(input, ["name"]);
   checkFrequency(fault);
   return { ...fault, effect: fault.dns, matches: anyOf(fault.name, namePattern) };
 }
@@ -80,12 +80,12 @@ export interface ClaimReference {
 
 /** Throws a 400 with the allowed values. Its effect is the driver's error message. */
 export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
-  const given = checkOptionNames(fault, ["claim", "namespace", "operation", "message", ...HOW_OFTEN]);
-  checkStrings(given, ["claim", "namespace"]);
+  const input = checkOptionNames(fault, ["claim", "namespace", "operation", "message", ...HOW_OFTEN]);
+  checkStrings(input, ["claim", "namespace"]);
   const { operation = "provision" } = fault;
   const operations = Object.keys(CLAIM_ERRORS);
   if (!operations.includes(operation)) throw invalidFault(`operation must be ${oneOf(operations)}`);
-  if ("message" in given && typeof given.message !== "string") throw invalidFault("message must be a string");
+  if ("message" in input && typeof input.message !== "string") throw invalidFault("message must be a string");
   checkFrequency(fault);
   const [name, namespace] = [anyOf(fault.claim, compilePattern), anyOf(fault.namespace, compilePattern)];
   return {

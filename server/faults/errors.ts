@@ -43,7 +43,7 @@ const REASONS: Readonly<Record<number, string>> = {
 /** The error for the client. */
 export function createFaultError(
   { error: code, reason, message, retryAfter }: ErrorFault,
-  about: Selectable,
+  request: Selectable,
 ): ApiError | PlainTextError {
   if (reason === undefined && message === undefined) {
     // Source: apiserver pkg/server/filters priority-and-fairness.go tooManyRequests
@@ -53,8 +53,8 @@ export function createFaultError(
         text: "Too many requests, please try again later.\n",
         headers: { "retry-after": String(retryAfter ?? 1) },
       };
-    const known = defaultError(code, about);
-    if (known) return retryAfter === undefined ? known : withRetry(known, retryAfter);
+    const error = defaultError(code, request);
+    if (error) return retryAfter === undefined ? error : withRetry(error, retryAfter);
   }
   const details: StatusDetails | undefined = retryAfter === undefined ? undefined : { retryAfterSeconds: retryAfter };
   return customError(
@@ -66,14 +66,14 @@ export function createFaultError(
 }
 
 function defaultError(code: number, { verb, group, resource, name }: Selectable): ApiError | undefined {
-  const what = { group, resource };
+  const groupResource = { group, resource };
   switch (code) {
     case 401:
       return unauthorized();
     case 404:
-      return notFound(what, name);
+      return notFound(groupResource, name);
     case 409:
-      return verb === "create" ? alreadyExists(what, name) : conflict(what, name, OPTIMISTIC_LOCK);
+      return verb === "create" ? alreadyExists(groupResource, name) : conflict(groupResource, name, OPTIMISTIC_LOCK);
     case 410:
       return expired("The resourceVersion for the provided list is too old.");
     case 500:

@@ -15,7 +15,7 @@ export interface FaultHit<Effect> {
   readonly id: string;
   readonly effect: Effect;
   /** Undoes a hit that had no effect, so that it does not count as one of the `times`. */
-  giveBack(): void;
+  undo(): void;
 }
 
 /** How often a fault has hit. It remains after the fault has ended. */
@@ -71,17 +71,18 @@ export class Faults<Target, Effect> {
     for (const entry of this.entries.values()) {
       if ((only === undefined || only === entry.id) && this.hit(entry, target)) {
         this.count(entry, 1);
-        return { id: entry.id, effect: entry.rule.effect, giveBack: () => this.count(entry, -1) };
+        return { id: entry.id, effect: entry.rule.effect, undo: () => this.count(entry, -1) };
       }
     }
     return undefined;
   }
 
   private count(entry: FaultEntry<Target, Effect>, by: 1 | -1): void {
-    const was = isExhausted(entry);
+    const wasExhausted = isExhausted(entry);
     entry.hits += by;
     // a fault that was removed in the meantime no longer counts
-    if (was !== isExhausted(entry) && this.entries.get(entry.id) === entry) this.active += was ? 1 : -1;
+    if (wasExhausted !== isExhausted(entry) && this.entries.get(entry.id) === entry)
+      this.active += wasExhausted ? 1 : -1;
   }
 
   private hit(entry: FaultEntry<Target, Effect>, target: Target): boolean {

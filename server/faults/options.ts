@@ -149,36 +149,43 @@ export type RequestFault = RequestSelection &
   HowOften &
   (ErrorFault | ResetFault | DelayFault | WatchFault | StaleFault);
 
-const OF_ERRORS = ["reason", "message", "retryAfter"] as const;
-const ALL = [...SELECTION, ...HOW_OFTEN, ...REQUEST_FAULT_TYPES, ...OF_ERRORS, "committed", ...OTHER_FAULT_TYPES];
+const ERROR_OPTIONS = ["reason", "message", "retryAfter"] as const;
+const ALL_OPTIONS = [
+  ...SELECTION,
+  ...HOW_OFTEN,
+  ...REQUEST_FAULT_TYPES,
+  ...ERROR_OPTIONS,
+  "committed",
+  ...OTHER_FAULT_TYPES,
+];
 const WRITES: readonly RequestVerb[] = ["create", "update", "patch", "delete", "deletecollection"];
-const LONGEST_MS = 24 * 3_600_000;
+const MAX_DELAY_MS = 24 * 3_600_000;
 
 /** Option names with a unit, and the names that they stand for. */
 const UNITS = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
 
 /** The same fault without these names. Throws a 400 when both names are set. */
 export function withoutUnits<F extends object>(fault: F): F {
-  const given = { ...fault } as Record<string, unknown>;
+  const options = { ...fault } as Record<string, unknown>;
   for (const [name, plain] of Object.entries(UNITS)) {
-    if (given[name] === undefined) continue;
-    if (given[plain] !== undefined) throw invalidFault(`${name} and ${plain} are equivalent: use only one`);
-    if (!Number.isFinite(given[name])) throw invalidFault(`${name} must be a number`);
-    given[plain] = given[name];
-    delete given[name];
+    if (options[name] === undefined) continue;
+    if (options[plain] !== undefined) throw invalidFault(`${name} and ${plain} are equivalent: use only one`);
+    if (!Number.isFinite(options[name])) throw invalidFault(`${name} must be a number`);
+    options[plain] = options[name];
+    delete options[name];
   }
-  return given as F;
+  return options as F;
 }
 
 /** Throws a 400 with the error and the allowed values. */
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
-  const given = checkOptionNames(fault, ALL);
+  const options = checkOptionNames(fault, ALL_OPTIONS);
   const effects = typesOf(fault);
   if (effects.length === 0)
     throw invalidFault(`a fault needs one of ${oneOf([...REQUEST_FAULT_TYPES, ...OTHER_FAULT_TYPES])}`);
   const isDeferrable = effects.every((name) => DEFERRABLE.includes(name));
-  const [one, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
-  if (other) throw invalidFault(`${one} and ${other} cannot be used together`);
+  const [first, other] = effects.filter((name) => name !== "delay" || !isDeferrable);
+  if (other) throw invalidFault(`${first} and ${other} cannot be used together`);
   checkSelection(fault, resources);
   checkFrequency(fault);
   checkInteger("error", fault.error, 400, 599);
@@ -186,16 +193,16 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   if (fault.delay !== undefined) parseDelay(fault.delay);
   for (const name of effects) {
     const { type, request: { values } = {} } = FAULT_TYPES[name];
-    if (type === "boolean" && given[name] !== true) throw invalidFault(`${name} must be true`);
-    if (values && !values.includes(given[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
+    if (type === "boolean" && options[name] !== true) throw invalidFault(`${name} must be true`);
+    if (values && !values.includes(options[name] as string)) throw invalidFault(`${name} must be ${oneOf(values)}`);
   }
-  if ("committed" in given && typeof given.committed !== "boolean")
+  if ("committed" in options && typeof options.committed !== "boolean")
     throw invalidFault("committed must be true or false");
-  for (const name of OF_ERRORS)
-    if (name in given && !("error" in given)) throw invalidFault(`${name} applies only to error`);
+  for (const name of ERROR_OPTIONS)
+    if (name in options && !("error" in options)) throw invalidFault(`${name} applies only to error`);
   for (const name of ["reason", "message"])
-    if (name in given && typeof given[name] !== "string") throw invalidFault(`${name} must be a string`);
-  if ("committed" in given && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
+    if (name in options && typeof options[name] !== "string") throw invalidFault(`${name} must be a string`);
+  if ("committed" in options && !isDeferrable) throw invalidFault(`committed applies only to ${oneOf(DEFERRABLE)}`);
   const possible = possibleVerbs(fault);
   for (const verb of [fault.verb ?? []].flat())
     if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
@@ -209,7 +216,7 @@ export function parseDelay(delay: number | string): number {
   } catch {
     // the error is thrown below
   }
-  if (!(ms >= 0 && ms <= LONGEST_MS))
+  if (!(ms >= 0 && ms <= MAX_DELAY_MS))
     throw invalidFault("delay must be milliseconds, or a duration such as 500ms, 2s or 1m30s; a day at most");
   return ms;
 }

@@ -33,10 +33,10 @@ export class RequestFaults {
   private readonly faults: Faults<FaultTarget, Hit>;
   private readonly watches = new Set<OpenWatch>();
 
-  /** `known`: the kinds that the cluster currently serves. */
+  /** `kinds`: the kinds that the cluster currently serves. */
   constructor(
     random: () => number,
-    private readonly known: ServedKinds,
+    private readonly kinds: ServedKinds,
   ) {
     this.faults = new Faults(random);
   }
@@ -47,7 +47,7 @@ export class RequestFaults {
 
   /** `revision`: the store's current one. */
   add(id: string, fault: RequestFault, revision: number): HitCount {
-    const count = this.faults.add(id, compileFaultRule(fault, revision, this.known));
+    const count = this.faults.add(id, compileFaultRule(fault, revision, this.kinds));
     if (fault.watch === undefined) return count;
     for (const watch of [...this.watches]) {
       const chosen = this.faults.choose(watch.about, id);
@@ -60,8 +60,8 @@ export class RequestFaults {
     if (this.faults.remove(id)) for (const watch of [...this.watches]) watch.release(id);
   }
 
-  choose(asked: FaultTarget): ChosenHit | undefined {
-    return this.faults.choose(asked);
+  choose(target: FaultTarget): ChosenHit | undefined {
+    return this.faults.choose(target);
   }
 
   /** Registers a new watch, which `chosen` may have hit. Returns a function to call when the watch has ended. */
@@ -74,18 +74,18 @@ export class RequestFaults {
   }
 }
 
-function compileFaultRule(fault: RequestFault, revision: number, known: ServedKinds): FaultRule<FaultTarget, Hit> {
+function compileFaultRule(fault: RequestFault, revision: number, kinds: ServedKinds): FaultRule<FaultTarget, Hit> {
   const { times, skip, chance, user, stale } = fault;
-  const fits = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, known);
+  const matches = compileRequestSelection({ ...fault, verb: defaultVerbs(fault) }, kinds);
   return {
     times,
     skip,
     chance,
     effect: { fault, revision },
-    matches: (asked) =>
-      (!asked.own || (user !== undefined && stale === undefined)) &&
-      (stale !== "cached" || asked.cached === true) &&
-      fits(asked),
+    matches: (target) =>
+      (!target.own || (user !== undefined && stale === undefined)) &&
+      (stale !== "cached" || target.cached === true) &&
+      matches(target),
   };
 }
 

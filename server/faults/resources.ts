@@ -25,8 +25,8 @@ type ResourceMatcher = (request: RequestedResource) => boolean;
 
 /** `pods/status` → pods, status */
 const splitSubresource = (text: string): readonly [string, string | undefined] => {
-  const [word = "", below] = text.split("/", 2);
-  return [word, below];
+  const [word = "", subresourceName] = text.split("/", 2);
+  return [word, subresourceName];
 };
 
 /** `deployments.v1.apps` → deployments, v1.apps */
@@ -37,8 +37,8 @@ const splitGroup = (word: string): readonly [string, string | undefined] => {
 
 /** The plural as in URLs, or a prefix of it. */
 function matchPlural(word: string): ResourceMatcher {
-  const [name, behind] = splitGroup(word);
-  const [resource, group] = [compilePattern(name), behind === undefined ? () => true : compilePattern(behind)];
+  const [name, qualifier] = splitGroup(word);
+  const [resource, group] = [compilePattern(name), qualifier === undefined ? () => true : compilePattern(qualifier)];
   return (request) => resource(request.resource) && group(request.group);
 }
 
@@ -46,29 +46,29 @@ function matchPlural(word: string): ResourceMatcher {
  * The resource that kubectl would find for the word. A word without a group matches the resource of this name in every
  * group, as its plural does.
  */
-function matchKubectlName(word: string, known: ServedKinds): ResourceMatcher {
-  const behind = splitGroup(word)[1]?.toLowerCase();
+function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatcher {
+  const qualifier = splitGroup(word)[1]?.toLowerCase();
   let seen: readonly Kind[] | undefined;
   let kind: Kind | undefined;
   return ({ group, version, resource }) => {
-    if (seen !== known.all) {
-      seen = known.all;
+    if (seen !== servedKinds.all) {
+      seen = servedKinds.all;
       kind = kindNamed(seen, word);
     }
     if (kind?.resource !== resource) return false;
     return (
-      behind === undefined ||
-      (group === kind.group && (behind === kind.group || version === undefined || version === kind.version))
+      qualifier === undefined ||
+      (group === kind.group && (qualifier === kind.group || version === undefined || version === kind.version))
     );
   };
 }
 
 /** `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale`, `pod*`. */
-export function compileResourceMatcher(text: string, known: ServedKinds): ResourceMatcher {
-  const [word, below] = splitSubresource(text);
-  const [written, meant] = [matchPlural(word), word.endsWith("*") ? () => false : matchKubectlName(word, known)];
-  const subresource = below === undefined ? () => true : compilePattern(below);
-  return (request) => subresource(request.subresource) && (written(request) || meant(request));
+export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
+  const [word, subresourceName] = splitSubresource(text);
+  const [byPlural, meant] = [matchPlural(word), word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds)];
+  const subresource = subresourceName === undefined ? () => true : compilePattern(subresourceName);
+  return (request) => subresource(request.subresource) && (byPlural(request) || meant(request));
 }
 
 const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): string[] => [
@@ -80,20 +80,20 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
 /** The built-in kind that the fault's author probably meant. Undefined: it may be a kind that is defined later. */
 function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
   const own = all.filter(({ schema }) => schema.builtIn);
-  const [first, behind] = splitGroup(word.toLowerCase());
+  const [first, qualifier] = splitGroup(word.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
-  if (behind === undefined) return slipOf(name, namesOf(own));
-  const group = behind.replace(/^v\d\w*\.?/, "");
+  if (qualifier === undefined) return slipOf(name, namesOf(own));
+  const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, of: string): string => (of ? `${found}.${of}` : found);
-  const beside = own.filter((kind) => kind.group === group);
+  const inGroup = own.filter((kind) => kind.group === group);
   // the group of a CustomResourceDefinition must have a dot, so a group without one is built in
-  const found = group.includes(".") ? slipOf(name, namesOf(beside)) : nearest(name, namesOf(beside));
+  const found = group.includes(".") ? slipOf(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
   const named = own.filter(({ resource, singular }) => [resource, singular].includes(name));
-  const alike =
+  const similar =
     named.find((kind) => slipOf(group, [kind.group]) !== undefined) ?? (group.includes(".") ? undefined : named[0]);
-  return alike && withGroup(name, alike.group);
+  return similar && withGroup(name, similar.group);
 }
 
 function checkResourceName(word: string, all: readonly Kind[]): void {
@@ -112,19 +112,21 @@ function checkResourceName(word: string, all: readonly Kind[]): void {
  * match.
  */
 export function checkResource(text: string, { all }: ServedKinds): void {
-  const [word, below] = splitSubresource(text);
+  const [word, subresourceName] = splitSubresource(text);
   checkResourceName(word, all);
-  if (below === undefined) return;
+  if (subresourceName === undefined) return;
   const kind = word.endsWith("*") ? undefined : kindNamed(all, word);
   if (!kind?.schema.builtIn) {
-    checkSubresource(below, { all });
+    checkSubresource(subresourceName, { all });
     return;
   }
   // a resource with the same name in another group may have other subresources, such as the pods of metrics.k8s.io
-  const there = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
-  if (below === "" || there.some(compilePattern(below))) return;
-  const has = there.length > 0 ? `, only ${oneOf([...new Set(there)])}.` : ".";
-  throw invalidFault(`${kind.resource} have no subresource ${JSON.stringify(below)}${has}${didYouMean(below, there)}`);
+  const subresources = all.filter(({ resource }) => resource === kind.resource).flatMap(subresourcesOf);
+  if (subresourceName === "" || subresources.some(compilePattern(subresourceName))) return;
+  const has = subresources.length > 0 ? `, only ${oneOf([...new Set(subresources)])}.` : ".";
+  throw invalidFault(
+    `${kind.resource} have no subresource ${JSON.stringify(subresourceName)}${has}${didYouMean(subresourceName, subresources)}`,
+  );
 }
 
 /** Throws a 400 for a misspelled subresource. Aggregated APIs may have any other subresource. */

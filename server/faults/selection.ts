@@ -43,12 +43,12 @@ export interface RequestSelection {
 export const SELECTION = ["verb", "resource", "subresource", "namespace", "name", "user"] as const;
 
 /** Throws a 400 with the allowed values. Other options are ignored here. */
-export function checkSelection(selection: RequestSelection, known: ServedKinds): void {
+export function checkSelection(selection: RequestSelection, kinds: ServedKinds): void {
   checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION);
   for (const verb of [selection.verb ?? []].flat())
     if (!VERBS.includes(verb)) throw invalidFault(`there is no verb ${verb}, only ${oneOf(VERBS)}`);
-  for (const resource of [selection.resource ?? []].flat()) checkResource(resource, known);
-  for (const subresource of [selection.subresource ?? []].flat()) checkSubresource(subresource, known);
+  for (const resource of [selection.resource ?? []].flat()) checkResource(resource, kinds);
+  for (const subresource of [selection.subresource ?? []].flat()) checkSubresource(subresource, kinds);
 }
 
 /** The parts of a request that a selection needs. */
@@ -60,7 +60,7 @@ type RequestMatcher = (request: Selectable) => boolean;
 /** Compiles a selection. */
 export function compileRequestSelection(
   { verb, resource, subresource, namespace, name, user }: RequestSelection,
-  known: ServedKinds,
+  kinds: ServedKinds,
 ): RequestMatcher {
   const tests: RequestMatcher[] = [];
   const add = (wanted: OneOrMore<string> | undefined, part: (request: Selectable) => string): void => {
@@ -68,17 +68,17 @@ export function compileRequestSelection(
     const patterns = [wanted].flat().map(compilePattern);
     tests.push((request) => {
       const text = part(request);
-      return patterns.some((fits) => fits(text));
+      return patterns.some((matches) => matches(text));
     });
   };
   add(verb, (request) => request.verb);
   if (resource !== undefined) {
-    const wanted = [resource].flat().map((text) => compileResourceMatcher(text, known));
-    tests.push((request) => wanted.some((fits) => fits(request)));
+    const wanted = [resource].flat().map((text) => compileResourceMatcher(text, kinds));
+    tests.push((request) => wanted.some((matches) => matches(request)));
   }
   add(subresource, (request) => request.subresource);
   add(namespace, (request) => request.namespace);
   add(name, (request) => request.name);
   add(user, (request) => request.user);
-  return (request) => tests.every((fits) => fits(request));
+  return (request) => tests.every((matches) => matches(request));
 }

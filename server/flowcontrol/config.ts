@@ -51,23 +51,23 @@ function objectsOf<S>(
     const { metadata, spec } = decodeEntry(entry, kind);
     return { name: metadata.name ?? "", uid: metadata.uid ?? "", spec };
   });
-  const missing = Object.entries(mandatory).filter(([name]) => !found.some((one) => one.name === name));
+  const missing = Object.entries(mandatory).filter(([name]) => !found.some((object) => object.name === name));
   return [...found, ...missing.map(([name, spec]) => ({ name, uid: "", spec }))];
 }
 
-const NOTHING: SeatDemand = { peak: 0, smoothed: 0 };
+const NO_DEMAND: SeatDemand = { peak: 0, smoothed: 0 };
 
-/** Computes the seats of each level. `wants`: by name; a missing level wants none. */
+/** Computes the seats of each level. `demands`: by name; a missing level wants none. */
 export function computeSeats(
   levels: FlowConfig["levels"],
-  wants: ReadonlyMap<string, SeatDemand>,
+  demands: ReadonlyMap<string, SeatDemand>,
 ): Map<string, number> {
   const all = [...levels.values()];
   const limited = all.filter(({ spec }) => spec.type !== "Exempt");
   const exempt = all.find(({ spec }) => spec.type === "Exempt")?.bounds ?? { nominal: 0, least: 0, most: 0 };
   const seats = allocate(
     limited.map(({ name, bounds }) => {
-      const { peak, smoothed } = wants.get(name) ?? NOTHING;
+      const { peak, smoothed } = demands.get(name) ?? NO_DEMAND;
       return { ...bounds, peak, smoothed };
     }),
     { ...exempt, peak: 0 },
@@ -78,7 +78,9 @@ export function computeSeats(
 function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
   const known = objectsOf<PriorityLevelConfigurationSpec>(levelEntries, priorityLevelConfiguration, MANDATORY_LEVELS);
   const bounds = computeSeatBounds(known.map(({ spec }) => spec));
-  const levels = new Map(known.map((one, i): [string, LevelConfig] => [one.name, { ...one, bounds: bounds[i] }]));
+  const levels = new Map(
+    known.map((object, i): [string, LevelConfig] => [object.name, { ...object, bounds: bounds[i] }]),
+  );
   const sorted = objectsOf<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {
       const level = levels.get(spec.priorityLevelConfiguration.name);
@@ -94,15 +96,15 @@ function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[])
 /**
  * The result for each set of entries, by the first of them: forks have the same entries, and most never change them.
  */
-const digested = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
+const configCache = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
 
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {
   const entries = [...schemas, ...levels];
   const [first] = entries;
-  const known = first && digested.get(first);
+  const known = first && configCache.get(first);
   if (known?.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
     return known.config;
   const config = digest(schemas, levels);
-  if (first) digested.set(first, { entries, config });
+  if (first) configCache.set(first, { entries, config });
   return config;
 }

@@ -10,7 +10,7 @@ const SMOOTHING_COEFFICIENT = 0.977;
 export class Demand implements SeatDemand {
   peak = 0;
   smoothed = 0;
-  private wanted = 0;
+  private current = 0;
   private most = 0;
   private sum = 0;
   private squares = 0;
@@ -22,28 +22,28 @@ export class Demand implements SeatDemand {
     this.last = now;
   }
 
-  set(wanted: number, now: number): void {
-    const passed = now - this.last;
-    this.sum += passed * this.wanted;
-    this.squares += passed * this.wanted ** 2;
+  set(current: number, now: number): void {
+    const elapsed = now - this.last;
+    this.sum += elapsed * this.current;
+    this.squares += elapsed * this.current ** 2;
     this.last = now;
-    this.wanted = wanted;
-    this.most = Math.max(this.most, wanted);
+    this.current = current;
+    this.most = Math.max(this.most, current);
   }
 
   /** Ends a period; `periods`: how many it counts for. */
-  review(now: number, periods: number): void {
-    this.set(this.wanted, now);
-    const passed = now - this.began;
-    const average = passed > 0 ? this.sum / passed : 0;
-    const usual = average + Math.sqrt(Math.max(0, passed > 0 ? this.squares / passed - average ** 2 : 0));
+  endPeriod(now: number, periods: number): void {
+    this.set(this.current, now);
+    const elapsed = now - this.began;
+    const average = elapsed > 0 ? this.sum / elapsed : 0;
+    const envelope = average + Math.sqrt(Math.max(0, elapsed > 0 ? this.squares / elapsed - average ** 2 : 0));
     const kept = SMOOTHING_COEFFICIENT ** periods;
-    this.smoothed = Math.max(usual, kept * this.smoothed + (1 - kept) * usual);
+    this.smoothed = Math.max(envelope, kept * this.smoothed + (1 - kept) * envelope);
     this.peak = this.most;
-    Object.assign(this, { began: now, most: this.wanted, sum: 0, squares: 0 });
+    Object.assign(this, { began: now, most: this.current, sum: 0, squares: 0 });
   }
 
   get isIdle(): boolean {
-    return this.wanted === 0 && this.most === 0;
+    return this.current === 0 && this.most === 0;
   }
 }

@@ -15,7 +15,7 @@ import { type FlowRule, isCovered, matchesSubject } from "./rules.js";
 
 export type { FlowSchemaConfig as Schema } from "./config.js";
 
-const ADJUSTED_MS = 10_000;
+const ADJUSTMENT_PERIOD_MS = 10_000;
 /** The number of users whose rules are cached. */
 const MAX_CACHED_USERS = 500;
 
@@ -26,15 +26,15 @@ interface FlowCandidate {
 
 export class FlowControl {
   /** undefined: not read since the last change. */
-  private known: FlowConfig | undefined;
+  private cachedConfig: FlowConfig | undefined;
   private readonly users = new Map<
     string,
     { readonly groups: readonly string[]; readonly candidates: readonly FlowCandidate[] }
   >();
   /** Only levels that requests have used. */
   private readonly levels = new Map<string, PriorityLevel>();
-  private following = false;
-  private adjusted = 0;
+  private isWatching = false;
+  private lastAdjusted = 0;
   private timer: unknown;
 
   constructor(
@@ -42,11 +42,11 @@ export class FlowControl {
     private readonly clock: StreamClock,
   ) {}
 
-  /** The flow schema of a request. `about` is called only if needed: most schemas match all requests of a user. */
-  classify(user: UserInfo, about: () => AuthorizationAttributes): FlowSchemaConfig {
+  /** The flow schema of a request. `getAttributes` is called only if needed: most schemas match all requests of a user. */
+  classify(user: UserInfo, getAttributes: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
     for (const { schema, rule } of this.rulesFor(user, schemas))
-      if (rule.isForAll || isCovered(rule, about())) return schema;
+      if (rule.isForAll || isCovered(rule, getAttributes())) return schema;
     return schemas.find(({ name }) => name === "catch-all") as FlowSchemaConfig;
   }
 
@@ -78,9 +78,9 @@ export class FlowControl {
   /** The rules that can match a user's requests, in order. They are cached until flow schemas change. */
   private rulesFor(user: UserInfo, schemas: readonly FlowSchemaConfig[]): readonly FlowCandidate[] {
     const { name, groups } = user;
-    const known = this.users.get(name);
-    if (known?.groups.length === groups.length && known.groups.every((group, i) => group === groups[i]))
-      return known.candidates;
+    const cached = this.users.get(name);
+    if (cached?.groups.length === groups.length && cached.groups.every((group, i) => group === groups[i]))
+      return cached.candidates;
     const all = schemas.flatMap((schema) =>
       schema.rules.filter((rule) => matchesSubject(rule, user)).map((rule) => ({ schema, rule })),
     );
@@ -92,27 +92,27 @@ export class FlowControl {
   }
 
   private get config(): FlowConfig {
-    this.known ??= this.read();
-    return this.known;
+    this.cachedConfig ??= this.read();
+    return this.cachedConfig;
   }
 
   private read(): FlowConfig {
     const [schemas, levels] = [flowSchema, priorityLevelConfiguration].map(storagePrefix) as [string, string];
-    if (!this.following) {
-      this.following = true;
+    if (!this.isWatching) {
+      this.isWatching = true;
       const onEvents = (): void => {
-        this.known = undefined;
+        this.cachedConfig = undefined;
         this.users.clear();
       };
       for (const prefix of [schemas, levels]) this.store.watch({ prefix, after: this.store.revision, onEvents });
     }
     const config = getFlowConfig(this.store.list(schemas).entries, this.store.list(levels).entries);
-    if (this.levels.size > 0) this.share(config);
+    if (this.levels.size > 0) this.allocateSeats(config);
     return config;
   }
 
   /** Sets the seats of each level. A deleted level keeps its seats until it is idle. */
-  private share({ levels }: FlowConfig): void {
+  private allocateSeats({ levels }: FlowConfig): void {
     const seats = computeSeats(levels, new Map([...this.levels].map(([name, { demand }]) => [name, demand])));
     for (const [name, level] of this.levels) {
       const config = levels.get(name);
@@ -127,11 +127,11 @@ export class FlowControl {
     this.timer = this.clock.setTimeout(() => {
       this.timer = undefined;
       const now = this.clock.now();
-      const periods = Math.max(1, Math.floor((now - this.adjusted) / ADJUSTED_MS));
-      this.adjusted = now;
-      for (const { demand } of this.levels.values()) demand.review(now, periods);
-      this.share(this.config);
+      const periods = Math.max(1, Math.floor((now - this.lastAdjusted) / ADJUSTMENT_PERIOD_MS));
+      this.lastAdjusted = now;
+      for (const { demand } of this.levels.values()) demand.endPeriod(now, periods);
+      this.allocateSeats(this.config);
       if ([...this.levels.values()].some(({ demand }) => !demand.isIdle)) this.watchDemand();
-    }, ADJUSTED_MS);
+    }, ADJUSTMENT_PERIOD_MS);
   }
 }

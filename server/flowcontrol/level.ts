@@ -32,7 +32,7 @@ export interface FlowRequest {
 interface QueuedRequest extends FlowRequest {
   /** The progress of the level's queues when the request arrived. */
   readonly arrived: number;
-  go(seat: FlowSeat): void;
+  admit(seat: FlowSeat): void;
 }
 
 interface FlowQueue {
@@ -67,7 +67,7 @@ const ESTIMATED_DURATION_MS = 3;
 
 export class PriorityLevel {
   private limit = 0;
-  private readonly made: FlowQueue[] = [];
+  private readonly allocatedQueues: FlowQueue[] = [];
   /** Requests that have a seat, but came through no queue. */
   readonly seated = new Set<FlowSeat>();
   readonly demand: Demand;
@@ -78,7 +78,7 @@ export class PriorityLevel {
   private readonly retryAfter = new RetryAfter();
   private spec: PriorityLevelConfigurationSpec = { type: "Limited" };
   private progress = 0;
-  private looked = 0;
+  private lastAdvanced = 0;
   private dealt = 0;
 
   constructor(
@@ -104,10 +104,10 @@ export class PriorityLevel {
 
   /** The number of waiting requests by flow schema; `executing` has those with a seat. */
   get inQueue(): ReadonlyMap<string, number> {
-    return bySchema(this.made.flatMap(({ waiting }) => waiting));
+    return bySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
   }
   get executing(): ReadonlyMap<string, number> {
-    return bySchema([...this.seated, ...this.made.flatMap(({ seated }) => [...seated])]);
+    return bySchema([...this.seated, ...this.allocatedQueues.flatMap(({ seated }) => [...seated])]);
   }
 
   /** Counts a request. */
@@ -132,11 +132,16 @@ export class PriorityLevel {
    * queues is reduced.
    */
   get queues(): readonly FlowQueue[] {
-    const { made } = this;
+    const { allocatedQueues } = this;
     const wanted = this.queuing?.queues ?? 0;
-    while (made.length < wanted) made.push({ waiting: [], seated: new Set(), next: 0 });
-    while (made.length > wanted && made.at(-1)?.waiting.length === 0 && made.at(-1)?.seated.size === 0) made.pop();
-    return made;
+    while (allocatedQueues.length < wanted) allocatedQueues.push({ waiting: [], seated: new Set(), next: 0 });
+    while (
+      allocatedQueues.length > wanted &&
+      allocatedQueues.at(-1)?.waiting.length === 0 &&
+      allocatedQueues.at(-1)?.seated.size === 0
+    )
+      allocatedQueues.pop();
+    return allocatedQueues;
   }
 
   /** Whether a request may begin at once. */
@@ -151,7 +156,7 @@ export class PriorityLevel {
    * Takes a seat, or waits for one in a queue. `onWait` gets a function that ends the wait early. Throws
    * TooManyRequests.
    */
-  async take(flow: RequestFlow, longestMs: number, onWait?: (giveUp: () => void) => void): Promise<FlowSeat> {
+  async take(flow: RequestFlow, maxWaitMs: number, onWait?: (cancel: () => void) => void): Promise<FlowSeat> {
     this.onDemand();
     const now = this.clock.now();
     const { queuing } = this;
@@ -170,26 +175,26 @@ export class PriorityLevel {
         flow,
         since: now,
         arrived: this.progress,
-        go: (seat) => {
+        admit: (seat) => {
           this.clock.clearTimeout(timer);
           resolve(seat);
         },
       };
-      const giveUp = (): void => {
+      const cancel = (): void => {
         const at = queue.waiting.indexOf(waiter);
         if (at < 0) return;
         this.clock.clearTimeout(timer);
         queue.waiting.splice(at, 1);
         this.counts.waiting--;
         this.counts.cancelled++;
-        this.tell();
+        this.reportDemand();
         reject(this.rejectionError(flow));
       };
-      timer = this.clock.setTimeout(giveUp, longestMs);
-      onWait?.(giveUp);
+      timer = this.clock.setTimeout(cancel, maxWaitMs);
+      onWait?.(cancel);
       queue.waiting.push(waiter);
       this.counts.waiting++;
-      this.tell();
+      this.reportDemand();
       this.dispatch();
     });
   }
@@ -202,7 +207,7 @@ export class PriorityLevel {
     (queue ?? this).seated.delete(seat);
     // corrects the queue's progress from the assumed to the real duration
     if (queue) queue.next += now - seat.began - ESTIMATED_DURATION_MS;
-    this.tell();
+    this.reportDemand();
     this.dispatch();
   }
 
@@ -210,17 +215,17 @@ export class PriorityLevel {
   private dispatch(): void {
     while (this.counts.waiting > 0 && this.counts.held < this.limit) {
       const queue = this.queues
-        .filter((one) => one.waiting.length > 0)
-        .reduce((a, b) => (this.turnOf(b) < this.turnOf(a) ? b : a));
+        .filter((candidate) => candidate.waiting.length > 0)
+        .reduce((a, b) => (this.virtualStart(b) < this.virtualStart(a) ? b : a));
       const waiter = queue.waiting.shift() as QueuedRequest;
       queue.next = Math.max(queue.next, waiter.arrived) + ESTIMATED_DURATION_MS;
       this.counts.waiting--;
-      waiter.go(this.occupySeat(waiter.flow, queue, waiter.since));
+      waiter.admit(this.occupySeat(waiter.flow, queue, waiter.since));
     }
   }
 
   /** A request's turn is never before its arrival: a queue cannot save unused time. */
-  private turnOf({ next, waiting }: FlowQueue): number {
+  private virtualStart({ next, waiting }: FlowQueue): number {
     return Math.max(next, waiting[0]?.arrived ?? 0);
   }
 
@@ -228,18 +233,18 @@ export class PriorityLevel {
     const seat: FlowSeat = { flow, queue, since, began: this.clock.now() };
     (queue ?? this).seated.add(seat);
     this.counts.held++;
-    this.tell();
+    this.reportDemand();
     return seat;
   }
 
   private rejectionError({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
     count(this.refused, schema);
-    this.retryAfter.note(this.clock.now());
+    this.retryAfter.recordRejection(this.clock.now());
     return new TooManyRequests(this.retryAfter.seconds);
   }
 
-  private tell(): void {
+  private reportDemand(): void {
     this.demand.set(this.counts.held + this.counts.waiting, this.clock.now());
   }
 
@@ -256,7 +261,7 @@ export class PriorityLevel {
   private advance(now: number): void {
     const active = this.queues.filter(({ waiting, seated }) => waiting.length + seated.size > 0);
     const wanted = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);
-    if (active.length) this.progress += ((now - this.looked) * Math.min(wanted, this.limit)) / active.length;
-    this.looked = now;
+    if (active.length) this.progress += ((now - this.lastAdvanced) * Math.min(wanted, this.limit)) / active.length;
+    this.lastAdvanced = now;
   }
 }

@@ -3,7 +3,7 @@
  * pkg/util/flowcontrol/dropped_requests_tracker.go.
  */
 
-const LONGEST = 32;
+const MAX_SECONDS = 32;
 
 export class RetryAfter {
   seconds = 1;
@@ -12,23 +12,23 @@ export class RetryAfter {
   private raised = 0;
 
   /** Counts a refused request. */
-  note(now: number): void {
+  recordRejection(now: number): void {
     const second = Math.floor(now / 1000);
     const isNew = !this.refused.has(second);
     this.refused.set(second, (this.refused.get(second) ?? 0) + 1);
-    if (isNew) this.review(second);
+    if (isNew) this.adjust(second);
   }
 
   /** Doubles the time after many refusals, and reduces it by a second after few. */
-  private review(second: number): void {
-    let lately = 0;
+  private adjust(second: number): void {
+    let recent = 0;
     for (const [at, count] of this.refused) {
-      if (second - at > LONGEST) this.refused.delete(at);
-      else if (at < second && second - at <= this.seconds) lately += count;
+      if (second - at > MAX_SECONDS) this.refused.delete(at);
+      else if (at < second && second - at <= this.seconds) recent += count;
     }
-    if (second - this.raised >= this.seconds && lately >= 3 * this.seconds) {
-      this.seconds = Math.min(2 * this.seconds, LONGEST);
+    if (second - this.raised >= this.seconds && recent >= 3 * this.seconds) {
+      this.seconds = Math.min(2 * this.seconds, MAX_SECONDS);
       this.raised = second;
-    } else if (lately < this.seconds && this.seconds > 1) this.seconds--;
+    } else if (recent < this.seconds && this.seconds > 1) this.seconds--;
   }
 }

@@ -29,8 +29,9 @@ export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
     ...rule,
     isForAll:
       rule.resourceRules?.some(
-        (one) => one.clusterScope === true && [one.verbs, one.apiGroups, one.resources, one.namespaces].every(isAny),
-      ) === true && rule.nonResourceRules?.some((one) => isAny(one.verbs) && isAny(one.nonResourceURLs)) === true,
+        (entry) =>
+          entry.clusterScope === true && [entry.verbs, entry.apiGroups, entry.resources, entry.namespaces].every(isAny),
+      ) === true && rule.nonResourceRules?.some((entry) => isAny(entry.verbs) && isAny(entry.nonResourceURLs)) === true,
   }));
 
 /** Whether a rule has the user as a subject. */
@@ -56,11 +57,11 @@ function isSubject({ kind, user, group, serviceAccount }: Subject, { name, group
 /** Whether the rule covers the request's attributes. */
 export const isCovered = (
   { resourceRules = [], nonResourceRules = [] }: PolicyRulesWithSubjects,
-  about: AuthorizationAttributes,
+  attributes: AuthorizationAttributes,
 ): boolean =>
-  isNonResourceRequest(about)
-    ? nonResourceRules.some((rule) => coversPath(rule, about))
-    : resourceRules.some((rule) => coversResource(rule, about));
+  isNonResourceRequest(attributes)
+    ? nonResourceRules.some((rule) => coversPath(rule, attributes))
+    : resourceRules.some((rule) => coversResource(rule, attributes));
 
 function coversResource(
   rule: ResourcePolicyRule,

@@ -49,9 +49,9 @@ export function allocate(
   const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
   const wanted = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
-  const leasts = levels.map(({ least }) => least);
-  const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(leasts), sumOf(wanted)];
-  if (rest <= least) return leasts;
+  const minimums = levels.map(({ least }) => least);
+  const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(minimums), sumOf(wanted)];
+  if (rest <= least) return minimums;
   if (rest <= most)
     return levels.map(
       (level, i) => level.least + Math.round(((wanted[i] - level.least) * (rest - least)) / (most - least)),

@@ -13,7 +13,7 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
     rest /= BigInt(left);
   }
   // each was drawn from the remaining ones
-  return drawn.map((one, at) =>
-    drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), one),
+  return drawn.map((index, at) =>
+    drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), index),
   );
 }

@@ -102,7 +102,7 @@ export function createServerContext(options: AppOptions): ServerContext {
       streams,
       pods: options.pods,
       faults: options.faults,
-      counts: options.serverMetrics?.requests,
+      metrics: options.serverMetrics?.requests,
     },
     authorizeRequest:
       options.serverMetrics?.instrumentAuthorizer(createRequestAuthorizer(options)) ?? createRequestAuthorizer(options),

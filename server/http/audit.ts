@@ -50,9 +50,9 @@ export function startAudit(
     sourceIPs: sourceIPs(raw),
     getAttributes: (user) => getAuditAttributes(user, method, url),
   };
-  const recording = auditLog.record(auditRequest);
-  auditResponse(reply.raw, recording);
-  return recording;
+  const audit = auditLog.record(auditRequest);
+  auditResponse(reply.raw, audit);
+  return audit;
 }
 
 function getAuditAttributes(
@@ -74,11 +74,11 @@ function getAuditAttributes(
 }
 
 /** Records when the response starts and ends, whichever handler writes it. */
-function auditResponse(response: ServerResponse, recording: RequestAudit): void {
+function auditResponse(response: ServerResponse, audit: RequestAudit): void {
   const { writeHead, detachSocket, end } = response;
-  const ended = (): void => recording.ended();
+  const ended = (): void => audit.ended();
   response.writeHead = (code: number, ...rest: never[]) => {
-    recording.started(code);
+    audit.started(code);
     return writeHead.call(response, code, ...rest);
   };
   response.end = ((...rest: Parameters<typeof end>) => {
@@ -90,7 +90,7 @@ function auditResponse(response: ServerResponse, recording: RequestAudit): void 
   // another protocol takes the connection over; Node itself does this too, when an answer has left
   response.detachSocket = (socket: Socket) => {
     if (!response.headersSent) {
-      recording.started(101);
+      audit.started(101);
       socket.once("close", ended);
     }
     detachSocket.call(response, socket);
@@ -116,13 +116,13 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
 /** Tells the audit log the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
 export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject): ApiObject {
   request.audit?.logRequestObject(object.metadata, () => {
-    const given = copyToEdit(object);
-    kind.defaults?.(given);
-    const shown = canonicalize(
+    const input = copyToEdit(object);
+    kind.defaults?.(input);
+    const canonicalObject = canonicalize(
       { ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema },
-      given,
+      input,
     );
-    return goJson(kind.schema.builtIn ? shown : withSortedKeys(shown));
+    return goJson(kind.schema.builtIn ? canonicalObject : withSortedKeys(canonicalObject));
   });
   return object;
 }
@@ -140,14 +140,14 @@ export function auditOptions<T extends object | undefined>(request: FastifyReque
  * Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML
  * is told as JSON.
  */
-export function auditPatch(request: FastifyRequest, read: unknown): void {
+export function auditPatch(request: FastifyRequest, decoded: unknown): void {
   request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";
     try {
       JSON.parse(text);
       return escaped(compact(text));
     } catch {
-      return Buffer.isBuffer(read) ? undefined : goJson(read);
+      return Buffer.isBuffer(decoded) ? undefined : goJson(decoded);
     }
   });
 }

@@ -20,7 +20,7 @@ const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
 
 type BodyFormat = "json" | "yaml" | "protobuf";
 
-const FORMS: ReadonlyMap<string, BodyFormat> = new Map([
+const FORMATS: ReadonlyMap<string, BodyFormat> = new Map([
   ["application/json", "json"],
   ["application/yaml", "yaml"],
   ["application/vnd.kubernetes.protobuf", "protobuf"],
@@ -38,10 +38,10 @@ const bodyBytes = (request: FastifyRequest): Buffer => (request.body as Buffer |
  * The format of the body, JSON by default. Throws a 415 for other types. Source: negotiation.NegotiateInputSerializer.
  */
 function negotiateBodyFormat(request: FastifyRequest): BodyFormat {
-  const given = getContentType(request);
-  const form = given === "" ? "json" : (FORMS.get(given) ?? FORMS.get(parseMediaType(given) ?? ""));
-  if (form) return form;
-  throw unsupportedMediaType([...FORMS.keys()]);
+  const input = getContentType(request);
+  const format = input === "" ? "json" : (FORMATS.get(input) ?? FORMATS.get(parseMediaType(input) ?? ""));
+  if (format) return format;
+  throw unsupportedMediaType([...FORMATS.keys()]);
 }
 
 /** Runs a decoder, and turns its errors into a 400 with their text. */
@@ -65,7 +65,7 @@ export async function decodeBody(
   ctx: RequestContext,
   { accepts = [], release }: { readonly accepts?: readonly string[]; readonly release?: Release } = {},
 ): Promise<ApiObject> {
-  const form = negotiateBodyFormat(request);
+  const format = negotiateBodyFormat(request);
   const { group, version } = kind;
   const expected = {
     group,
@@ -76,18 +76,18 @@ export async function decodeBody(
   };
   const { object, strictErrors } = await withBadRequestErrors(() =>
     decode(bodyBytes(request), expected, {
-      yaml: form === "yaml",
-      protobuf: form === "protobuf",
+      yaml: format === "yaml",
+      protobuf: format === "protobuf",
       strict: ctx.fieldValidation === "Strict",
       release,
     }),
   );
   object.metadata ??= {};
   if (!expected.schema.builtIn) checkTypeMeta(kind, object);
-  const fault = kind.conversionFault?.(object);
-  if (fault !== undefined)
-    throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${fault}`);
-  if (ctx.fieldValidation === "Warn") for (const finding of strictErrors) ctx.warn(finding);
+  const error = kind.conversionFault?.(object);
+  if (error !== undefined)
+    throw badRequest(`${kind.kind} in version ${quote(kind.version)} cannot be handled as a ${kind.kind}: ${error}`);
+  if (ctx.fieldValidation === "Warn") for (const message of strictErrors) ctx.warn(message);
   return object;
 }
 
@@ -95,15 +95,15 @@ export async function decodeBody(
 export async function decodeDeleteOptions(request: FastifyRequest): Promise<Record<string, unknown> | undefined> {
   const bytes = bodyBytes(request);
   if (bytes.length === 0) return undefined;
-  const form = negotiateBodyFormat(request);
+  const format = negotiateBodyFormat(request);
   // upstream decodes these with another codec, which has shorter errors
   return withBadRequestErrors(async () => {
-    if (form === "protobuf") {
+    if (format === "protobuf") {
       const body = (await protobuf()).protobufBody(bytes);
       checkDeleteOptions(body.gvk);
       return body.decode(DELETE_OPTIONS.schema, DELETE_OPTIONS);
     }
-    const source = form === "yaml" ? await yamlSource(bytes) : jsonSource(bytes);
+    const source = format === "yaml" ? await yamlSource(bytes) : jsonSource(bytes);
     const gvk = source.gvk(EMPTY_GVK);
     checkDeleteOptions(gvk);
     return source.decode(DELETE_OPTIONS.schema, gvk).object;
@@ -112,9 +112,9 @@ export async function decodeDeleteOptions(request: FastifyRequest): Promise<Reco
 
 function checkDeleteOptions({ group, version, kind }: GroupVersionKind): void {
   if (kind === "" || kind === DELETE_OPTIONS.kind) return;
-  const given = quote(version ? apiVersionOf({ group, version }) : "meta.k8s.io/v1");
+  const input = quote(version ? apiVersionOf({ group, version }) : "meta.k8s.io/v1");
   throw new DecodeError(
-    `no kind ${quote(kind)} is registered for version ${given} in scheme "pkg/runtime/scheme.go:111"`,
+    `no kind ${quote(kind)} is registered for version ${input} in scheme "pkg/runtime/scheme.go:111"`,
   );
 }
 

@@ -15,7 +15,7 @@ export const acceptsGzip = (header: string | string[] | undefined): boolean =>
 /** Level 1, the fastest, as upstream. It runs in Node's thread pool, so the event loop can serve other requests. */
 export const compress = (bytes: Buffer): Promise<Buffer> =>
   new Promise((resolve, reject) =>
-    gzip(bytes, { level: 1, chunkSize: Math.max(64 * 1024, bytes.length >> 2) }, (error, packed) =>
-      error ? reject(error) : resolve(packed),
+    gzip(bytes, { level: 1, chunkSize: Math.max(64 * 1024, bytes.length >> 2) }, (error, compressed) =>
+      error ? reject(error) : resolve(compressed),
     ),
   );

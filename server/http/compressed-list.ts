@@ -115,9 +115,9 @@ function compressGroup(list: ListParts, entries: readonly KeyValue[]): Promise<G
     forms = new Map();
     groups.set(first, forms);
   }
-  const known = forms.get(list.form);
-  if (known && known.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
-    return known.part;
+  const cached = forms.get(list.form);
+  if (cached && cached.entries.length === entries.length && cached.entries.every((entry, i) => entry === entries[i]))
+    return cached.part;
   const part = compressPart(Buffer.concat(encodeItems(list, entries)));
   forms.set(list.form, { entries, part });
   // a part that could not be compressed is tried again

@@ -45,10 +45,10 @@ export async function serveControl(routes: ControlRoutes, call: NonResourceReque
   const { parts, query, request, reply } = call;
   const name = parts.slice(1).join("/");
   const route = Object.hasOwn(routes, `${request.method} ${name}`) ? routes[`${request.method} ${name}`] : undefined;
-  const answer = await route?.(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0));
-  if (answer instanceof ConnectionHijack) return hijackConnection(answer, call);
-  if (answer instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(answer);
-  if (answer) return sendRawJson(reply, answer);
+  const response = await route?.(query, (request.body as Buffer | undefined) ?? Buffer.alloc(0));
+  if (response instanceof ConnectionHijack) return hijackConnection(response, call);
+  if (response instanceof Readable) return void reply.header("content-type", "application/x-ndjson").send(response);
+  if (response) return sendRawJson(reply, response);
   if (Object.keys(routes).some((key) => key.endsWith(` ${name}`))) throw methodNotSupported();
   throw unknownResource();
 }

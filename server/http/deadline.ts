@@ -18,8 +18,8 @@ const TIMEOUT_STATUS = {
 
 /** The parameter `timeout` is valid already; 0 means none. */
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
-  const given = query.get("timeout");
-  const ms = (given && parseDuration(given)) || Number.POSITIVE_INFINITY;
+  const input = query.get("timeout");
+  const ms = (input && parseDuration(input)) || Number.POSITIVE_INFINITY;
   if (ms < MAX_TIMEOUT_MS) return { until: performance.now() + ms, timeoutError: () => new ApiError(TIMEOUT_STATUS) };
   return {
     until: performance.now() + MAX_TIMEOUT_MS,

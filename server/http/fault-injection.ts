@@ -31,13 +31,13 @@ export async function serveWithFaults(
   serve: (server: DispatchServices) => Promise<void>,
 ): Promise<void> {
   const { path, request, reply } = resourceRequest;
-  const described = getFaultTarget(resourceRequest);
+  const pathTarget = getFaultTarget(resourceRequest);
   const kind =
-    described.verb === "create" && described.name === ""
+    pathTarget.verb === "create" && pathTarget.name === ""
       ? server.services.kinds.find(path.group, path.version, path.resource)
       : undefined;
-  const about = kind ? { ...described, name: await readName(request, kind) } : described;
-  const chosen = faults.choose(about);
+  const target = kind ? { ...pathTarget, name: await readName(request, kind) } : pathTarget;
+  const chosen = faults.choose(target);
   if (!chosen) return serve(server);
   const { fault, revision } = chosen.effect;
   if (fault.watch !== undefined) return serve({ ...server, hit: chosen });
@@ -46,9 +46,9 @@ export async function serveWithFaults(
     const store = createStaleStore(server.services.store, revision);
     return serve({ ...server, services: { ...server.services, store }, hit: chosen, resume: store.resume });
   }
-  const answer = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
+  const response = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
   // it has become a stream
-  if (fault.committed && !answer) return;
+  if (fault.committed && !response) return;
   annotateFault(request, chosen);
   if (fault.delay !== undefined) {
     const { delay } = fault;
@@ -56,12 +56,12 @@ export async function serveWithFaults(
     const { waitExternal } = server.services;
     if (!(await (waitExternal ? waitExternal(wait) : wait()))) return void reply.hijack();
   }
-  if (fault.error !== undefined) return sendFaultError(fault, about, reply);
+  if (fault.error !== undefined) return sendFaultError(fault, target, reply);
   if (fault.reset) {
     reply.hijack();
     return resetConnection(request.raw.socket);
   }
-  return answer ? answer.send() : serve(server);
+  return response ? response.send() : serve(server);
 }
 
 const DECODE_ONLY_CONTEXT: RequestContext = {
@@ -117,43 +117,43 @@ export const isSilentFromStart = (
 export function registerWatch(
   { faults, hit, resume }: Pick<DispatchServices, "faults" | "hit" | "resume">,
   request: FastifyRequest,
-  about: () => FaultTarget,
+  target: () => FaultTarget,
   output: PausableOutput,
-  gone: () => void,
+  onGone: () => void,
 ): () => void {
-  let silent: string | undefined;
+  let silencedBy: string | undefined;
   const watch: OpenWatch = {
     get about() {
-      return about();
+      return target();
     },
     hit(chosen) {
       annotateFault(request, chosen);
       const { watch: how, stale } = chosen.effect.fault;
       if (stale !== undefined) {
-        silent = chosen.id;
+        silencedBy = chosen.id;
         return;
       }
       if (how === "cut") resetConnection(request.raw.socket);
-      else if (how === "gone") gone();
+      else if (how === "gone") onGone();
       else {
-        silent ??= chosen.id;
+        silencedBy ??= chosen.id;
         output.hold();
       }
     },
     release(id) {
-      if (silent !== id) return;
-      silent = undefined;
+      if (silencedBy !== id) return;
+      silencedBy = undefined;
       output.release();
       try {
         resume?.();
       } catch {
         // too much has happened since
-        gone();
+        onGone();
       }
     },
   };
-  const leave = faults?.opened(watch, hit);
-  return () => leave?.();
+  const unregister = faults?.opened(watch, hit);
+  return () => unregister?.();
 }
 
 /** Writes the fault into the audit log. */
@@ -180,21 +180,21 @@ async function bufferResponse(
   try {
     await serve();
   } catch (error) {
-    chosen.giveBack();
+    chosen.undo();
     throw error;
   } finally {
     reply.send = send;
   }
   if (!body) {
-    chosen.giveBack();
+    chosen.undo();
     return undefined;
   }
   const { payload } = body;
-  const own = Object.entries(reply.getHeaders()).filter(([name]) => !headers.has(name));
-  for (const [name] of own) reply.removeHeader(name);
+  const addedHeaders = Object.entries(reply.getHeaders()).filter(([name]) => !headers.has(name));
+  for (const [name] of addedHeaders) reply.removeHeader(name);
   return {
     send() {
-      for (const [name, value] of own) reply.header(name, value);
+      for (const [name, value] of addedHeaders) reply.header(name, value);
       reply.send(payload);
     },
   };
@@ -204,22 +204,22 @@ async function bufferResponse(
 async function pause(clock: StreamClock, ms: number, { raw }: FastifyReply): Promise<boolean> {
   if (raw.destroyed) return false;
   return new Promise((resolve) => {
-    const gone = (): void => {
+    const onGone = (): void => {
       clock.clearTimeout(timer);
       resolve(false);
     };
     const timer = clock.setTimeout(() => {
-      raw.off("close", gone);
+      raw.off("close", onGone);
       resolve(true);
     }, ms);
-    raw.once("close", gone);
+    raw.once("close", onGone);
   });
 }
 
-function sendFaultError(fault: ErrorFault, about: FaultTarget, reply: FastifyReply): void {
-  const refusal = createFaultError(fault, about);
-  if (refusal instanceof Error) throw refusal;
-  const { code, text, headers } = refusal;
+function sendFaultError(fault: ErrorFault, target: FaultTarget, reply: FastifyReply): void {
+  const error = createFaultError(fault, target);
+  if (error instanceof Error) throw error;
+  const { code, text, headers } = error;
   reply
     .code(code)
     .headers({ "content-type": "text/plain; charset=utf-8", "x-content-type-options": "nosniff", ...headers })

@@ -63,8 +63,8 @@ const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
 
 const time = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
 
-function requestRows({ name, queues, seated }: PriorityLevel, isLong: boolean): DumpRow[] {
-  const row = (queue: number, at: number, { flow, since }: FlowRequest, began: string): DumpRow => [
+function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boolean): DumpRow[] {
+  const row = (queue: number, at: number, { flow, since }: FlowRequest, startTime: string): DumpRow => [
     name,
     flow.schema,
     queue,
@@ -74,13 +74,13 @@ function requestRows({ name, queues, seated }: PriorityLevel, isLong: boolean): 
     1,
     0,
     "0s",
-    began,
-    ...(isLong ? flow.details() : []),
+    startTime,
+    ...(withDetails ? flow.details() : []),
   ];
   const running = (queue: number) => (seat: FlowSeat) => row(queue, -1, seat, time(seat.began));
   return [
     ...queues.flatMap((queue, i) => [
-      ...queue.waiting.map((one, at) => row(i, at, one, "0001-01-01T00:00:00Z")),
+      ...queue.waiting.map((request, at) => row(i, at, request, "0001-01-01T00:00:00Z")),
       ...[...queue.seated].map(running(i)),
     ]),
     ...[...seated].map(running(-1)),
@@ -91,14 +91,14 @@ export async function serveFlowControlDump(
   flows: FlowControl,
   { parts, query, reply }: NonResourceRequest,
 ): Promise<void> {
-  const isLong = Boolean(query.get("includeRequestDetails"));
+  const withDetails = Boolean(query.get("includeRequestDetails"));
   const levels = flows.all;
   const rows: Readonly<Record<string, () => [string, DumpRow[]]>> = {
     dump_priority_levels: () => [LEVELS, levels.map((level) => priorityLevelRow(level, flows.isKnown(level)))],
     dump_queues: () => [QUEUES, levels.flatMap(queueRows)],
     dump_requests: () => [
-      isLong ? `${REQUESTS} ${DETAILS}` : REQUESTS,
-      levels.flatMap((level) => requestRows(level, isLong)),
+      withDetails ? `${REQUESTS} ${DETAILS}` : REQUESTS,
+      levels.flatMap((level) => requestRows(level, withDetails)),
     ],
   };
   const wanted = parts.length === 3 ? rows[parts[2]] : undefined;

@@ -7,7 +7,7 @@ import * as zlib from "node:zlib";
 /** Compressed bytes that can be anywhere in a stream. */
 export interface GzipPart {
   /** Whole deflate blocks that end at a byte boundary; none of them is marked as the last. */
-  readonly packed: Buffer;
+  readonly deflated: Buffer;
   /** The CRC of the uncompressed bytes. */
   readonly crc: number;
   readonly length: number;
@@ -19,18 +19,19 @@ export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
     zlib.deflateRaw(
       bytes,
       { level: 1, finishFlush: zlib.constants.Z_SYNC_FLUSH, chunkSize: Math.max(16 * 1024, bytes.length >> 2) },
-      (error, packed) => (error ? reject(error) : resolve({ packed, crc: zlib.crc32(bytes), length: bytes.length })),
+      (error, deflated) =>
+        error ? reject(error) : resolve({ deflated, crc: zlib.crc32(bytes), length: bytes.length }),
     ),
   );
 
 /** A few uncompressed bytes: a stored block of at most 65,535. */
 export function storedPart(bytes: Buffer, last = false): GzipPart {
-  const packed = Buffer.allocUnsafe(5 + bytes.length);
-  packed[0] = last ? 1 : 0;
-  packed.writeUInt16LE(bytes.length, 1);
-  packed.writeUInt16LE(bytes.length ^ 0xffff, 3);
-  bytes.copy(packed, 5);
-  return { packed, crc: zlib.crc32(bytes), length: bytes.length };
+  const deflated = Buffer.allocUnsafe(5 + bytes.length);
+  deflated[0] = last ? 1 : 0;
+  deflated.writeUInt16LE(bytes.length, 1);
+  deflated.writeUInt16LE(bytes.length ^ 0xffff, 3);
+  bytes.copy(deflated, 5);
+  return { deflated, crc: zlib.crc32(bytes), length: bytes.length };
 }
 
 /** Magic, deflate, no flags, no time, quickest, unknown system. */
@@ -47,7 +48,7 @@ export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
   const trailer = Buffer.allocUnsafe(8);
   trailer.writeUInt32LE(crc, 0);
   trailer.writeUInt32LE(length >>> 0, 4);
-  return Buffer.concat([HEADER, ...parts.map((part) => part.packed), trailer]);
+  return Buffer.concat([HEADER, ...parts.map((part) => part.deflated), trailer]);
 }
 
 /** The polynomial of CRC-32, bits reversed. */

@@ -70,7 +70,7 @@ export class ServerHealth {
   private passes = (name: string): boolean => this.ready() || !BOOTSTRAP_HOOKS.has(name);
 
   /** `type` is the path's first part. */
-  async answer(type: string, call: NonResourceRequest): Promise<void> {
+  async serve(type: string, call: NonResourceRequest): Promise<void> {
     const name = call.parts.slice(1).join("/");
     const names = CHECKS[type];
     if (call.parts.length === 1) return this.all(type, names, call);
@@ -133,10 +133,10 @@ export class ServerHealth {
     const counters = [...new Set(all.map(({ name }) => name))].flatMap((name) =>
       (["error", "success"] as const).flatMap((status) =>
         all
-          .filter((each) => each.name === name && each[status] > 0)
+          .filter((result) => result.name === name && result[status] > 0)
           .map(
-            (each) =>
-              `kubernetes_healthchecks_total{name="${name}",status="${status}",type="${each.type}"} ${each[status]}`,
+            (result) =>
+              `kubernetes_healthchecks_total{name="${name}",status="${status}",type="${result.type}"} ${result[status]}`,
           ),
       ),
     );

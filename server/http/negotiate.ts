@@ -39,7 +39,7 @@ interface EndpointRestrictions {
 
 /** What was accepted, by header and then by `restrictionsKey`. */
 const cache = new Map<string, NegotiatedMediaType[]>();
-const MOST_HEADERS = 256;
+const MAX_CACHED_HEADERS = 256;
 
 const restrictionsKey = ({
   transforms = true,
@@ -66,15 +66,15 @@ export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
  */
 export function negotiate(header: string | undefined, options: EndpointRestrictions = {}): NegotiatedMediaType {
   if (!header) return { mediaType: "application/json" };
-  const known = cache.get(header) ?? [];
+  const cached = cache.get(header) ?? [];
   const variant = restrictionsKey(options);
-  if (known[variant]) return known[variant];
+  if (cached[variant]) return cached[variant];
   const produces = options.watchable ? [...MEDIA, ...STREAMS] : options.plain ? ["text/plain", ...MEDIA] : MEDIA;
   if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
   const accepted = find(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
-  known[variant] = accepted;
-  if (cache.size < MOST_HEADERS) cache.set(header, known);
+  cached[variant] = accepted;
+  if (cache.size < MAX_CACHED_HEADERS) cache.set(header, cached);
   return accepted;
 }
 

@@ -95,7 +95,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
       case "healthz":
       case "livez":
       case "readyz":
-        return health.answer(head, call);
+        return health.serve(head, call);
       case "statusz":
         return parts.length > 1 || lacks(release, "ComponentStatusz") ? plainNotFound(reply) : pages.status(call);
       case "flagz":
@@ -171,12 +171,12 @@ async function serveDiscovery(
   const routed = head === "api" || third !== undefined;
   if (routed && second === undefined && request.method !== "GET") throw methodNotSupported();
   if (second === undefined) {
-    const wanted = negotiateAggregated(accept);
-    if (wanted) {
+    const aggregatedType = negotiateAggregated(accept);
+    if (aggregatedType) {
       const groups = head === "api" ? kinds.groups : registeredGroups(kinds, store, "aggregated");
       const picked = groups.filter((g) => (head === "api") === (g.name === ""));
       const remote = await discoverAggregated(options.aggregator, kinds, picked);
-      return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), wanted);
+      return sendAggregated(call, aggregateDiscovery(picked, kinds.all, remote), aggregatedType);
     }
     const accepted = negotiate(accept, { transforms: false, routed });
     return sendValue(
@@ -213,8 +213,8 @@ async function discoverAggregated(
   );
   await Promise.all(
     others.map(async ({ name, version }) => {
-      const one = await aggregator.discovered(name, version);
-      if (one) found.set(`${name}/${version}`, one);
+      const discovered = await aggregator.discovered(name, version);
+      if (discovered) found.set(`${name}/${version}`, discovered);
     }),
   );
   return found;

@@ -26,14 +26,14 @@ export function openApiHandler(
   kinds: KindCatalogue,
   aggregator?: Pick<Aggregator, "described" | "serve">,
 ): NonResourceHandler {
-  let known: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
+  let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;
   const withOthers = (own: RenderedDocument, others: readonly AggregatedOpenApi[]): Promise<RenderedDocument> => {
     if (others.length === 0) return Promise.resolve(own);
     const isSame =
       merged?.own === own &&
       merged.others.length === others.length &&
-      others.every((one, i) => merged?.others[i] === one);
+      others.every((other, i) => merged?.others[i] === other);
     if (!merged || !isSame) merged = { own, others, document: merge(own, others) };
     return merged.document;
   };
@@ -45,15 +45,15 @@ export function openApiHandler(
       import("./openapi/documents.js"),
       import("./openapi/serve.js"),
     ]);
-    const others = await Promise.all(aggregator?.described() ?? []);
-    if (known?.kinds !== kinds.all) {
+    const others = await Promise.all(aggregator?.openApiDocuments() ?? []);
+    if (cached?.kinds !== kinds.all) {
       const documents =
         documentsByKinds.get(kinds.all) ??
-        createOpenApiDocuments(kinds.all, { before: known?.documents, release: kinds.release });
+        createOpenApiDocuments(kinds.all, { before: cached?.documents, release: kinds.release });
       documentsByKinds.set(kinds.all, documents);
-      known = { kinds: kinds.all, documents };
+      cached = { kinds: kinds.all, documents };
     }
-    const { documents } = known;
+    const { documents } = cached;
     if (version === "v2") return serveV2(() => withOthers(documents.v2(), others), call);
     if (pathname === "/openapi/v3")
       return serveIndex(documents, new Map(others.flatMap(({ urls }) => [...urls])), call);

@@ -28,8 +28,8 @@ const DEADLINE_MS = 60_000;
  * getRequestWaitContext.
  */
 function maxQueueWaitMs(query: URLSearchParams): number {
-  const given = query.get("timeout");
-  return Math.min((given && parseDuration(given)) || DEADLINE_MS, DEADLINE_MS) / 4;
+  const input = query.get("timeout");
+  return Math.min((input && parseDuration(input)) || DEADLINE_MS, DEADLINE_MS) / 4;
 }
 
 /** The parsed request. */
@@ -64,12 +64,12 @@ class PrioritizedRequest {
 
   /** See `Services.waitExternal`. */
   readonly waitExternal: NonNullable<Services["waitExternal"]> = async (wait) => {
-    const began = performance.now();
+    const startTime = performance.now();
     try {
       await this.acquireSeat();
       return await wait();
     } finally {
-      this.waitedMs += performance.now() - began;
+      this.waitedMs += performance.now() - startTime;
     }
   };
 

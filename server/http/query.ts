@@ -36,7 +36,7 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
-  const bad = (why: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${why}`);
+  const bad = (reason: string) => badRequest(`strconv.ParseInt: parsing ${quote(text)}: ${reason}`);
   if (!/^[+-]?\d+$/.test(text)) throw bad("invalid syntax");
   if (text.length > 18 && BigInt.asIntN(64, BigInt(text)) !== BigInt(text)) throw bad("value out of range");
   return Number(text);

@@ -23,23 +23,23 @@ export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(reque
  */
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
   return new Promise((resolve, reject) => {
-    const refuse = (error: ApiError): void => {
-      request.off("data", take).off("end", end);
+    const fail = (error: ApiError): void => {
+      request.off("data", onData).off("end", end);
       reply.header("connection", "close");
       closeGracefully(request.socket);
       reject(error);
     };
     const chunks: Buffer[] = [];
     let length = 0;
-    const take = (chunk: Buffer): void => {
+    const onData = (chunk: Buffer): void => {
       length += chunk.length;
-      if (length > BODY_LIMIT) refuse(tooLarge());
+      if (length > BODY_LIMIT) fail(tooLarge());
       else chunks.push(chunk);
     };
     const end = (): void => resolve(chunks.length === 1 ? chunks[0] : Buffer.concat(chunks, length));
-    if (Number(request.headers["content-length"]) > BODY_LIMIT) return refuse(tooLarge());
+    if (Number(request.headers["content-length"]) > BODY_LIMIT) return fail(tooLarge());
     request
-      .on("data", take)
+      .on("data", onData)
       .on("end", end)
       .on("error", (error) => reject(badRequest(error.message)));
   });

@@ -25,8 +25,8 @@ const NAMESPACE_SUBRESOURCES = new Set(["status", "finalize"]);
 export function parsePath(pathname: string): ParsedPath {
   // a double slash at the start makes another path; slashes at the end are ignored
   if (pathname.startsWith("//")) return { type: "other", parts: [""] };
-  const given = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split("/");
-  const parts = pathname.includes("%") ? given.map(decodeURIComponent) : given;
+  const input = (pathname.endsWith("/") ? pathname.slice(1).replace(/(?<!\/)\/+$/, "") : pathname.slice(1)).split("/");
+  const parts = pathname.includes("%") ? input.map(decodeURIComponent) : input;
   const legacy = parts[0] === "api";
   const head = legacy ? 2 : 3;
   if ((!legacy && parts[0] !== "apis") || parts.length <= head) return { type: "other", parts };

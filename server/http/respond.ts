@@ -62,8 +62,9 @@ async function send(
   body: ResponseBody,
 ): Promise<void> {
   reply.request.audit?.logResponseObject(body.status, () => body.json().toString("utf8"));
-  const answers = getProtobufEncoder(accepted.mediaType);
-  const encoded = answers && body.protobuf(answers instanceof Promise ? await answers : answers);
+  const protobufEncoder = getProtobufEncoder(accepted.mediaType);
+  const encoded =
+    protobufEncoder && body.protobuf(protobufEncoder instanceof Promise ? await protobufEncoder : protobufEncoder);
   const typed = (type: string): FastifyReply =>
     reply.code(code).header("content-type", type + (accepted.parameters ?? ""));
   if (encoded) return sendBytes(typed("application/vnd.kubernetes.protobuf"), encoded);
@@ -89,8 +90,8 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
     reply.send(bytes);
     return;
   }
-  const packed = await compress(bytes);
-  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(packed);
+  const compressed = await compress(bytes);
+  reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
 }
 
 /** The same for lists: parts that were compressed before are reused. */
@@ -114,7 +115,7 @@ const valueBody = (value: object): ResponseBody => ({
 /** Sends one object in the form that the client requested. A Status is never transformed. */
 export function sendResponse(
   reply: FastifyReply,
-  answer: VerbResponse,
+  response: VerbResponse,
   kind: Kind | undefined,
   rendering: ResponseOptions,
 ): Promise<void> {
@@ -122,21 +123,21 @@ export function sendResponse(
   const { as } = accepted;
   // checked even for a Status, which has no Table
   if (as === "Table") rendering.includeObject();
-  if (!as || answer.kind === "Status" || !kind) {
-    const { entry, apiVersion } = answer;
+  if (!as || response.kind === "Status" || !kind) {
+    const { entry, apiVersion } = response;
     const body: ResponseBody = {
-      status: answer.kind === "Status" ? (answer.object as unknown as Status) : undefined,
+      status: response.kind === "Status" ? (response.object as unknown as Status) : undefined,
       json() {
-        const isMap = kind?.kind === answer.kind && !kind.schema.builtIn;
-        if (entry) return isMap ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, answer.kind);
-        return valueBody(isMap ? withSortedKeys(answer.object) : answer.object).json();
+        const isMap = kind?.kind === response.kind && !kind.schema.builtIn;
+        if (entry) return isMap ? entry.bytes : withTypeMeta(entry.bytes, apiVersion, response.kind);
+        return valueBody(isMap ? withSortedKeys(response.object) : response.object).json();
       },
       protobuf: (encoder) =>
-        entry && kind?.kind === answer.kind
+        entry && kind?.kind === response.kind
           ? encoder.encodeEntry(entry, kind, decodeEntry)
-          : encoder.encodeProtobuf({ ...answer.object, kind: answer.kind, apiVersion }),
+          : encoder.encodeProtobuf({ ...response.object, kind: response.kind, apiVersion }),
     };
-    return send(reply, answer.code, accepted, body);
+    return send(reply, response.code, accepted, body);
   }
   const version = accepted.version ?? "v1";
   if (as === "PartialObjectMetadataList" && !kind.schema.builtIn) throw bareError("content is not a list");
@@ -148,12 +149,12 @@ export function sendResponse(
     as === "Table"
       ? toTable(
           kind,
-          [answer.object],
-          { resourceVersion: answer.object.metadata.resourceVersion },
+          [response.object],
+          { resourceVersion: response.object.metadata.resourceVersion },
           tableOptions(rendering, version),
         )
-      : toPartialObjectMetadata(kind, answer.object, version);
-  return send(reply, answer.code, accepted, valueBody(body));
+      : toPartialObjectMetadata(kind, response.object, version);
+  return send(reply, response.code, accepted, valueBody(body));
 }
 
 const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) => ({
@@ -203,12 +204,17 @@ export async function sendPage(reply: FastifyReply, page: ListPage, rendering: R
     )
       return send(reply, 200, accepted, { json: () => joinList(json()).subarray(0, -1), protobuf: () => undefined });
     reply.request.audit?.logResponseObject(undefined, () => joinList(json()).toString("utf8").trimEnd());
-    const answers = await getProtobufEncoder(accepted.mediaType);
-    if (answers) await forEachYielding(entries, (entry) => answers.prepareEntry(entry, kind, decodeEntry));
+    const protobufEncoder = await getProtobufEncoder(accepted.mediaType);
+    if (protobufEncoder)
+      await forEachYielding(entries, (entry) => protobufEncoder.prepareEntry(entry, kind, decodeEntry));
     return sendList(
       reply.code(200).header("content-type", accepted.mediaType + (accepted.parameters ?? "")),
-      answers
-        ? { ...answers.encodeList(kind, metadata, entries, decodeEntry), form: `protobuf ${kind.schema.name}`, entries }
+      protobufEncoder
+        ? {
+            ...protobufEncoder.encodeList(kind, metadata, entries, decodeEntry),
+            form: `protobuf ${kind.schema.name}`,
+            entries,
+          }
         : json(),
     );
   }

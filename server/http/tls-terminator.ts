@@ -64,12 +64,12 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
     else socket.destroy();
   });
   secure.on("tlsClientError", handleClientError);
-  let known: { readonly clients: unknown; readonly context: SecureContext } | undefined;
+  let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
   /** slow to make, and made again when the authorities change */
   const contextOf = (): SecureContext => {
     const clients = options.clients();
-    if (known?.clients !== clients) known = { clients, context: createSecureContext(tlsSettings(options)) };
-    return known.context;
+    if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
+    return cached.context;
   };
   return {
     accept(socket, server) {
@@ -88,13 +88,13 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
       Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
       inner.set(socket, { server });
       inProcessSockets.add(socket);
-      const refuse = ({ code }: NodeJS.ErrnoException): void => {
+      const onHandshakeError = ({ code }: NodeJS.ErrnoException): void => {
         if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);
         else connection.destroy();
       };
-      socket.once("error", refuse);
+      socket.once("error", onHandshakeError);
       socket.once("secure", () => {
-        socket.off("error", refuse);
+        socket.off("error", onHandshakeError);
         secure.emit("secureConnection", socket);
       });
     },

@@ -36,12 +36,12 @@ export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
 
 /** Stores the certificates of clients, and sends new clients the changed list of authorities. */
 export function trackClientCertificates(server: Server | TlsServer, options: TlsOptions): void {
-  let named = options.clients();
+  let advertised = options.clients();
   // before the TLS handshake
   (server as Server).prependListener("connection", () => {
-    const now = options.clients();
-    if (now === named) return;
-    named = now;
+    const current = options.clients();
+    if (current === advertised) return;
+    advertised = current;
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));
   });
   const chains = new CertificateChainCache();
@@ -57,7 +57,7 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
 class CertificateChainCache {
   readonly #sent = new Map<string, readonly Buffer[]>();
   /** With more clients than this, some resumed sessions are refused. Sessions last for minutes. */
-  static readonly #MOST = 1000;
+  static readonly #MAX_ENTRIES = 1000;
 
   of(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {
     const { fingerprint256 } = certificate;
@@ -68,7 +68,8 @@ class CertificateChainCache {
     if (others.length === 0) return others;
     const raw = others.map((other) => other.raw);
     this.#sent.set(fingerprint256, raw);
-    if (this.#sent.size > CertificateChainCache.#MOST) this.#sent.delete(this.#sent.keys().next().value as string);
+    if (this.#sent.size > CertificateChainCache.#MAX_ENTRIES)
+      this.#sent.delete(this.#sent.keys().next().value as string);
     return others;
   }
 }

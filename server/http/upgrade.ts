@@ -51,8 +51,8 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
  * Runs after the answers to earlier requests were sent. Node ensures this order for other requests, but not for these.
  */
 function afterPendingResponses(socket: Socket, run: () => void): void {
-  const { _httpMessage: answer } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };
-  if (answer) answer.once("close", () => afterPendingResponses(socket, run));
+  const { _httpMessage: response } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };
+  if (response) response.once("close", () => afterPendingResponses(socket, run));
   else if (!socket.destroyed) {
     // removes the timeout of a connection that waits for its next request
     socket.setTimeout(0);

@@ -6,10 +6,10 @@ import type { UpgradeConnection } from "./upgrade.js";
 export interface WatchOutput {
   /** Tells the client that the watch has begun. `mediaType` is that of its events. */
   begin(mediaType: string): void;
-  /** `sent` runs when the client has taken them. */
-  send(events: readonly Buffer[], sent?: () => void): void;
+  /** `onSent` runs when the client has taken them. */
+  send(events: readonly Buffer[], onSent?: () => void): void;
   /** Bytes that the client has not read yet. */
-  readonly behind: number;
+  readonly bufferedBytes: number;
   end(): void;
   /** Runs when the client has gone, or `end` has been called. */
   onClose(run: () => void): void;
@@ -21,23 +21,23 @@ export interface PausableOutput extends WatchOutput {
   release(): void;
 }
 
-/** `note` hears how many events are sent. */
-export function makePausable(output: WatchOutput, note?: (events: number) => void): PausableOutput {
+/** `onEvents` hears how many events are sent. */
+export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   let held: Buffer[] | undefined;
   let bytes = 0;
   /** The last one is for all. */
   let whenSent: (() => void) | undefined;
   return {
     begin: (mediaType) => output.begin(mediaType),
-    send(events, sent) {
-      note?.(events.length);
-      if (!held) return output.send(events, sent);
-      whenSent = sent;
+    send(events, onSent) {
+      onEvents?.(events.length);
+      if (!held) return output.send(events, onSent);
+      whenSent = onSent;
       held.push(...events);
       for (const event of events) bytes += event.length;
     },
-    get behind() {
-      return output.behind + bytes;
+    get bufferedBytes() {
+      return output.bufferedBytes + bytes;
     },
     end() {
       held = undefined;
@@ -67,9 +67,9 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
       });
       response.flushHeaders();
     },
-    send: (events, sent) =>
-      void response.write(events.length === 1 ? events[0] : Buffer.concat(events), sent && (() => sent())),
-    get behind() {
+    send: (events, onSent) =>
+      void response.write(events.length === 1 ? events[0] : Buffer.concat(events), onSent && (() => onSent())),
+    get bufferedBytes() {
       return response.writableLength;
     },
     end: () => void response.end(),
@@ -96,13 +96,13 @@ export async function webSocketOutput(
 ): Promise<WatchOutput | undefined> {
   const request = response.req;
   const { origin, "sec-websocket-protocol": protocols = "" } = request.headers;
-  const refusal = !ADDRESS.test(origin ?? "")
+  const errorStatus = !ADDRESS.test(origin ?? "")
     ? "403 Forbidden"
     : protocols.includes(",")
       ? "400 Bad Request"
       : undefined;
-  if (refusal) {
-    socket.end(`HTTP/1.1 ${refusal}\r\n\r\n`);
+  if (errorStatus) {
+    socket.end(`HTTP/1.1 ${errorStatus}\r\n\r\n`);
     return undefined;
   }
   const { WebSocketServer } = await library();
@@ -114,16 +114,16 @@ export async function webSocketOutput(
         client = opened.on("error", () => {});
       });
     },
-    send(events, sent) {
+    send(events, onSent) {
       const last = events.length - 1;
       for (const [i, event] of events.entries())
         client?.send(
           binary ? event.subarray(FRAME_BYTES) : event,
           { binary },
-          i === last && sent ? () => sent() : undefined,
+          i === last && onSent ? () => onSent() : undefined,
         );
     },
-    get behind() {
+    get bufferedBytes() {
       return client?.bufferedAmount ?? 0;
     },
     end() {

@@ -9,7 +9,7 @@ import type { WatchOutput } from "./watch-output.js";
 
 /** The maximum that is encoded in one turn; other requests are served between the turns. */
 const CHUNK_BYTES = 64 * 1024;
-const PIECE_OBJECTS = 1000;
+const CHUNK_OBJECTS = 1000;
 /** A client with this much unread data gets more only after it has read. */
 const HIGH_WATER_MARK = 256 * 1024;
 
@@ -30,7 +30,7 @@ export interface WatchEncoder {
 }
 
 interface WatchBatch {
-  readonly lines: Iterator<QueuedWatchEvent | undefined>;
+  readonly events: Iterator<QueuedWatchEvent | undefined>;
   /** The stored size of waiting events; the initial state of the watch does not count. */
   bytes: number;
 }
@@ -41,7 +41,7 @@ export class WatchQueue {
   readonly #waiting: WatchBatch[] = [];
   #bytes = 0;
   /** Events wait until the answer has begun, and while the client has enough to read. */
-  #isHeld = true;
+  #isPaused = true;
   #hasEnded = false;
 
   constructor(output: WatchOutput, encoder: WatchEncoder) {
@@ -50,25 +50,25 @@ export class WatchQueue {
   }
 
   /** The size of the events that the client has not read yet. */
-  get behind(): number {
-    return this.#bytes + this.#output.behind;
+  get bufferedBytes(): number {
+    return this.#bytes + this.#output.bufferedBytes;
   }
 
   /** Skips `undefined`. */
-  add(lines: Iterable<QueuedWatchEvent | undefined>): void {
-    const batch: WatchBatch = { lines: lines[Symbol.iterator](), bytes: 0 };
+  add(events: Iterable<QueuedWatchEvent | undefined>): void {
+    const batch: WatchBatch = { events: events[Symbol.iterator](), bytes: 0 };
     this.#waiting.push(batch);
-    if (!this.#isHeld) this.#send();
+    if (!this.#isPaused) this.#send();
     // most events are sent at once, and measuring an entry may have to make its bytes
-    if (this.#waiting.at(-1) !== batch || !Array.isArray(lines)) return;
-    batch.bytes = lines.reduce((sum, line) => sum + eventSize(line), 0);
+    if (this.#waiting.at(-1) !== batch || !Array.isArray(events)) return;
+    batch.bytes = events.reduce((sum, event) => sum + eventSize(event), 0);
     this.#bytes += batch.bytes;
   }
 
   /** Called when the answer has begun, and when the client has room again. */
   begin(): void {
     if (this.#hasEnded) return;
-    this.#isHeld = false;
+    this.#isPaused = false;
     this.#send();
   }
 
@@ -79,27 +79,27 @@ export class WatchQueue {
   }
 
   #send(): void {
-    const piece = this.#take();
-    this.#isHeld = this.#waiting.length > 0;
-    if (piece.length === 0) {
-      if (this.#isHeld) this.#goOn();
+    const chunk = this.#take();
+    this.#isPaused = this.#waiting.length > 0;
+    if (chunk.length === 0) {
+      if (this.#isPaused) this.#resumeLater();
       return;
     }
-    const length = piece.reduce((sum, event) => sum + event.length, 0);
-    this.#isHeld ||= this.#output.behind + length > HIGH_WATER_MARK;
-    this.#output.send(piece, this.#isHeld ? this.#goOn : undefined);
+    const length = chunk.reduce((sum, event) => sum + event.length, 0);
+    this.#isPaused ||= this.#output.bufferedBytes + length > HIGH_WATER_MARK;
+    this.#output.send(chunk, this.#isPaused ? this.#resumeLater : undefined);
   }
 
   /** In a later turn, because the socket may have taken the data at once. */
-  readonly #goOn = (): void => scheduleTask(() => this.begin());
+  readonly #resumeLater = (): void => scheduleTask(() => this.begin());
 
   #take(): Buffer[] {
-    const piece: Buffer[] = [];
+    const chunk: Buffer[] = [];
     let length = 0;
-    for (let objects = 0; length < CHUNK_BYTES && objects < PIECE_OBJECTS; objects++) {
+    for (let objects = 0; length < CHUNK_BYTES && objects < CHUNK_OBJECTS; objects++) {
       const batch = this.#waiting[0];
       if (!batch) break;
-      const { done, value } = batch.lines.next();
+      const { done, value } = batch.events.next();
       if (done) {
         this.#waiting.shift();
         this.#bytes -= batch.bytes;
@@ -110,12 +110,12 @@ export class WatchQueue {
         value.type === "BOOKMARK"
           ? this.#encoder.bookmark(value.revision, value.initialEventsEnd)
           : this.#encoder.item(value);
-      piece.push(event);
+      chunk.push(event);
       length += event.length;
     }
-    return piece;
+    return chunk;
   }
 }
 
-const eventSize = (line: QueuedWatchEvent | undefined): number =>
-  !line || line.type === "BOOKMARK" ? 0 : line.entry.bytes.length;
+const eventSize = (event: QueuedWatchEvent | undefined): number =>
+  !event || event.type === "BOOKMARK" ? 0 : event.entry.bytes.length;

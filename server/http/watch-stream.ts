@@ -58,7 +58,7 @@ export function streamWatch(
   random: () => number,
   output: WatchOutput,
   request: WatchStreamRequest,
-): (why?: ApiError) => void {
+): (reason?: ApiError) => void {
   const { accepted, query, kind } = request;
   const { protobuf } = request;
   // an invalid version is reported first
@@ -72,7 +72,7 @@ export function streamWatch(
   const send = (events: Iterable<QueuedWatchEvent | undefined>): void => {
     if (!open) return;
     queue.add(events);
-    if (queue.behind > MAX_BUFFERED_BYTES) stop();
+    if (queue.bufferedBytes > MAX_BUFFERED_BYTES) stop();
   };
   const sink: WatchSink = {
     items: send,
@@ -92,15 +92,16 @@ export function streamWatch(
   }
   const timers: unknown[] = [];
   // when a definition is deleted or changes, clients must watch its kind again (crdHandler.tearDown)
-  const unfollow = kind.schema.builtIn
+  const unsubscribe = kind.schema.builtIn
     ? undefined
     : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
-  function stop(why?: ApiError): void {
+  function stop(reason?: ApiError): void {
     if (!open) return;
     open = false;
     queue.end();
-    if (why) output.send([protobuf ? protobufEvent(protobuf, "ERROR", why.status) : jsonEvent("ERROR", why.status)]);
-    unfollow?.();
+    if (reason)
+      output.send([protobuf ? protobufEvent(protobuf, "ERROR", reason.status) : jsonEvent("ERROR", reason.status)]);
+    unsubscribe?.();
     watcher?.stop();
     for (const timer of timers) clock.clearTimeout(timer);
     output.end();
@@ -132,13 +133,13 @@ export function streamWatch(
   return stop;
 }
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY_BUFFER = Buffer.alloc(0);
 const INITIAL_END = { "k8s.io/initial-events-end": "true" };
 
 const jsonEvent = (type: string, object: unknown): Buffer => Buffer.from(`${stringify({ type, object })}\n`);
 
 const protobufEvent = (protobuf: ProtobufResponseEncoder, type: string, object: object): Buffer =>
-  protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? NOTHING);
+  protobuf.watchFrame(type, protobuf.encodeProtobuf(object) ?? EMPTY_BUFFER);
 
 function createWatchEncoder(request: WatchStreamRequest, now: () => number): WatchEncoder {
   const { kind, accepted, protobuf } = request;
@@ -170,7 +171,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     };
   }
   // an event contains no list: upstream's transformation fails for each event without an error
-  if (accepted.as === "PartialObjectMetadataList") return { item: () => NOTHING, bookmark: () => NOTHING };
+  if (accepted.as === "PartialObjectMetadataList") return { item: () => EMPTY_BUFFER, bookmark: () => EMPTY_BUFFER };
   if (accepted.as)
     return {
       item: ({ type, entry }) => line(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
@@ -190,11 +191,11 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   return {
     item: ({ type, entry, encoded }) => {
       const slot = form + type;
-      const known = encoded?.get(slot);
-      if (known) return known;
-      const made = encode(type, entry);
-      encoded?.set(slot, made);
-      return made;
+      const cached = encoded?.get(slot);
+      if (cached) return cached;
+      const bytes = encode(type, entry);
+      encoded?.set(slot, bytes);
+      return bytes;
     },
     // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
     bookmark(revision, end) {

@@ -54,7 +54,7 @@ const DELIMITERS = [":", ": ", "=", " "];
 const UNLISTED_PATHS = new Set(["apis", "api", "openid", "openapi", ".well-known"]);
 
 export class ZPages {
-  private shown = 0;
+  private pageCount = 0;
 
   constructor(private readonly options: ZPagesOptions) {}
 
@@ -71,33 +71,33 @@ export class ZPages {
       emulationVersion: version.split(".").slice(0, 2).join("."),
       paths: pages.sort(),
     };
-    return this.answer(call, "Statusz", fields, (is) =>
+    return this.send(call, "Statusz", fields, (delimiter) =>
       [
         "",
-        `Started${is} ${unixDate(started)}`,
-        `Up${is} ${uptime(uptimeSeconds)}`,
-        `Go version${is} ${goVersion}`,
-        `Binary version${is} ${version}`,
-        `Emulation version${is} ${fields.emulationVersion}`,
-        `Paths${is} ${fields.paths.join(" ")}`,
+        `Started${delimiter} ${unixDate(started)}`,
+        `Up${delimiter} ${uptime(uptimeSeconds)}`,
+        `Go version${delimiter} ${goVersion}`,
+        `Binary version${delimiter} ${version}`,
+        `Emulation version${delimiter} ${fields.emulationVersion}`,
+        `Paths${delimiter} ${fields.paths.join(" ")}`,
       ].join("\n"),
     );
   }
 
   async flags(call: NonResourceRequest): Promise<void> {
     const flags = { ...FLAGS, ...this.options.flags() };
-    return this.answer(call, "Flagz", { flags }, (is) =>
+    return this.send(call, "Flagz", { flags }, (delimiter) =>
       Object.entries(flags)
-        .map(([name, value]) => `${name}${is}${value}`)
+        .map(([name, value]) => `${name}${delimiter}${value}`)
         .join("\n"),
     );
   }
 
-  private async answer(
+  private async send(
     { request, reply }: NonResourceRequest,
     kind: "Statusz" | "Flagz",
     fields: object,
-    text: (is: string) => string,
+    text: (delimiter: string) => string,
   ): Promise<void> {
     const form = negotiateFormat(request.headers.accept, kind);
     const page = kind.toLowerCase();
@@ -105,7 +105,7 @@ export class ZPages {
       const head = `\napiserver ${page}\nWarning: This endpoint is not meant to be machine parseable, has no formatting compatibility guarantees and is for debugging purposes only.\n`;
       reply
         .header("content-type", "text/plain; charset=utf-8")
-        .send(`${head}${text(DELIMITERS[this.shown++ % DELIMITERS.length])}\n`);
+        .send(`${head}${text(DELIMITERS[this.pageCount++ % DELIMITERS.length])}\n`);
       return;
     }
     const { mediaType, version } = form;
@@ -119,9 +119,9 @@ export class ZPages {
   }
 }
 
-const two = (n: number): string => String(n).padStart(2, "0");
+const pad2 = (n: number): string => String(n).padStart(2, "0");
 const uptime = (s: number): string =>
-  `${Math.floor(s / 3600)} hr ${two(Math.floor(s / 60) % 60)} min ${two(s % 60)} sec`;
+  `${Math.floor(s / 3600)} hr ${pad2(Math.floor(s / 60) % 60)} min ${pad2(s % 60)} sec`;
 
 /** Source: Go's time.UnixDate, in UTC: `Fri Dec 18 16:45:25 UTC 2026`. */
 function unixDate(ms: number): string {

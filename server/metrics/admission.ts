@@ -12,7 +12,7 @@ const MAX_SERIES = 2000;
 /**
  * The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook.
  */
-const rejectionCode = (given = 0): number => Math.min(Math.max(given, 400), 600);
+const rejectionCode = (code = 0): number => Math.min(Math.max(code, 400), 600);
 /** The code for a webhook that does not answer. Source: callHook. */
 const CALL_FAILED_CODE = 503;
 
@@ -24,13 +24,13 @@ class LabelledValues<T> {
 
   /** `key` identifies the labels, which are made only once. */
   get(key: string, labels: () => MetricLabels): { value: T } {
-    let one = this.all.get(key);
-    if (!one) {
+    let series = this.all.get(key);
+    if (!series) {
       if (this.all.size >= MAX_SERIES) this.all.delete(this.all.keys().next().value as string);
-      one = { labels: labels(), value: this.make() };
-      this.all.set(key, one);
+      series = { labels: labels(), value: this.make() };
+      this.all.set(key, series);
     }
-    return one;
+    return series;
   }
 
   get samples(): readonly { readonly labels: MetricLabels; readonly value: T }[] {
@@ -56,47 +56,47 @@ interface AdmissionStepMetrics {
 }
 
 export class AdmissionMetrics {
-  private readonly turns: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = {
+  private readonly byStep: Readonly<Record<AdmissionStep, Map<string, AdmissionStepMetrics>>> = {
     admit: new Map(),
     validate: new Map(),
   };
   private readonly steps = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly plugins = new LabelledValues(() => new Histogram(BUCKETS));
   private readonly webhooks = new LabelledValues(() => new Histogram(WEBHOOK_BUCKETS));
-  private readonly answers = new LabelledValues(zero);
+  private readonly requests = new LabelledValues(zero);
   private readonly rejections = new LabelledValues(zero);
   private readonly failOpen = new LabelledValues(zero);
 
   beginStep(step: AdmissionStep, operation: string): boolean {
-    return this.turnsOf(step, operation).passes++ % SAMPLE_INTERVAL === 0;
+    return this.metricsFor(step, operation).passes++ % SAMPLE_INTERVAL === 0;
   }
 
   endStep(
     step: AdmissionStep,
     operation: string,
     plugins: readonly AdmissionPlugin[],
-    refused: number | undefined,
+    rejectedIndex: number | undefined,
     times?: readonly number[],
   ): void {
-    const turns = this.turnsOf(step, operation);
-    if (turns.plugins.length === 0)
-      turns.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
-    if (times) turns.seconds = plugins.map((_, i) => (times[i + 1] - times[i]) / 1000);
+    const metrics = this.metricsFor(step, operation);
+    if (metrics.plugins.length === 0)
+      metrics.plugins = plugins.map(({ name }) => this.histogram({ name, type: step, operation, rejected: "false" }));
+    if (times) metrics.seconds = plugins.map((_, i) => (times[i + 1] - times[i]) / 1000);
     let sum = 0;
-    for (let i = 0; i < (refused ?? plugins.length); i++) {
-      const seconds = turns.seconds[i] ?? 0;
-      turns.plugins[i]?.observe(seconds);
+    for (let i = 0; i < (rejectedIndex ?? plugins.length); i++) {
+      const seconds = metrics.seconds[i] ?? 0;
+      metrics.plugins[i]?.observe(seconds);
       sum += seconds;
     }
-    if (refused === undefined) {
-      turns.all.observe(sum);
+    if (rejectedIndex === undefined) {
+      metrics.all.observe(sum);
       return;
     }
     const labels = { type: step, operation, rejected: "true" };
-    const name = plugins[refused]?.name ?? "";
+    const name = plugins[rejectedIndex]?.name ?? "";
     this.plugins
       .get(`${name} ${step} ${operation} true`, () => ({ name, ...labels }))
-      .value.observe(turns.seconds[refused] ?? 0);
+      .value.observe(metrics.seconds[rejectedIndex] ?? 0);
     this.steps.get(`${step} ${operation} true`, () => labels).value.observe(sum);
   }
 
@@ -104,14 +104,14 @@ export class AdmissionMetrics {
     return this.plugins.get(Object.values(labels).join(" "), () => labels).value;
   }
 
-  private turnsOf(type: AdmissionStep, operation: string): AdmissionStepMetrics {
-    let turns = this.turns[type].get(operation);
-    if (!turns) {
+  private metricsFor(type: AdmissionStep, operation: string): AdmissionStepMetrics {
+    let metrics = this.byStep[type].get(operation);
+    if (!metrics) {
       const all = this.steps.get(`${type} ${operation} false`, () => ({ type, operation, rejected: "false" })).value;
-      turns = { passes: 0, plugins: [], seconds: [], all };
-      this.turns[type].set(operation, turns);
+      metrics = { passes: 0, plugins: [], seconds: [], all };
+      this.byStep[type].set(operation, metrics);
     }
-    return turns;
+    return metrics;
   }
 
   /** Counts the result of a call to a webhook. */
@@ -130,15 +130,18 @@ export class AdmissionMetrics {
         ? 200
         : rejectionCode(outcome.verdict.result?.code)
       : CALL_FAILED_CODE;
-    const about = { name, type, operation };
+    const labels = { name, type, operation };
     const key = `${name} ${type} ${operation}`;
-    this.webhooks.get(`${key} ${rejected}`, () => ({ ...about, rejected: String(rejected) })).value.observe(ms / 1000);
-    this.answers.get(`${key} ${code} ${rejected}`, () => ({ ...about, code: String(code), rejected: String(rejected) }))
-      .value++;
+    this.webhooks.get(`${key} ${rejected}`, () => ({ ...labels, rejected: String(rejected) })).value.observe(ms / 1000);
+    this.requests.get(`${key} ${code} ${rejected}`, () => ({
+      ...labels,
+      code: String(code),
+      rejected: String(rejected),
+    })).value++;
     const error = called ? "no_error" : "calling_webhook_error";
     if (rejected)
       this.rejections.get(`${key} ${error} ${code}`, () => ({
-        ...about,
+        ...labels,
         error_type: error,
         rejection_code: String(code),
       })).value++;
@@ -180,7 +183,7 @@ export class AdmissionMetrics {
         "webhook_request_total",
         "counter",
         "[ALPHA] Admission webhook request total, identified by name and broken out for each admission type (validating or admit) and operation.",
-        this.answers,
+        this.requests,
       ),
       family(
         "webhook_rejection_count",

@@ -19,7 +19,7 @@ const EXPONENTIAL_BUCKETS = Array.from({ length: 15 }, (_, i) => 2 ** i / 1000);
 const KNOWN_USERS = new Set(["admin", "client", "kube_proxy", "kubelet", "system:serviceaccount:kube-system:default"]);
 const userLabel = (name: string): string => (KNOWN_USERS.has(name) ? name : name.includes("@") ? "email_id" : "other");
 
-const TIMED = 32;
+const SAMPLE_INTERVAL = 32;
 type AuthenticationResult = "success" | "failure";
 
 export class ServerMetrics {
@@ -44,10 +44,10 @@ export class ServerMetrics {
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
     // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for
     // those after it
-    let [asked, seconds] = [0, 0];
-    const note = (began: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
+    let [requestCount, seconds] = [0, 0];
+    const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
       const result: AuthenticationResult = user ? "success" : "failure";
-      if (began !== undefined) seconds = (performance.now() - began) / 1000;
+      if (startTime !== undefined) seconds = (performance.now() - startTime) / 1000;
       this.attempts[result]++;
       this.authentication[result].observe(seconds);
       if (user) {
@@ -58,33 +58,35 @@ export class ServerMetrics {
     };
     return {
       token: authenticator.token,
-      request(asking) {
-        const began = asked++ % TIMED === 0 ? performance.now() : undefined;
-        const known = authenticator.request(asking);
-        return known instanceof Promise ? known.then((user) => note(began, user)) : note(began, known);
+      request(request) {
+        const startTime = requestCount++ % SAMPLE_INTERVAL === 0 ? performance.now() : undefined;
+        const outcome = authenticator.request(request);
+        return outcome instanceof Promise
+          ? outcome.then((user) => record(startTime, user))
+          : record(startTime, outcome);
       },
     };
   }
 
   /** Counts authorization decisions, and tracks each authorized request until its response is sent. */
   instrumentAuthorizer(authorize: RequestAuthorizer): RequestAuthorizer {
-    return (requestor, asked) => {
-      const began = performance.now();
-      const entered = (user: UserInfo): UserInfo => {
+    return (requestor, apiRequest) => {
+      const startTime = performance.now();
+      const onAllowed = (user: UserInfo): UserInfo => {
         this.authorization.allowed++;
-        this.requests.track(asked, began);
+        this.requests.track(apiRequest, startTime);
         return user;
       };
-      const refused = (error: unknown): never => {
-        if (error instanceof TooManyRequests) this.requests.dropped(asked);
+      const onRejected = (error: unknown): never => {
+        if (error instanceof TooManyRequests) this.requests.dropped(apiRequest);
         else if (error instanceof ApiError && error.code === 403) this.authorization.denied++;
         throw error;
       };
       try {
-        const user = authorize(requestor, asked);
-        return user instanceof Promise ? user.then(entered, refused) : entered(user);
+        const user = authorize(requestor, apiRequest);
+        return user instanceof Promise ? user.then(onAllowed, onRejected) : onAllowed(user);
       } catch (error) {
-        return refused(error);
+        return onRejected(error);
       }
     };
   }

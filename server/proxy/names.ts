@@ -26,9 +26,9 @@ export function splitSchemeNamePort(id: string): SchemeNamePort | undefined {
  * getRequestOptions.
  */
 export function getProxyPath(rest: string, pathname: string): string {
-  const behind = rest === "" || rest.startsWith("/") ? rest : `/${rest}`;
-  return pathname.endsWith("/") && !behind.endsWith("/") ? `${behind}/` : behind;
+  const subpath = rest === "" || rest.startsWith("/") ? rest : `/${rest}`;
+  return pathname.endsWith("/") && !subpath.endsWith("/") ? `${subpath}/` : subpath;
 }
 
 /** The path without `.` and `..` segments. Source: apimachinery pkg/util/net JoinPreservingTrailingSlash. */
-export const normalizeProxyPath = (given: string): string => given && path.posix.normalize(given);
+export const normalizeProxyPath = (input: string): string => input && path.posix.normalize(input);

@@ -12,10 +12,10 @@ import { type ProxyOrigin, rewriteUrl } from "./links.js";
 const MAX_BYTES = 8 * 1024 * 1024;
 const LIMIT = { maxOutputLength: MAX_BYTES };
 
-type Code = (bytes: Buffer) => Promise<Buffer>;
-const same: Code = async (bytes) => bytes;
-const CODES: Readonly<Record<string, readonly [decode: Code, encode: Code]>> = {
-  "": [same, same],
+type Codec = (bytes: Buffer) => Promise<Buffer>;
+const identity: Codec = async (bytes) => bytes;
+const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> = {
+  "": [identity, identity],
   gzip: [(bytes) => promisify(gunzip)(bytes, LIMIT), promisify<Buffer, Buffer>(gzip)],
   deflate: [(bytes) => promisify(inflateRaw)(bytes, LIMIT), promisify<Buffer, Buffer>(deflateRaw)],
 };
@@ -35,22 +35,22 @@ function linkAt(origin: ProxyOrigin): (url: string) => string {
 }
 
 export const canRewrite = (type: string, encoding: string): boolean =>
-  type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODES, encoding);
+  type.split(";")[0]?.trim() === "text/html" && Object.hasOwn(CODECS, encoding);
 
 async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
-  const [decode, encode] = CODES[encoding];
+  const [decode, encode] = CODECS[encoding];
   const plain = await decode(page).catch(() => undefined);
   return plain ? encode(Buffer.from(rewritePage(plain.toString("latin1"), linkAt(origin)), "latin1")) : page;
 }
 
 /** The rewritten body of an answer for which `canRewrite` is true. */
 export async function* rewriteBody(body: Readable, encoding: string, origin: ProxyOrigin): AsyncGenerator<Buffer> {
-  const pieces: Buffer[] = [];
+  const chunks: Buffer[] = [];
   let size = 0;
-  for await (const piece of body as AsyncIterable<Buffer>) {
-    size += piece.length;
-    if (size <= MAX_BYTES) pieces.push(piece);
-    else yield* [...pieces.splice(0), piece];
+  for await (const chunk of body as AsyncIterable<Buffer>) {
+    size += chunk.length;
+    if (size <= MAX_BYTES) chunks.push(chunk);
+    else yield* [...chunks.splice(0), chunk];
   }
-  if (size <= MAX_BYTES) yield rewritten(Buffer.concat(pieces), encoding, origin);
+  if (size <= MAX_BYTES) yield rewritten(Buffer.concat(chunks), encoding, origin);
 }

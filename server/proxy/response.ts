@@ -19,27 +19,27 @@ interface ProxiedResponse {
   trailers(): NodeJS.Dict<string>;
 }
 
-/** `isPacked`: the API server requested gzip, not the client. Throws ApiErrors. */
-export function toProxyResponse(answer: IncomingMessage, isPacked: boolean, origin: ProxyOrigin): ProxiedResponse {
-  const headers = toClientHeaders(answer.rawHeaders);
-  const made = { status: answer.statusCode ?? 0, headers, trailers: () => answer.trailers };
-  let body: Readable = answer;
-  if (isPacked && headers.get("Content-Encoding")?.[0]?.toLowerCase() === "gzip") {
+/** `addsGzip`: the API server requested gzip, not the client. Throws ApiErrors. */
+export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, origin: ProxyOrigin): ProxiedResponse {
+  const headers = toClientHeaders(response.rawHeaders);
+  const base = { status: response.statusCode ?? 0, headers, trailers: () => response.trailers };
+  let body: Readable = response;
+  if (addsGzip && headers.get("Content-Encoding")?.[0]?.toLowerCase() === "gzip") {
     for (const name of ["Content-Encoding", "Content-Length"]) headers.delete(name);
-    body = answer.pipe(createGunzip());
-    answer.on("error", (error) => body.destroy(error));
+    body = response.pipe(createGunzip());
+    response.on("error", (error) => body.destroy(error));
   }
   const [location] = headers.get("Location") ?? [];
   if (location) {
     const link = rewriteUrl(Buffer.from(location, "latin1").toString(), origin);
     if (typeof link !== "string") throw internalError(`error trying to parse Location header: ${link.error}`);
     headers.set("Location", [link]);
-    return { ...made, body };
+    return { ...base, body };
   }
   const encoding = headers.get("Content-Encoding")?.[0] ?? "";
-  if (!canRewrite(headers.get("Content-Type")?.[0] ?? "", encoding)) return { ...made, body };
+  if (!canRewrite(headers.get("Content-Type")?.[0] ?? "", encoding)) return { ...base, body };
   headers.delete("Content-Length");
-  return { ...made, body: Readable.from(rewriteBody(body, encoding, origin), { objectMode: false }) };
+  return { ...base, body: Readable.from(rewriteBody(body, encoding, origin), { objectMode: false }) };
 }
 
 export function sendProxyResponse(

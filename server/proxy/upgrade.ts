@@ -11,7 +11,7 @@ import { ProxyDialError, type ProxyTransport, sendProxyRequest } from "./exchang
 import { parseRawHeaders, readRequestHeaders, removeHopByHop } from "./headers.js";
 import type { ProxyCall } from "./response.js";
 
-const refuse = (error: Error): never => {
+const fail = (error: Error): never => {
   throw bareError(error instanceof ProxyDialError ? `error dialing backend: ${error.message}` : responseError(error));
 };
 
@@ -25,11 +25,11 @@ export async function upgrade(
   const headers = readRequestHeaders(request.raw);
   if (!headers.has("User-Agent")) headers.set("User-Agent", ["Go-http-client/1.1"]);
   transport.addHeaders?.(headers);
-  const connection = await transport.connect().catch(refuse);
-  const asked = sendProxyRequest(connection, { method: request.method, target, headers });
-  asked.request.end();
-  const answer = await asked.answer.catch(refuse);
-  const response = "response" in answer ? answer.response : answer;
+  const connection = await transport.connect().catch(fail);
+  const exchange = sendProxyRequest(connection, { method: request.method, target, headers });
+  exchange.request.end();
+  const result = await exchange.answer.catch(fail);
+  const response = "response" in result ? result.response : result;
   const { statusCode = 0 } = response;
   if (statusCode !== 101 && statusCode < 400) {
     connection.destroy();
@@ -46,11 +46,11 @@ export async function upgrade(
     open.delete(stop);
     connection.destroy();
   });
-  if ("response" in answer) {
-    socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), answer.head]));
-    pipeConnections(socket, head, answer.connection);
+  if ("response" in result) {
+    socket.write(Buffer.concat([serializeResponseHead(response, response.rawHeaders), result.head]));
+    pipeConnections(socket, head, result.connection);
   } else {
-    socket.write(serializeResponseHead(response, withoutBodyForm(response.rawHeaders)));
+    socket.write(serializeResponseHead(response, withoutFraming(response.rawHeaders)));
     response.pipe(socket);
   }
 }
@@ -61,7 +61,7 @@ const serializeResponseHead = ({ statusCode, statusMessage }: IncomingMessage, r
 };
 
 /** Removes the headers about the body's form: the body ends with the connection. */
-function withoutBodyForm(raw: readonly string[]): string[] {
+function withoutFraming(raw: readonly string[]): string[] {
   const headers = parseRawHeaders(raw);
   removeHopByHop(headers);
   headers.set("Connection", ["close"]);

@@ -23,55 +23,58 @@ interface PendingReplicaCall {
 /** The thread's connection to the first server. */
 export class ReplicaChannel {
   readonly #port: MessagePort;
-  readonly #now: MessagePort;
+  readonly #syncPort: MessagePort;
   readonly #signal: Int32Array;
-  readonly #open = new Map<number, PendingReplicaCall>();
-  #last = 0;
+  readonly #pending = new Map<number, PendingReplicaCall>();
+  #lastId = 0;
 
   constructor({ port, now, signal }: ReplicaSetup) {
     this.#port = port;
-    this.#now = now;
+    this.#syncPort = now;
     this.#signal = signal;
   }
 
   /** Calls a function and blocks the thread until the result arrives, because a decision is synchronous. */
-  now<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
+  callSync<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
     Atomics.store(this.#signal, 0, 0);
     this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);
     Atomics.wait(this.#signal, 0, 0);
-    const { value, error } = (receiveMessageOnPort(this.#now) as { message: ReplicaResult }).message;
+    const { value, error } = (receiveMessageOnPort(this.#syncPort) as { message: ReplicaResult }).message;
     if (error) throw deserializeError(error);
     return value as OriginResult<N>;
   }
 
-  ask<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): Promise<OriginResult<N>> {
-    const id = ++this.#last;
+  call<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): Promise<OriginResult<N>> {
+    const id = ++this.#lastId;
     return new Promise((resolve, reject) => {
-      this.#open.set(id, { resolve: resolve, reject });
+      this.#pending.set(id, { resolve: resolve, reject });
       this.#port.postMessage({ id, name, args } satisfies ReplicaCall);
     });
   }
 
   /** Calls a function without waiting for a result. */
-  tell<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): void {
+  notify<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): void {
     this.#port.postMessage({ id: 0, name, args } satisfies ReplicaCall);
   }
 
   /** Begins to receive the store's events, and requests. */
-  listen(hear: (heard: WatchMessage) => void, serve: (asked: ReplicaRequest) => Promise<ReplicaResponse>): void {
+  listen(
+    onWatchMessage: (message: WatchMessage) => void,
+    serve: (request: ReplicaRequest) => Promise<ReplicaResponse>,
+  ): void {
     this.#port.on("message", (message: ReplicaResult | WatchMessage | ReplicaRequest) => {
-      if ("watch" in message) return hear(message);
-      if ("method" in message) return void this.#answer(serve(message));
-      const open = this.#open.get(message.id);
-      this.#open.delete(message.id);
-      if (message.error) open?.reject(deserializeError(message.error));
-      else open?.resolve(message.value);
+      if ("watch" in message) return onWatchMessage(message);
+      if ("method" in message) return void this.#respond(serve(message));
+      const pending = this.#pending.get(message.id);
+      this.#pending.delete(message.id);
+      if (message.error) pending?.reject(deserializeError(message.error));
+      else pending?.resolve(message.value);
     });
   }
 
-  async #answer(answered: Promise<ReplicaResponse>): Promise<void> {
+  async #respond(response: Promise<ReplicaResponse>): Promise<void> {
     try {
-      const value = await answered;
+      const value = await response;
       const { buffer, byteLength } = value.body;
       // the buffer of a long answer is transferred, not copied
       this.#port.postMessage(

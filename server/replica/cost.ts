@@ -4,32 +4,32 @@ import type { KeyValue } from "../../storage/store.js";
 
 /** Texts with fewer values are decoded and validated quickly. */
 const MAX_INLINE_VALUES = 4000;
-const LONG = 512 * 1024;
+const MAX_INLINE_BYTES = 512 * 1024;
 /** Stored objects below this size are not counted: most are smaller, and cannot have too many values. */
 const COUNTED_FROM = 16 * 1024;
 const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 
-const known = new WeakMap<KeyValue, boolean>();
+const cache = new WeakMap<KeyValue, boolean>();
 
 /** Whether a write would delay other requests noticeably: its body has many values, or the changed object is large. */
-export function isExpensiveWrite({ method, body }: FastifyRequest, present: () => KeyValue | undefined): boolean {
+export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: () => KeyValue | undefined): boolean {
   if (!WRITES.has(method)) return false;
-  return (Buffer.isBuffer(body) && isLargeText(body)) || isLarge(present());
+  return (Buffer.isBuffer(body) && isLargeText(body)) || isLarge(getStored());
 }
 
 /** Whether a change of this object would delay other requests noticeably. */
 export function isLarge(entry: KeyValue | undefined): boolean {
   if (!entry || entrySize(entry) < COUNTED_FROM) return false;
-  let large = known.get(entry);
+  let large = cache.get(entry);
   if (large === undefined) {
     large = isLargeText(entry.bytes);
-    known.set(entry, large);
+    cache.set(entry, large);
   }
   return large;
 }
 
 const isLargeText = (text: Buffer): boolean =>
-  text.length > LONG || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
+  text.length > MAX_INLINE_BYTES || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
 
 /**
  * The approximate number of values: JSON and YAML separate them by commas or line breaks, protobuf by small numbers.
@@ -60,15 +60,15 @@ function endOf(text: Buffer, start: number): number {
 
 /** The same for an object that is not text yet. */
 export function hasManyValues(value: unknown): boolean {
-  let left = MAX_INLINE_VALUES;
-  const look = (one: unknown): void => {
-    left--;
-    if (typeof one !== "object" || one === null) return;
-    for (const name in one) {
-      if (left < 0) return;
-      look((one as Record<string, unknown>)[name]);
+  let remaining = MAX_INLINE_VALUES;
+  const visit = (node: unknown): void => {
+    remaining--;
+    if (typeof node !== "object" || node === null) return;
+    for (const name in node) {
+      if (remaining < 0) return;
+      visit((node as Record<string, unknown>)[name]);
     }
   };
-  look(value);
-  return left < 0;
+  visit(value);
+  return remaining < 0;
 }

@@ -15,7 +15,7 @@ import { ReplicaThread, type ReplicaThreadOptions } from "./thread.js";
 
 const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, application/json";
 
-const MOST = 4;
+const MAX_THREADS = 4;
 const IDLE_MS = 30_000;
 
 /** Headers for the connection and for authentication, which the first server has handled. */
@@ -47,18 +47,18 @@ export class ReplicaPool implements PipelineReplicas {
         ([name]) => !STRIPPED_HEADERS.has(name) && !name.startsWith("impersonate-"),
       ),
     );
-    const answered = await this.#ask(
-      { method, url, headers, body: body as Buffer | undefined, user, audit: audit?.wants },
+    const response = await this.#send(
+      { method, url, headers, body: body as Buffer | undefined, user, audit: audit?.level },
       query,
     );
-    for (const one of answered.auditMessages) {
-      if (one.type === "annotate") audit?.annotate(...one.args);
-      else if (one.type === "logRequestObject") audit?.logRequestObject(one.metadata, () => one.text);
-      else audit?.logResponseObject(one.status, () => one.text ?? "");
+    for (const message of response.auditMessages) {
+      if (message.type === "annotate") audit?.annotate(...message.args);
+      else if (message.type === "logRequestObject") audit?.logRequestObject(message.metadata, () => message.text);
+      else audit?.logResponseObject(message.status, () => message.text ?? "");
     }
-    reply.code(answered.code);
-    for (const [name, value] of Object.entries(answered.headers)) if (value !== undefined) reply.header(name, value);
-    const { buffer, byteOffset, byteLength } = answered.body;
+    reply.code(response.code);
+    for (const [name, value] of Object.entries(response.headers)) if (value !== undefined) reply.header(name, value);
+    const { buffer, byteOffset, byteLength } = response.body;
     reply.send(Buffer.from(buffer, byteOffset, byteLength));
   }
 
@@ -72,7 +72,7 @@ export class ReplicaPool implements PipelineReplicas {
 
   async write({ method, url, type, body, isWhole, user, userAgent, annotate }: OffloadedWrite): Promise<ApiObject> {
     const headers = { accept: isWhole ? "application/json" : METADATA, "content-type": type, "user-agent": userAgent };
-    const asked: ReplicaRequest = {
+    const request: ReplicaRequest = {
       method,
       url,
       headers,
@@ -81,12 +81,12 @@ export class ReplicaPool implements PipelineReplicas {
       trusted: true,
       audit: annotate && "Metadata",
     };
-    const { code, body: text, auditMessages } = await this.#ask(asked, new URLSearchParams());
-    for (const one of auditMessages)
-      if (one.type === "annotate") annotate?.(...(one.args as Parameters<typeof annotate>));
-    const answer = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString("utf8"));
-    if (code >= 400) throw new ApiError(answer);
-    return answer;
+    const { code, body: text, auditMessages } = await this.#send(request, new URLSearchParams());
+    for (const message of auditMessages)
+      if (message.type === "annotate") annotate?.(...(message.args as Parameters<typeof annotate>));
+    const response = JSON.parse(Buffer.from(text.buffer, text.byteOffset, text.byteLength).toString("utf8"));
+    if (code >= 400) throw new ApiError(response);
+    return response;
   }
 
   async close(): Promise<void> {
@@ -95,44 +95,44 @@ export class ReplicaPool implements PipelineReplicas {
   }
 
   /** Ends when the client disconnects, because some requests would take very long, on a real server too. */
-  async #ask(asked: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
+  async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
     const { until, timeoutError: over } = getRequestDeadline(query);
-    const thread = await this.#take();
+    const thread = await this.#acquire();
     let timer: NodeJS.Timeout | undefined;
-    const late = new Promise<never>((_, reject) => {
+    const timedOut = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
         reject(over());
         void thread.end();
       }, until - performance.now());
     });
     try {
-      return await Promise.race([thread.ask(asked), late]);
+      return await Promise.race([thread.send(request), timedOut]);
     } finally {
       clearTimeout(timer);
-      this.#leave(thread);
+      this.#release(thread);
     }
   }
 
-  #take(): ReplicaThread | Promise<ReplicaThread> {
+  #acquire(): ReplicaThread | Promise<ReplicaThread> {
     for (let free = this.#free.pop(); free; free = this.#free.pop()) {
       clearTimeout(this.#idle.get(free));
       this.#idle.delete(free);
       if (!free.hasEnded) return free;
       this.#threads.delete(free);
     }
-    return this.#threads.size < MOST ? this.#begin() : new Promise((resolve) => this.#waiting.push(resolve));
+    return this.#threads.size < MAX_THREADS ? this.#spawn() : new Promise((resolve) => this.#waiting.push(resolve));
   }
 
-  #begin(): ReplicaThread {
+  #spawn(): ReplicaThread {
     const thread = new ReplicaThread(this.options);
     this.#threads.add(thread);
     return thread;
   }
 
-  #leave(thread: ReplicaThread): void {
+  #release(thread: ReplicaThread): void {
     if (thread.hasEnded) this.#threads.delete(thread);
     const next = this.#waiting.shift();
-    if (next) next(thread.hasEnded ? this.#begin() : thread);
+    if (next) next(thread.hasEnded ? this.#spawn() : thread);
     else if (!thread.hasEnded) {
       this.#free.push(thread);
       this.#idle.set(thread, setTimeout(() => void this.#end(thread), IDLE_MS).unref());

@@ -7,4 +7,4 @@ import { createReplicaServer } from "./server.js";
 const setup = workerData as ReplicaSetup;
 const channel = new ReplicaChannel(setup);
 const { store, answer } = createReplicaServer(channel, setup.settings);
-channel.listen((heard) => store.hear(heard), answer);
+channel.listen((message) => store.dispatch(message), answer);

@@ -166,7 +166,7 @@ interface ReplicaError {
   readonly fields: object;
 }
 
-const KNOWN = [
+const ERROR_CLASSES = [
   StorageError,
   CompactedError,
   FutureRevisionError,
@@ -180,10 +180,10 @@ const KNOWN = [
 ];
 
 export function serializeError(error: unknown): ReplicaError {
-  if (!(error instanceof Error)) return { known: KNOWN.length - 1, message: String(error), fields: {} };
+  if (!(error instanceof Error)) return { known: ERROR_CLASSES.length - 1, message: String(error), fields: {} };
   const { message, stack, cause: _, ...fields } = error;
-  return { known: KNOWN.findIndex((one) => error instanceof one), message, stack, fields };
+  return { known: ERROR_CLASSES.findIndex((errorClass) => error instanceof errorClass), message, stack, fields };
 }
 
 export const deserializeError = ({ known, message, stack, fields }: ReplicaError): Error =>
-  Object.assign(Object.create((KNOWN[known] as typeof Error).prototype), { message, stack, ...fields });
+  Object.assign(Object.create((ERROR_CLASSES[known] as typeof Error).prototype), { message, stack, ...fields });

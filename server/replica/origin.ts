@@ -76,14 +76,14 @@ export function createOrigin(
     now: () => services.now(),
     uid: () => services.uid(),
     random: () => services.random(),
-    post: (...question) => webhooks.post(...question),
+    post: (...args) => webhooks.post(...args),
     token: (token, audiences) => services.authenticateToken(token, audiences),
-    grant(...terms) {
+    grant(...args) {
       if (!tokens) throw new Error("this cluster makes no tokens");
-      return tokens.grant(...terms);
+      return tokens.grant(...args);
     },
-    admitted: (...what) => admission.endStep(...what),
-    asked: (...what) => admission.webhook(...what),
+    admitted: (...args) => admission.endStep(...args),
+    asked: (...args) => admission.webhook(...args),
     stop() {
       for (const watcher of watchers.values()) watcher.stop();
       watchers.clear();
@@ -97,20 +97,20 @@ export function createOrigin(
 async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
   const decisionOf = (change: ReplicaChange): WriteDecision => {
-    const kind = kinds.stored.find((one) => change.key.startsWith(storagePrefix(one)));
+    const kind = kinds.stored.find((candidate) => change.key.startsWith(storagePrefix(candidate)));
     const encode = (revision: number) => ({
       ...fromReplicaText(kind, textAt(change, revision)),
       seldomRead: change.seldomRead,
     });
     return { action: change.type, encode };
   };
-  const own = changes[changes.length - 1];
+  const primary = changes[changes.length - 1];
   try {
-    const { revision } = await write(store, own.key, (draft) => {
+    const { revision } = await write(store, primary.key, (draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;
-      if (own.type === "put" && !draft.get(own.key)) checkCapacity?.(own.key);
+      if (primary.type === "put" && !draft.get(primary.key)) checkCapacity?.(primary.key);
       for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => decisionOf(change));
-      return decisionOf(own);
+      return decisionOf(primary);
     });
     return revision;
   } catch (error) {
@@ -124,4 +124,4 @@ const write = (store: Store, key: string, decide: (draft: Draft) => WriteDecisio
 
 const hasChanged = (draft: Draft, { keys, prefixes }: ReplicaWrite): boolean =>
   keys.some(([key, revision]) => (draft.get(key)?.revision ?? 0) !== revision) ||
-  prefixes.some(([prefix, mark]) => listFingerprint(draft.list(prefix).entries) !== mark);
+  prefixes.some(([prefix, fingerprint]) => listFingerprint(draft.list(prefix).entries) !== fingerprint);

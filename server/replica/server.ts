@@ -11,7 +11,7 @@ import { RemoteStore } from "./store.js";
 
 export interface ReplicaServer {
   readonly store: RemoteStore;
-  answer(asked: ReplicaRequest): Promise<ReplicaResponse>;
+  answer(request: ReplicaRequest): Promise<ReplicaResponse>;
 }
 
 export function createReplicaServer(
@@ -20,51 +20,51 @@ export function createReplicaServer(
 ): ReplicaServer {
   const store = new RemoteStore(channel);
   // this server has no timers, because the first one does all background work
-  const clock = { now: () => channel.now("now"), setTimeout: () => undefined, clearTimeout: () => {} };
+  const clock = { now: () => channel.callSync("now"), setTimeout: () => undefined, clearTimeout: () => {} };
   const server = createApiServer({
     ...settings,
     store,
     clock,
-    random: () => channel.now("random"),
-    uid: () => channel.now("uid"),
-    authenticator: { request: () => undefined, token: (token, audiences) => channel.ask("token", token, audiences) },
-    tokens: tokens && { ...tokens, grant: (...terms) => channel.now("grant", ...terms) },
-    webhookClient: { post: (...question) => channel.ask("post", ...question), close() {} },
+    random: () => channel.callSync("random"),
+    uid: () => channel.callSync("uid"),
+    authenticator: { request: () => undefined, token: (token, audiences) => channel.call("token", token, audiences) },
+    tokens: tokens && { ...tokens, grant: (...args) => channel.callSync("grant", ...args) },
+    webhookClient: { post: (...args) => channel.call("post", ...args), close() {} },
     admissionMetrics: {
       beginStep: () => true,
       endStep: (step, operation, plugins, refused, times) =>
-        channel.tell("admitted", step, operation, namesOf(plugins), refused, times),
-      webhook: ({ name, isOptional }, ...rest) => channel.tell("asked", { name, isOptional }, ...rest),
+        channel.notify("admitted", step, operation, namesOf(plugins), refused, times),
+      webhook: ({ name, isOptional }, ...rest) => channel.notify("asked", { name, isOptional }, ...rest),
     },
   });
   const { services, authenticator, aggregator } = server;
-  const site = createServerContext({ services, clock, authenticator, aggregator, nonResource });
-  const sites = new WeakMap<IncomingMessage, ServerContext>();
-  const routes = createRoutes((request) => sites.get(request) ?? site, { http: HTTP_SERVER_OPTIONS });
+  const context = createServerContext({ services, clock, authenticator, aggregator, nonResource });
+  const contexts = new WeakMap<IncomingMessage, ServerContext>();
+  const routes = createRoutes((request) => contexts.get(request) ?? context, { http: HTTP_SERVER_OPTIONS });
 
   return {
     store,
     async answer({ method, url, headers, body, user, trusted, audit }) {
       await routes.ready();
       const auditMessages: AuditMessage[] = [];
-      const known = { ...authenticator, request: () => user };
+      const preauthenticated = { ...authenticator, request: () => user };
       const options = {
-        ...site.options,
-        authenticator: known,
+        ...context.options,
+        authenticator: preauthenticated,
         audit: audit && { isEmpty: false, record: () => recorder(auditMessages, audit) },
       };
       const response = await inject(
-        (made, answer) => {
+        (rawRequest, rawResponse) => {
           // with the original length, not that of the forwarded body
           const args = body ? { ...headers, "content-length": String(body.length) } : headers;
-          const request = Object.assign(made, { url, headers: args });
-          sites.set(request, {
+          const request = Object.assign(rawRequest, { url, headers: args });
+          contexts.set(request, {
             options,
-            server: { ...site.server, trusted },
+            server: { ...context.server, trusted },
             authorizeRequest: (requestor) => requestor,
-            closeStreams: site.closeStreams,
+            closeStreams: context.closeStreams,
           });
-          routes.routing(request, answer);
+          routes.routing(request, rawResponse);
         },
         {
           method: method as "POST",
@@ -85,11 +85,11 @@ const nonResource = async (): Promise<never> => {
 };
 
 /** Collects the calls of a request to the audit log. */
-function recorder(auditMessages: AuditMessage[], wants: AuditLevel): RequestAudit {
-  const tells = (level: AuditLevel): boolean => LEVELS.indexOf(wants) >= LEVELS.indexOf(level);
+function recorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): RequestAudit {
+  const includes = (level: AuditLevel): boolean => LEVELS.indexOf(auditLevel) >= LEVELS.indexOf(level);
   const ignore = (): void => {};
   return {
-    wants,
+    level: auditLevel,
     authenticated: ignore,
     impersonating: ignore,
     authorized: ignore,
@@ -102,14 +102,14 @@ function recorder(auditMessages: AuditMessage[], wants: AuditLevel): RequestAudi
       auditMessages.push({
         type: "logRequestObject",
         metadata: metadata && { namespace, name, uid, resourceVersion },
-        text: tells("Request") ? text() : undefined,
+        text: includes("Request") ? text() : undefined,
       });
     },
     logResponseObject: (status, text) =>
       void auditMessages.push({
         type: "logResponseObject",
         status,
-        text: tells("RequestResponse") ? text() : undefined,
+        text: includes("RequestResponse") ? text() : undefined,
       }),
   };
 }

@@ -29,67 +29,67 @@ const deserializeEntry = ({ key, revision, created, text }: SerializedEntry): Ke
 
 export class RemoteStore implements Store {
   readonly #entries = new Map<string, KeyValue>();
-  readonly #lists = new Map<string, { readonly mark: string; readonly entries: readonly KeyValue[] }>();
+  readonly #lists = new Map<string, { readonly fingerprint: string; readonly entries: readonly KeyValue[] }>();
   readonly #watchers = new Map<number, WatchOptions["onEvents"]>();
   #last = 0;
 
-  constructor(private readonly line: Pick<ReplicaChannel, "now" | "ask" | "tell">) {}
+  constructor(private readonly channel: Pick<ReplicaChannel, "now" | "ask" | "tell">) {}
 
   get revision(): number {
-    return this.line.now("revisions").revision;
+    return this.channel.callSync("revisions").revision;
   }
 
   get compacted(): number {
-    return this.line.now("revisions").compacted;
+    return this.channel.callSync("revisions").compacted;
   }
 
   get(key: string): KeyValue | undefined {
-    const kept = this.#entries.get(key);
-    const sent = this.line.now("get", key, kept?.revision);
-    if (sent === "known") return kept;
+    const cached = this.#entries.get(key);
+    const sent = this.channel.callSync("get", key, cached?.revision);
+    if (sent === "known") return cached;
     this.#entries.delete(key);
-    return sent && keep(this.#entries, key, deserializeEntry(sent));
+    return sent && cachePut(this.#entries, key, deserializeEntry(sent));
   }
 
   list(prefix: string, options?: StoreListOptions): ListResult {
-    if (options && Object.values(options).some((one) => one !== undefined)) {
-      const page = this.line.now("page", prefix, options);
+    if (options && Object.values(options).some((value) => value !== undefined)) {
+      const page = this.channel.callSync("page", prefix, options);
       return { ...page, entries: page.entries.map(deserializeEntry) };
     }
-    const kept = this.#lists.get(prefix);
-    const sent = this.line.now("list", prefix, kept?.mark);
+    const cached = this.#lists.get(prefix);
+    const sent = this.channel.callSync("list", prefix, cached?.fingerprint);
     const { entries } =
-      sent === "known" && kept ? kept : this.#keepList(prefix, sent as readonly SerializedEntry[], kept?.entries);
+      sent === "known" && cached ? cached : this.#keepList(prefix, sent as readonly SerializedEntry[], cached?.entries);
     return { entries, revision: this.revision, remaining: 0 };
   }
 
   /** Unchanged entries are reused with their parsed objects. */
   #keepList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
     const known = new Map(before.map((entry) => [entry.key, entry]));
-    const entries = sent.map((one) => {
-      const entry = known.get(one.key);
-      return entry?.revision === one.revision ? entry : deserializeEntry(one);
+    const entries = sent.map((serialized) => {
+      const entry = known.get(serialized.key);
+      return entry?.revision === serialized.revision ? entry : deserializeEntry(serialized);
     });
-    return keep(this.#lists, prefix, { mark: listFingerprint(entries), entries });
+    return cachePut(this.#lists, prefix, { fingerprint: listFingerprint(entries), entries });
   }
 
   count(prefix: string): number {
-    return this.line.now("count", prefix);
+    return this.channel.callSync("count", prefix);
   }
 
   async write(key: string, decide: DecideWrite): Promise<WriteOutcome> {
     for (;;) {
-      const seen = new RecordingView(this);
+      const view = new RecordingView(this);
       // a placeholder for the revision; random, so that no text of a user can contain the same number in its place
       const number = 1e14 + Math.floor(Math.random() * 8e14);
-      const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], seen, number);
+      const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, number);
       const [verdict] = outcomes;
       if (!verdict || "error" in verdict) throw verdict?.error;
       const { outcome } = verdict;
       if (!outcome.changed) return { ...outcome, revision: 0 };
       const changes = events.map(toReplicaChange);
-      const revision = await this.line.ask("commit", {
-        ...seen.proposal,
+      const revision = await this.channel.call("commit", {
+        ...view.proposal,
         changes: changes as unknown as ReplicaWrite["changes"],
       });
       if (revision === undefined) continue;
@@ -101,17 +101,17 @@ export class RemoteStore implements Store {
 
   watch({ prefix, after, onEvents }: WatchOptions): Watcher {
     const id = ++this.#last;
-    const past = this.line.now("watch", id, prefix, after);
+    const past = this.channel.callSync("watch", id, prefix, after);
     if (past.length > 0) onEvents(past.map(deserializeEvent));
     this.#watchers.set(id, onEvents);
     return {
       stop: () => {
-        if (this.#watchers.delete(id)) this.line.tell("unwatch", id);
+        if (this.#watchers.delete(id)) this.channel.notify("unwatch", id);
       },
     };
   }
 
-  hear({ watch, events }: WatchMessage): void {
+  dispatch({ watch, events }: WatchMessage): void {
     this.#watchers.get(watch)?.(events.map(deserializeEvent));
   }
 
@@ -129,10 +129,10 @@ export class RemoteStore implements Store {
 const deserializeEvent = ({ type, entry }: SerializedEvent): StoreEvent =>
   new ChangeEvent(type, deserializeEntry(entry), undefined);
 
-function keep<T>(all: Map<string, T>, key: string, one: T): T {
+function cachePut<T>(all: Map<string, T>, key: string, value: T): T {
   if (all.size >= MAX_CACHED) all.clear();
-  all.set(key, one);
-  return one;
+  all.set(key, value);
+  return value;
 }
 
 /** Records what a decision reads. */

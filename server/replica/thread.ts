@@ -19,7 +19,7 @@ export interface ReplicaThreadOptions extends OriginOptions {
 }
 
 interface PendingReplicaRequest {
-  resolve(answered: ReplicaResponse): void;
+  resolve(response: ReplicaResponse): void;
   reject(error: unknown): void;
 }
 
@@ -27,16 +27,16 @@ interface PendingReplicaRequest {
 export class ReplicaThread {
   readonly #worker: Worker;
   readonly #port: MessagePort;
-  readonly #now: MessagePort;
+  readonly #syncPort: MessagePort;
   readonly #signal = new Int32Array(new SharedArrayBuffer(4));
   readonly #origin: ReturnType<typeof createOrigin>;
-  #open: PendingReplicaRequest | undefined;
+  #pending: PendingReplicaRequest | undefined;
   hasEnded = false;
 
   constructor(options: ReplicaThreadOptions) {
     const [main, now] = [new MessageChannel(), new MessageChannel()];
     this.#port = main.port1;
-    this.#now = now.port1;
+    this.#syncPort = now.port1;
     this.#worker = new Worker(options.script, {
       workerData: {
         port: main.port2,
@@ -49,41 +49,41 @@ export class ReplicaThread {
       execArgv: [],
       env: { ...process.env, NODE_OPTIONS: "" },
     });
-    this.#origin = createOrigin(options, (heard) => this.#port.postMessage(heard));
+    this.#origin = createOrigin(options, (message) => this.#port.postMessage(message));
     this.#port.on("message", (message: ReplicaCall | ReplicaResult) =>
       "name" in message ? void this.#perform(message) : this.#settle(message),
     );
-    this.#worker.once("error", (error) => this.#lose(error));
-    this.#worker.once("exit", () => this.#lose(new Error("the thread that served this request has ended")));
+    this.#worker.once("error", (error) => this.#fail(error));
+    this.#worker.once("exit", () => this.#fail(new Error("the thread that served this request has ended")));
     // waiting clients have open connections, which keep the process running
-    for (const one of [this.#worker, this.#port, this.#now]) one.unref();
+    for (const handle of [this.#worker, this.#port, this.#syncPort]) handle.unref();
   }
 
-  ask(asked: ReplicaRequest): Promise<ReplicaResponse> {
+  send(request: ReplicaRequest): Promise<ReplicaResponse> {
     return new Promise((resolve, reject) => {
-      this.#open = { resolve, reject };
-      this.#port.postMessage(asked);
+      this.#pending = { resolve, reject };
+      this.#port.postMessage(request);
     });
   }
 
   async end(): Promise<void> {
-    this.#lose(new Error("the server has stopped"));
+    this.#fail(new Error("the server has stopped"));
     await this.#worker.terminate();
     this.#port.close();
   }
 
   #settle({ value, error }: ReplicaResult): void {
-    const open = this.#open;
-    this.#open = undefined;
+    const open = this.#pending;
+    this.#pending = undefined;
     if (error) open?.reject(deserializeError(error));
     else open?.resolve(value as ReplicaResponse);
   }
 
-  #lose(error: unknown): void {
+  #fail(error: unknown): void {
     this.hasEnded = true;
     this.#origin.stop();
-    this.#open?.reject(error);
-    this.#open = undefined;
+    this.#pending?.reject(error);
+    this.#pending = undefined;
   }
 
   async #perform({ id, name, args, isNow }: ReplicaCall): Promise<void> {
@@ -92,7 +92,7 @@ export class ReplicaThread {
       (error): ReplicaResult => ({ id, error: serializeError(error) }),
     );
     if (isNow) {
-      this.#now.postMessage(result);
+      this.#syncPort.postMessage(result);
       Atomics.store(this.#signal, 0, 1);
       Atomics.notify(this.#signal, 0);
     } else if (id) this.#port.postMessage(result);

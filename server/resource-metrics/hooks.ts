@@ -48,47 +48,48 @@ function requireFound(
 }
 
 const podMetrics = (source: UsageSource): ResourceHook => ({
-  computed(asked) {
-    const { store, now } = asked.services;
-    const answering = new Map<string, boolean>();
-    const isReached = (name: string): boolean => {
-      let reached = answering.get(name);
+  computed(query) {
+    const { store, now } = query.services;
+    const reachable = new Map<string, boolean>();
+    const isReachable = (name: string): boolean => {
+      let reached = reachable.get(name);
       if (reached === undefined) {
         const entry = store.get(storageKey(node, "", name));
         reached = entry !== undefined && isKubeletReachable(decodeEntry(entry, node));
-        answering.set(name, reached);
+        reachable.set(name, reached);
       }
       return reached;
     };
-    const known = sources(pod, asked).flatMap((one) =>
-      isReached(one.spec?.nodeName ?? "") ? (computePodMetrics(one, source, now()) ?? []) : [],
+    const metrics = sources(pod, query).flatMap((storedPod) =>
+      isReachable(storedPod.spec?.nodeName ?? "") ? (computePodMetrics(storedPod, source, now()) ?? []) : [],
     );
-    return requireFound("podmetrics", asked, known);
+    return requireFound("podmetrics", query, metrics);
   },
 });
 
 const nodeMetrics = (source: UsageSource): ResourceHook => ({
-  computed(asked) {
-    const { store, now } = asked.services;
-    const nodes = sources(node, asked);
+  computed(query) {
+    const { store, now } = query.services;
+    const nodes = sources(node, query);
     const used = new Map<string, MetricsUsage>(
       nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
     );
     for (const entry of store.list(storagePrefix(pod)).entries) {
-      const one = decodeEntry(entry, pod);
-      const before = used.get(one.spec?.nodeName ?? "");
+      const storedPod = decodeEntry(entry, pod);
+      const before = used.get(storedPod.spec?.nodeName ?? "");
       if (!before) continue;
       let { cpu, memory } = before;
-      for (const usage of source.containers(one).values()) {
+      for (const usage of source.containers(storedPod).values()) {
         cpu += usage.cpu;
         memory += usage.memory;
       }
-      used.set(one.spec.nodeName ?? "", { cpu, memory });
+      used.set(storedPod.spec.nodeName ?? "", { cpu, memory });
     }
-    const known = nodes.flatMap(
-      (one) => computeNodeMetrics(one, used.get(one.metadata.name ?? "") as MetricsUsage, source, now()) ?? [],
+    const metrics = nodes.flatMap(
+      (storedNode) =>
+        computeNodeMetrics(storedNode, used.get(storedNode.metadata.name ?? "") as MetricsUsage, source, now()) ?? [],
     );
-    return requireFound("nodemetrics", asked, known);
+    return requireFound("nodemetrics", query, metrics);
   },
 });
 

@@ -29,19 +29,19 @@ function isRegistered(entry: KeyValue | undefined, servers: Pick<Aggregator, "is
 export function serveMetrics(store: Store, catalogue: KindCatalogue, servers: Pick<Aggregator, "isOutside">): Watcher {
   const key = storageKey(apiService, "", METRICS_API);
   let served = false;
-  const look = (entry: KeyValue | undefined): void => {
-    const wanted = isRegistered(entry, servers);
-    if (wanted === served) return;
-    served = wanted;
-    catalogue.change(wanted ? { added: METRICS_KINDS } : { removed: METRICS_KINDS });
+  const sync = (entry: KeyValue | undefined): void => {
+    const shouldServe = isRegistered(entry, servers);
+    if (shouldServe === served) return;
+    served = shouldServe;
+    catalogue.change(shouldServe ? { added: METRICS_KINDS } : { removed: METRICS_KINDS });
   };
   const { revision } = store;
-  look(store.get(key));
+  sync(store.get(key));
   return store.watch({
     prefix: key,
     after: revision,
     onEvents: (events) => {
-      for (const event of events) if (event.key === key) look(event.type === "put" ? event.entry : undefined);
+      for (const event of events) if (event.key === key) sync(event.type === "put" ? event.entry : undefined);
     },
   });
 }

@@ -19,21 +19,21 @@ export class Backpressure {
   private timer: unknown;
 
   constructor(
-    private readonly tap: PausableSource,
+    private readonly source: PausableSource,
     private readonly clock: WireClock,
   ) {}
 
-  shut(reader: object): void {
+  pauseFor(reader: object): void {
     this.full.add(reader);
     if (this.full.size > 1 || this.timer !== undefined) return;
-    this.tap.pause();
-    this.ask();
+    this.source.pause();
+    this.schedulePing();
   }
 
-  open(reader: object): void {
+  resumeFor(reader: object): void {
     if (!this.full.delete(reader) || this.full.size > 0) return;
     this.stop();
-    this.tap.resume();
+    this.source.resume();
   }
 
   /** Called when the connection has ended. */
@@ -42,10 +42,10 @@ export class Backpressure {
     this.timer = undefined;
   }
 
-  private ask(): void {
+  private schedulePing(): void {
     this.timer = this.clock.setTimeout(() => {
-      this.tap.ping();
-      this.ask();
+      this.source.ping();
+      this.schedulePing();
     }, PING_MS);
   }
 }

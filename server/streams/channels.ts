@@ -20,7 +20,7 @@ export class Channels {
   private readonly readers = new Map<number, { take(bytes: Buffer): void; end(): void }>();
   private readonly streams: Readable[] = [];
   private readonly messages: MessageWriter;
-  private readonly valve: Backpressure;
+  private readonly backpressure: Backpressure;
   private readonly isBase64: boolean;
   private readonly canClose: boolean;
 
@@ -31,12 +31,12 @@ export class Channels {
     clock: WireClock,
   ) {
     this.messages = messages;
-    this.valve = new Backpressure(socket, clock);
+    this.backpressure = new Backpressure(socket, clock);
     this.isBase64 = protocol.includes("base64.");
     this.canClose = protocol.startsWith("v5.");
     socket.on("message", (message: Buffer) => this.take(message));
     socket.on("close", () => {
-      this.valve.stop();
+      this.backpressure.stop();
       // received data can still be read: some clients close the connection after their last byte
       for (const stream of this.streams) stream.push(null);
     });
@@ -44,15 +44,15 @@ export class Channels {
 
   /** The data that the client sends on a channel. It ends when the client disconnects. */
   reader(channel: number): Readable {
-    const more = (): void => this.valve.open(stream);
-    const stream: Readable = new Readable({ highWaterMark: HIGH_WATER_MARK, read: more });
+    const resume = (): void => this.backpressure.resumeFor(stream);
+    const stream: Readable = new Readable({ highWaterMark: HIGH_WATER_MARK, read: resume });
     stream.on("error", () => {});
-    stream.on("close", more);
+    stream.on("close", resume);
     this.streams.push(stream);
     this.listen(
       channel,
       (bytes) => {
-        if (bytes.length > 0 && !stream.destroyed && !stream.push(bytes)) this.valve.shut(stream);
+        if (bytes.length > 0 && !stream.destroyed && !stream.push(bytes)) this.backpressure.pauseFor(stream);
       },
       () => stream.push(null),
     );

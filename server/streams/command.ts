@@ -42,15 +42,15 @@ export function execIn(
   call: StreamCall,
   pod: Pod,
   target: ContainerReference,
-  wanted: StreamOptions,
+  streamOptions: StreamOptions,
   command: readonly string[],
 ): Promise<void> {
   const missing = isRunning(pod, target.container) ? undefined : `container not found ("${target.container}")`;
-  return serveSession(call, wanted, missing, {
+  return serveSession(call, streamOptions, missing, {
     command,
     failure: "error executing command in container",
-    start: async (streams, screen) => {
-      const session = await call.pods.exec(target, command, streams, await screen?.first);
+    start: async (streams, terminal) => {
+      const session = await call.pods.exec(target, command, streams, await terminal?.first);
       if (session.refusal) throw new Error(session.refusal);
       return session;
     },
@@ -58,7 +58,12 @@ export function execIn(
 }
 
 /** The kubelet's implementation of `/attach`. */
-export function attachTo(call: StreamCall, pod: Pod, target: ContainerReference, wanted: StreamOptions): Promise<void> {
+export function attachTo(
+  call: StreamCall,
+  pod: Pod,
+  target: ContainerReference,
+  streamOptions: StreamOptions,
+): Promise<void> {
   const { container } = target;
   const missing = isRunning(pod, container)
     ? undefined
@@ -67,8 +72,8 @@ export function attachTo(call: StreamCall, pod: Pod, target: ContainerReference,
   const { spec } = pod;
   const all = [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])];
   const tty = all.find(({ name }) => name === container)?.tty === true;
-  const clash =
-    tty && wanted.stderr && !wanted.tty
+  const ttyError =
+    tty && streamOptions.stderr && !streamOptions.tty
       ? "rpc error: code = InvalidArgument desc = tty and stderr cannot both be true"
       : undefined;
   const start = async (streams: CommandStreams): Promise<ContainerSession> => {
@@ -76,7 +81,7 @@ export function attachTo(call: StreamCall, pod: Pod, target: ContainerReference,
     // the exit code belongs to the container, so it is in the container's status
     return { resize: (size) => session.resize(size), end: () => session.end(), exited: session.exited.then(() => 0) };
   };
-  return serveSession(call, { ...wanted, tty }, missing ?? clash, {
+  return serveSession(call, { ...streamOptions, tty }, missing ?? ttyError, {
     command: [],
     failure: "error attaching to container",
     start,
@@ -100,27 +105,27 @@ interface SessionStart {
   readonly command: readonly string[];
   /** What errors begin with. */
   readonly failure: string;
-  start(streams: CommandStreams, screen: TerminalSizes | undefined): Promise<ContainerSession>;
+  start(streams: CommandStreams, terminal: TerminalSizes | undefined): Promise<ContainerSession>;
 }
 
 async function serveSession(
   call: StreamCall,
   options: StreamOptions,
-  refusal: string | undefined,
+  errorText: string | undefined,
   { command, failure, start }: SessionStart,
 ): Promise<void> {
   const request = call.request.raw;
   // a terminal has only one output
-  const wanted = options.tty ? { ...options, stderr: false } : options;
-  if (!wanted.stdin && !wanted.stdout && !wanted.stderr)
+  const streamOptions = options.tty ? { ...options, stderr: false } : options;
+  if (!streamOptions.stdin && !streamOptions.stdout && !streamOptions.stderr)
     return sendKubeletError(call, 400, "you must specify at least 1 of stdin, stdout, stderr");
-  if (refusal) return sendKubeletError(call, 500, refusal);
+  if (errorText) return sendKubeletError(call, 500, errorText);
   const connection = getUpgradeConnection(request);
   if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
   const client = getWebSocketConnection(request)
-    ? await socketClient(call, connection, wanted, command)
-    : await spdyClient(call, connection, wanted, command);
+    ? await socketClient(call, connection, streamOptions, command)
+    : await spdyClient(call, connection, streamOptions, command);
   if (!client) return;
-  const screen = options.tty ? new TerminalSizes(call.clock) : undefined;
-  await run(client, (streams) => start(streams, screen), failure, call.clock, screen);
+  const terminal = options.tty ? new TerminalSizes(call.clock) : undefined;
+  await run(client, (streams) => start(streams, terminal), failure, call.clock, terminal);
 }

@@ -11,8 +11,8 @@ import { portForward } from "./portforward.js";
  */
 function authorizeCreate({ services, user, namespace, name, request }: PodCall, subresource: string): void {
   if (request.method === "POST") return;
-  const asked = { user, verb: "create", group: "", resource: "pods", subresource, name, namespace };
-  const { allowed, reason } = services.authorizer.authorize(asked);
+  const attributes = { user, verb: "create", group: "", resource: "pods", subresource, name, namespace };
+  const { allowed, reason } = services.authorizer.authorize(attributes);
   if (!allowed) throw forbidden({ group: "", resource: "pods" }, name, reason);
 }
 

@@ -43,7 +43,7 @@ interface StreamRequest {
   readonly query: URLSearchParams;
 }
 
-type Serve = (call: NodeCall, asked: StreamRequest) => Promise<void>;
+type Serve = (call: NodeCall, request: StreamRequest) => Promise<void>;
 /** Returns the error in a request, before the pod is looked up. */
 type StreamCheck = (call: NodeCall, query: URLSearchParams) => string | undefined;
 
@@ -63,11 +63,11 @@ function validatePorts(ports: readonly string[]): string | undefined {
   if (ports.length === 0) return 'query parameter "port" is required';
   for (const text of ports) {
     if (text === "") return 'query parameter "port" cannot be empty';
-    for (const one of text.split(",")) {
-      const fault = /^\d+$/.test(one) ? Number(one) > 65_535 && "value out of range" : "invalid syntax";
-      if (fault)
-        return `unable to parse ${JSON.stringify(text)} as a port: strconv.ParseUint: parsing ${JSON.stringify(one)}: ${fault}`;
-      if (Number(one) < 1) return `port ${JSON.stringify(text)} must be > 0`;
+    for (const port of text.split(",")) {
+      const error = /^\d+$/.test(port) ? Number(port) > 65_535 && "value out of range" : "invalid syntax";
+      if (error)
+        return `unable to parse ${JSON.stringify(text)} as a port: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${error}`;
+      if (Number(port) < 1) return `port ${JSON.stringify(text)} must be > 0`;
     }
   }
   return undefined;
@@ -106,9 +106,9 @@ const run: Serve = async (call, { pod, target, query }) => {
   if (session.refusal) return sendKubeletError(call, 500, `rpc error: code = Unknown desc = ${session.refusal}`);
   if (code !== 0)
     return sendKubeletError(call, 500, `command '${command.join(" ")}' exited with ${code}: ${stderr.bytes()}`);
-  const said = Buffer.concat([stdout.bytes(), stderr.bytes()]);
-  if (said.length > 0) reply.header("content-type", "application/json");
-  reply.send(said);
+  const output = Buffer.concat([stdout.bytes(), stderr.bytes()]);
+  if (output.length > 0) reply.header("content-type", "application/json");
+  reply.send(output);
 };
 
 const NO_STREAMS = "you must specify at least 1 of stdin, stdout, stderr";
@@ -160,8 +160,8 @@ export async function serveStreamEndpoint(
   if (!namespace || !name || (hasContainer && !container) || others.length > 0)
     return sendKubeletError(call, 404, "404: Page Not Found");
   if (!methods.includes(call.request.raw.method ?? "")) return sendKubeletError(call, 405, "405: Method Not Allowed");
-  const fault = check?.(call, query);
-  if (fault) return sendKubeletError(call, 400, fault);
+  const error = check?.(call, query);
+  if (error) return sendKubeletError(call, 400, error);
   const pod = call.pod(namespace, name);
   if (!pod) return sendKubeletError(call, 404, "pod does not exist");
   const own = pod.metadata?.uid ?? "";

@@ -24,8 +24,8 @@ export async function sendLog(call: PodCall): Promise<void> {
   const node = pod.spec?.nodeName;
   if (!node) return void reply.code(204).send();
   checkNode(services, node);
-  const why = validateContainerLogStatus(pod, container, options.previous === true);
-  if (why) throw badRequest(why);
+  const reason = validateContainerLogStatus(pod, container, options.previous === true);
+  if (reason) throw badRequest(reason);
   const target = { namespace, pod: name, uid: pod.metadata?.uid ?? "", container };
   const log = await call.pods.logs(target, { ...options, container }).catch((error) => {
     throw toLogError(error, name);
@@ -65,7 +65,7 @@ async function sendBody({ reply, open }: PodCall, log: LogStream): Promise<void>
   response.flushHeaders();
   const stop = (): void => void response.destroy();
   open.add(stop);
-  const gone = new Promise<void>((resolve) => {
+  const closed = new Promise<void>((resolve) => {
     response.on("close", () => {
       open.delete(stop);
       log.end();
@@ -74,7 +74,7 @@ async function sendBody({ reply, open }: PodCall, log: LogStream): Promise<void>
   });
   try {
     for await (const bytes of log) {
-      await Promise.race([gone, new Promise<void>((resolve) => response.write(bytes, () => resolve()))]);
+      await Promise.race([closed, new Promise<void>((resolve) => response.write(bytes, () => resolve()))]);
       if (response.destroyed) return;
     }
   } catch {

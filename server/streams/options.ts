@@ -74,8 +74,8 @@ export const execOptions = (query: URLSearchParams): ExecParameters => ({
 export function ports(query: URLSearchParams): number[] {
   return query.getAll("ports").flatMap((text) =>
     text.split(",").map((port) => {
-      const bad = (why: string) =>
-        badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${why}`);
+      const bad = (reason: string) =>
+        badRequest(`cannot convert to []int32: strconv.ParseUint: parsing ${JSON.stringify(port)}: ${reason}`);
       if (!/^\d+$/.test(port)) throw bad("invalid syntax");
       if (Number(port) > 65_535) throw bad("value out of range");
       return Number(port);

@@ -22,11 +22,11 @@ const internal = (error: string): object => ({
   code: 500,
 });
 
-function failed(code: number, why: string): { message: string } {
+function failed(code: number, reason: string): { message: string } {
   const details = { causes: [{ reason: "ExitCode", message: String(code) }] };
   return {
     status: "Failure",
-    message: `command terminated with non-zero exit code: ${why}`,
+    message: `command terminated with non-zero exit code: ${reason}`,
     reason: "NonZeroExitCode",
     details,
   } as { message: string };

@@ -16,7 +16,7 @@ const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
 export async function forwardChannels(
   { pods, clock, open, reply }: StreamCall,
   connection: UpgradeConnection,
-  place: PodReference,
+  pod: PodReference,
   ports: readonly number[],
 ): Promise<void> {
   reply.hijack();
@@ -36,7 +36,7 @@ export async function forwardChannels(
     channels.send(data, number);
     channels.send(error, number);
     try {
-      await pump({ source, sink }, await pods.forward(place, port), clock);
+      await pump({ source, sink }, await pods.forward(pod, port), clock);
     } catch (failure) {
       channels.send(error, Buffer.from(publicMessage(failure)));
     }

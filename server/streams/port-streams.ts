@@ -26,7 +26,7 @@ export class PortStreams implements SpdyHandler {
 
   constructor(
     private readonly pods: StreamingRuntime,
-    private readonly place: PodReference,
+    private readonly pod: PodReference,
     private readonly clock: WireClock,
   ) {}
 
@@ -78,7 +78,7 @@ export class PortStreams implements SpdyHandler {
   private async forward(data: SpdyStream, error: SpdyStream): Promise<void> {
     const port = Number(data.headers.get("port"));
     try {
-      await pump({ source: data, sink: data }, await this.pods.forward(this.place, port), this.clock);
+      await pump({ source: data, sink: data }, await this.pods.forward(this.pod, port), this.clock);
       data.end();
       error.end();
     } catch (failure) {

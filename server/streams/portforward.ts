@@ -30,15 +30,16 @@ const TUNNEL = "SPDY/3.1+";
 
 export async function portForward(call: PodCall): Promise<void> {
   const { services, namespace, name, query, request } = call;
-  const wanted = ports(query);
+  const requestedPorts = ports(query);
   const pod = getPod(services, namespace, name);
   checkPodHost(call, pod);
   if (!getUpgradeConnection(request.raw)) throw badRequest("Upgrade request required");
   if (isChannelRequest(call)) {
-    if (wanted.length === 0) return sendKubeletError(call, 400, 'query parameter "port" is required');
-    if (wanted.includes(0)) return sendKubeletError(call, 400, `port "${wanted.join(",")}" must be > 0`);
+    if (requestedPorts.length === 0) return sendKubeletError(call, 400, 'query parameter "port" is required');
+    if (requestedPorts.includes(0))
+      return sendKubeletError(call, 400, `port "${requestedPorts.join(",")}" must be > 0`);
   }
-  return forwardTo(call, pod, wanted);
+  return forwardTo(call, pod, requestedPorts);
 }
 
 const isTunnelRequest = ({ reply }: StreamCall): boolean =>
@@ -48,14 +49,14 @@ const isTunnelRequest = ({ reply }: StreamCall): boolean =>
 export const isChannelRequest = (call: StreamCall): boolean =>
   isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
 
-/** The kubelet's implementation of `/portForward`. `wanted`: the ports, if they have channels. */
-export async function forwardTo(call: StreamCall, pod: Pod, wanted: readonly number[]): Promise<void> {
+/** The kubelet's implementation of `/portForward`. `requestedPorts`: the ports, if they have channels. */
+export async function forwardTo(call: StreamCall, pod: Pod, requestedPorts: readonly number[]): Promise<void> {
   const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
   if (!hasSandbox(pod)) return sendKubeletError(call, 500, `pod not found ("${name}_${namespace}")`);
   const connection = getUpgradeConnection(call.request.raw);
   if (!connection) return sendKubeletError(call, 500, "Upgrade request required\n");
   const target = { namespace, pod: name, uid };
-  if (isChannelRequest(call)) return forwardChannels(call, connection, target, wanted);
+  if (isChannelRequest(call)) return forwardChannels(call, connection, target, requestedPorts);
   const isTunnel = getWebSocketConnection(call.request.raw) !== undefined;
   const wire = isTunnel ? await tunnel(call, connection) : openSpdy(call, connection, [PROTOCOL])?.wire;
   if (wire) forwardStreams(call, wire, target);

@@ -2,7 +2,7 @@ import type { TerminalSize } from "./pods.js";
 
 /** Longer text than any size, so it is invalid. */
 const MAX_MESSAGE_LENGTH = 1024;
-const MOST = 65_535;
+const MAX_DIMENSION = 65_535;
 
 /**
  * Reads the sizes of a client's terminal from a stream of JSON: `{"Width":80,"Height":24}`. Invalid ones are skipped,
@@ -17,7 +17,7 @@ export function createResizeDecoder(report: (size: TerminalSize) => void): (byte
         Number(new RegExp(`"${name}"\\s*:\\s*(\\d+)`, "i").exec(text.slice(0, end))?.[1] ?? 0),
       );
       text = text.slice(end + 1);
-      if (columns > 0 && rows > 0 && columns <= MOST && rows <= MOST) report({ columns, rows });
+      if (columns > 0 && rows > 0 && columns <= MAX_DIMENSION && rows <= MAX_DIMENSION) report({ columns, rows });
     }
     if (text.length > MAX_MESSAGE_LENGTH) text = "";
   };

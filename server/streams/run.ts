@@ -35,33 +35,33 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
   });
 }
 
-/** `failure`: the beginning of the kubelet's error when there was no session. `screen`: only with a terminal. */
+/** `failure`: the beginning of the kubelet's error when there was no session. `terminal`: only with a terminal. */
 export async function run(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,
   failure: string,
   clock: WireClock,
-  screen?: TerminalSizes,
+  terminal?: TerminalSizes,
 ): Promise<void> {
   let session: ContainerSession | undefined;
-  let isGone = false;
-  if (screen) client.onResize(screen.take);
+  let isClosed = false;
+  if (terminal) client.onResize(terminal.onResize);
   client.onClose(() => {
-    isGone = true;
+    isClosed = true;
     session?.end();
   });
   let outcome: CommandOutcome;
   try {
     session = await start(client.streams);
-    if (isGone) session.end();
-    else screen?.tell(session);
+    if (isClosed) session.end();
+    else terminal?.attach(session);
     outcome = { code: await session.exited };
   } catch (error) {
     outcome = { error: `${failure}: ${publicMessage(error)}` };
   }
-  if (isGone) return;
+  if (isClosed) return;
   const { stdin, stdout, stderr } = client.streams;
   // a client sends the size of its terminal, and reports an error if it cannot
-  await Promise.all([flush(stdout), flush(stderr), screen ? screen.first : drain(stdin, clock)]);
+  await Promise.all([flush(stdout), flush(stderr), terminal ? terminal.first : drain(stdin, clock)]);
   client.finish(outcome);
 }

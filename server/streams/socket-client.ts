@@ -24,7 +24,7 @@ const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io
 export async function socketClient(
   { reply, open, clock }: StreamCall,
   connection: UpgradeConnection,
-  wanted: StreamOptions,
+  options: StreamOptions,
   command: readonly string[],
 ): Promise<StreamClient | undefined> {
   reply.hijack();
@@ -36,12 +36,12 @@ export async function socketClient(
   const output = (isWanted: boolean, channel: number): Writable | undefined =>
     isWanted ? channels.writer(channel) : undefined;
   const streams = {
-    stdin: wanted.stdin ? channels.reader(STDIN) : undefined,
-    stdout: output(wanted.stdout, STDOUT),
-    stderr: output(wanted.stderr, STDERR),
+    stdin: options.stdin ? channels.reader(STDIN) : undefined,
+    stdout: output(options.stdout, STDOUT),
+    stderr: output(options.stderr, STDERR),
   };
   // an empty message tells the client that the connection is ready
-  channels.send(wanted.stdout ? STDOUT : wanted.stderr ? STDERR : ERROR, Buffer.alloc(0));
+  channels.send(options.stdout ? STDOUT : options.stderr ? STDERR : ERROR, Buffer.alloc(0));
   const stop = (): void => socket.terminate();
   open.add(stop);
   socket.on("close", () => open.delete(stop));

@@ -21,14 +21,18 @@ const CREATION_MS = 30_000;
 export function spdyClient(
   call: StreamCall,
   connection: UpgradeConnection,
-  wanted: StreamOptions,
+  options: StreamOptions,
   command: readonly string[],
 ): Promise<StreamClient | undefined> {
   const opened = openSpdy(call, connection, PROTOCOLS);
   if (!opened) return Promise.resolve(undefined);
   const { wire, protocol } = opened;
   const version = (PROTOCOLS.length - PROTOCOLS.indexOf(protocol)) as StreamVersion;
-  const needed: Readonly<Record<StreamType, boolean>> = { error: true, ...wanted, resize: wanted.tty && version >= 3 };
+  const needed: Readonly<Record<StreamType, boolean>> = {
+    error: true,
+    ...options,
+    resize: options.tty && version >= 3,
+  };
   const streams = new Map<string, SpdyStream>();
   const closing: (() => void)[] = [];
   const { clock, open } = call;

@@ -3,7 +3,7 @@ import type { TerminalSize } from "./pods.js";
 
 /** Clients send the size of their terminal directly after they connect. This is the time to wait for it. */
 const INITIAL_SIZE_TIMEOUT_MS = 100;
-const USUAL: TerminalSize = { columns: 80, rows: 24 };
+const DEFAULT_SIZE: TerminalSize = { columns: 80, rows: 24 };
 
 /** The sizes of a client's terminal, which may arrive before the session exists. */
 export class TerminalSizes {
@@ -11,26 +11,26 @@ export class TerminalSizes {
   readonly first: Promise<TerminalSize>;
   private readonly early: TerminalSize[] = [];
   private session: { resize(size: TerminalSize): void } | undefined;
-  private answer: (size: TerminalSize) => void = () => {};
+  private resolveFirst: (size: TerminalSize) => void = () => {};
 
   constructor(clock: WireClock) {
     this.first = new Promise((resolve) => {
-      const timer = clock.setTimeout(() => resolve(USUAL), INITIAL_SIZE_TIMEOUT_MS);
-      this.answer = (size) => {
+      const timer = clock.setTimeout(() => resolve(DEFAULT_SIZE), INITIAL_SIZE_TIMEOUT_MS);
+      this.resolveFirst = (size) => {
         clock.clearTimeout(timer);
         resolve(size);
       };
     });
   }
 
-  readonly take = (size: TerminalSize): void => {
-    this.answer(size);
+  readonly onResize = (size: TerminalSize): void => {
+    this.resolveFirst(size);
     if (this.session) this.session.resize(size);
     // to request a redraw, clients send another size and then the right one
     else if (this.early.push(size) > 2) this.early.shift();
   };
 
-  tell(session: { resize(size: TerminalSize): void }): void {
+  attach(session: { resize(size: TerminalSize): void }): void {
     this.session = session;
     for (const size of this.early.splice(0)) session.resize(size);
   }

@@ -58,7 +58,7 @@ export function createWebhookClient(
   findProxy: FindProxy = proxyFromEnvironment(process.env),
 ): WebhookClient {
   const agent = new WebhookAgent();
-  const ways: WebhookTransports = { agent, isClosed, findProxy };
+  const transports: WebhookTransports = { agent, isClosed, findProxy };
   const trusts = new TrustCache();
   return {
     async post(to, body, timeoutSeconds) {
@@ -66,12 +66,12 @@ export function createWebhookClient(
       const location = webhookUrl(to, timeoutSeconds);
       const deadline = { at: performance.now() + timeoutSeconds * 1000, isClients: timeoutSeconds >= CLIENT_SECONDS };
       const { service } = to;
-      const conversation = new RetryingWebhookRequest(ways, trust, location, body, deadline);
+      const request = new RetryingWebhookRequest(transports, trust, location, body, deadline);
       try {
-        return await conversation.answer(service && findService(service.namespace, service.name, service.port ?? 443));
+        return await request.send(service && findService(service.namespace, service.name, service.port ?? 443));
       } catch (error) {
         if (error instanceof WebhookError && !(error instanceof SimulatedServiceError)) throw error;
-        const message = `Post "${conversation.asked}": ${publicMessage(error)}`;
+        const message = `Post "${request.lastUrl}": ${publicMessage(error)}`;
         throw error instanceof SimulatedServiceError
           ? new SimulatedServiceError(message, error.warning)
           : new WebhookError(message);
@@ -92,59 +92,59 @@ interface WebhookTransports {
 /** A question, until there is an answer: it follows redirects, and waits where the webhook asks for it. */
 class RetryingWebhookRequest {
   /** The last URL, for errors. */
-  asked: string;
+  lastUrl: string;
 
   constructor(
-    private readonly ways: WebhookTransports,
+    private readonly transports: WebhookTransports,
     private readonly trust: WebhookTrust,
     private readonly first: UrlParts,
     private readonly body: string,
     private readonly deadline: Deadline,
   ) {
-    this.asked = formatUrl(first);
+    this.lastUrl = formatUrl(first);
   }
 
-  /** `instead` is the server to connect to instead of the first host. */
-  async answer(instead: ServiceAddress | undefined): Promise<string> {
+  /** `serviceAddress` is the server to connect to instead of the first host. */
+  async send(serviceAddress: ServiceAddress | undefined): Promise<string> {
     for (let retries = 0; ; retries++) {
-      const answer = await this.follow(instead);
-      const wait = answer.headers["retry-after"] ?? "";
-      const isBusy = (answer.code === 429 || answer.code >= 500) && /^\d+$/.test(wait);
-      if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(answer);
+      const response = await this.follow(serviceAddress);
+      const wait = response.headers["retry-after"] ?? "";
+      const isBusy = (response.code === 429 || response.code >= 500) && /^\d+$/.test(wait);
+      if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(response);
       await this.pause(Number(wait) * 1000);
     }
   }
 
-  private async follow(instead: ServiceAddress | undefined): Promise<WebhookReply> {
+  private async follow(serviceAddress: ServiceAddress | undefined): Promise<WebhookReply> {
     let location = this.first;
     let call: Pick<WebhookCall, "method" | "body"> = { method: "POST", body: this.body };
-    this.asked = formatUrl(location);
+    this.lastUrl = formatUrl(location);
     for (let requests = 1; ; requests++) {
       const { host, path } = location;
       const to = this.peer(location);
-      const isService = instead !== undefined && host === this.first.host;
-      if (this.ways.isClosed && !isService) throw unreachable(to.host, to.port);
-      const answer = await this.exchange({
+      const isService = serviceAddress !== undefined && host === this.first.host;
+      if (this.transports.isClosed && !isService) throw unreachable(to.host, to.port);
+      const response = await this.exchange({
         ...call,
         host,
         path,
-        ...(isService ? { peer: { ...to, ...instead } } : this.way(to, location)),
+        ...(isService ? { peer: { ...to, ...serviceAddress } } : this.route(to, location)),
       });
-      const { code, headers } = answer;
-      if (![301, 302, 303, 307, 308].includes(code) || headers.location === undefined) return answer;
+      const { code, headers } = response;
+      if (![301, 302, 303, 307, 308].includes(code) || headers.location === undefined) return response;
       if (requests === MAX_REQUESTS) {
-        this.asked = headers.location;
+        this.lastUrl = headers.location;
         throw new Error(`stopped after ${MAX_REQUESTS} redirects`);
       }
       location = resolveRedirect(location, headers.location);
-      this.asked = formatUrl(location);
+      this.lastUrl = formatUrl(location);
       if (code < 307) call = { method: "GET", body: "" };
     }
   }
 
   private async exchange(call: WebhookCall): Promise<WebhookReply> {
     try {
-      return await exchange(this.ways.agent, call, this.deadline);
+      return await exchange(this.transports.agent, call, this.deadline);
     } catch (error) {
       if (isForHttp2(error, call)) return exchangeOverHttp2(call, this.deadline);
       throw error;
@@ -160,9 +160,9 @@ class RetryingWebhookRequest {
   }
 
   /** Adds the proxy, if the environment has one. */
-  private way(to: ConnectionPeer, location: UrlParts): Pick<WebhookCall, "peer"> & Partial<WebhookCall> {
+  private route(to: ConnectionPeer, location: UrlParts): Pick<WebhookCall, "peer"> & Partial<WebhookCall> {
     const target: Target = { host: to.host, port: to.port, protocol: to.name === undefined ? "http:" : "https:" };
-    const proxy = this.ways.findProxy(target);
+    const proxy = this.transports.findProxy(target);
     if (!proxy) return { peer: to };
     const connect: ConnectionPeer["connect"] = () =>
       connectThrough(proxy, target, ({ host, port, isSecure }) =>

@@ -2,7 +2,7 @@
 import { Agent, type ClientRequestArgs } from "node:http";
 import { connect, isIP, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
-import { type ConnectionOptions, connect as connectSafely, type TLSSocket } from "node:tls";
+import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
 import { formatSocketAddresses, goError } from "./go-errors.js";
 import { verifyServerCertificate, type WebhookTrust } from "./trust.js";
 
@@ -60,39 +60,39 @@ export const unreachable = (address: string, port: number): GoDialError =>
 
 /** `protocol` is the protocol over TLS. */
 export async function dial(
-  { host, port, name, trust, connect: bring }: ConnectionPeer,
+  { host, port, name, trust, connect: customConnect }: ConnectionPeer,
   protocol = "http/1.1",
 ): Promise<Socket> {
-  const brought = (await bring?.()) as Socket | undefined;
+  const existing = (await customConnect?.()) as Socket | undefined;
   return new Promise((resolve, reject) => {
     let ends = "";
-    const fail = (why: string): void => {
-      clearTimeout(limit);
+    const fail = (reason: string): void => {
+      clearTimeout(timer);
       socket.destroy();
-      reject(new GoDialError(why));
+      reject(new GoDialError(reason));
     };
     const ready = (): void => {
-      clearTimeout(limit);
+      clearTimeout(timer);
       socket.off("error", failed);
       resolve(socket);
     };
     const failed = (error: Error): void => fail(goError(error, host, ends));
-    let limit = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
-    const safely = name !== undefined && trust !== undefined;
-    const to = brought ? { socket: brought } : { host, port };
-    const socket = safely
-      ? handshake(to, name, trust, protocol, (fault) => (fault === undefined ? ready() : fail(fault)))
-      : (brought ?? connect({ host, port }));
+    let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
+    const useTls = name !== undefined && trust !== undefined;
+    const to = existing ? { socket: existing } : { host, port };
+    const socket = useTls
+      ? handshake(to, name, trust, protocol, (error) => (error === undefined ? ready() : fail(error)))
+      : (existing ?? connect({ host, port }));
     const connected = (): void => {
       ends = formatSocketAddresses(socket);
-      clearTimeout(limit);
-      if (safely) limit = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
+      clearTimeout(timer);
+      if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else ready();
     };
     // a connection to a pod must close when its server has ended it, or it would stay among the idle ones
     socket.allowHalfOpen = false;
     socket.on("error", failed);
-    if (brought) connected();
+    if (existing) connected();
     else socket.once("connect", connected);
   });
 }
@@ -106,9 +106,9 @@ function handshake(
   name: string,
   trust: WebhookTrust,
   protocol: string,
-  done: (fault?: string) => void,
+  done: (error?: string) => void,
 ): TLSSocket {
-  const socket = connectSafely({
+  const socket = connectTls({
     ...to,
     servername: isIP(name) ? "" : name,
     secureContext: trust.context,
@@ -117,7 +117,7 @@ function handshake(
     checkServerIdentity: () => undefined,
   });
   return socket.once("secureConnect", () => {
-    const fault = trust.isOpen ? undefined : verifyServerCertificate(socket, name, trust);
-    done(fault === undefined ? undefined : `tls: failed to verify certificate: ${fault}`);
+    const error = trust.skipVerify ? undefined : verifyServerCertificate(socket, name, trust);
+    done(error === undefined ? undefined : `tls: failed to verify certificate: ${error}`);
   });
 }

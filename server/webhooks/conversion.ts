@@ -28,28 +28,28 @@ export function createWebhookConverter(
   { clientConfig, conversionReviewVersions }: WebhookConversion,
   uid: () => string,
 ): Conversion {
-  const ask = async (object: ApiObject, apiVersion: string): Promise<readonly unknown[]> => {
+  const callWebhook = async (object: ApiObject, apiVersion: string): Promise<readonly unknown[]> => {
     const version = reviewVersion(conversionReviewVersions);
     const id = uid();
-    const question = reviewText(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
+    const review = reviewText(version, id, apiVersion, storedText(withSortedKeys(object)).trimEnd());
     try {
       return convertedObjects(
-        await parseWebhookResponse(await client.post(clientConfig ?? {}, question, TIMEOUT_SECONDS)),
+        await parseWebhookResponse(await client.post(clientConfig ?? {}, review, TIMEOUT_SECONDS)),
         version,
         id,
       );
     } catch (error) {
       if (!(error instanceof WebhookError || error instanceof ConversionReviewError)) throw error;
       // only the webhook can convert to the other version, so the request cannot continue without an answer
-      const why = error instanceof SimulatedServiceError ? error.warning : error.message;
+      const reason = error instanceof SimulatedServiceError ? error.warning : error.message;
       throw new ConversionReviewError(
-        `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${why}`,
+        `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${reason}`,
       );
     }
   };
   return async (object, apiVersion) => {
     try {
-      return readConvertedObject(object, await ask(object, apiVersion), apiVersion);
+      return readConvertedObject(object, await callWebhook(object, apiVersion), apiVersion);
     } catch (error) {
       throw error instanceof ConversionReviewError || error instanceof DecodeError ? bareError(error.message) : error;
     }

@@ -32,7 +32,7 @@ export interface WebhookReply {
  */
 export interface Deadline {
   readonly at: number;
-  readonly isClients: boolean;
+  readonly isClientTimeout: boolean;
 }
 
 export const HEADERS = {
@@ -48,28 +48,32 @@ export const HEADERS = {
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
 /** The error for an incomplete or too long answer. */
-const readBodyError = (why: string): WebhookError =>
-  new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${why}`);
+const readBodyError = (reason: string): WebhookError =>
+  new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${reason}`);
 
-const LATE = "context deadline exceeded";
+const DEADLINE_EXCEEDED = "context deadline exceeded";
 
 /** Go's error after the deadline. */
-export function createTimeoutError({ isClients }: Deadline, answered: boolean): Error {
-  if (answered)
+export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: boolean): Error {
+  if (hasResponse)
     return readBodyError(
-      isClients ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)" : LATE,
+      isClientTimeout
+        ? "net/http: request canceled (Client.Timeout or context cancellation while reading body)"
+        : DEADLINE_EXCEEDED,
     );
-  return new Error(isClients ? `${LATE} (Client.Timeout exceeded while awaiting headers)` : LATE);
+  return new Error(
+    isClientTimeout ? `${DEADLINE_EXCEEDED} (Client.Timeout exceeded while awaiting headers)` : DEADLINE_EXCEEDED,
+  );
 }
 
 /** Rejects with an error with Go's text. If an idle connection was closed, the request is repeated. */
 export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   const { method, host, path, body, peer, headers: more } = call;
   return new Promise((resolve, reject) => {
-    let answered = false;
+    let hasResponse = false;
     let ends = "";
     const end = (settle: () => void): void => {
-      clearTimeout(limit);
+      clearTimeout(timer);
       settle();
     };
     const fail = (error: Error): void =>
@@ -77,8 +81,8 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         reject(error);
         sent.destroy();
       });
-    const limit = setTimeout(
-      () => fail(createTimeoutError(deadline, answered)),
+    const timer = setTimeout(
+      () => fail(createTimeoutError(deadline, hasResponse)),
       Math.max(deadline.at - performance.now(), 0),
     );
     const options = {
@@ -100,9 +104,9 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
       ends = formatSocketAddresses(socket);
     });
     sent.on("error", (error: NodeJS.ErrnoException) => {
-      if (!answered && sent.reusedSocket && error.code === "ECONNRESET")
+      if (!hasResponse && sent.reusedSocket && error.code === "ECONNRESET")
         end(() => exchange(agent, call, deadline).then(resolve, reject));
-      else if (answered) fail(readBodyError(bodyErrorText(error.code)));
+      else if (hasResponse) fail(readBodyError(bodyErrorText(error.code)));
       else
         fail(
           error instanceof GoDialError || error instanceof WebhookError
@@ -111,7 +115,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         );
     });
     const arrived = (response: IncomingMessage): void => {
-      answered = true;
+      hasResponse = true;
       const { statusCode: code = 0, headers } = response;
       read(response, headers, code < 300).then(
         (text) => end(() => resolve({ code, headers, text })),
@@ -153,16 +157,16 @@ function start(bytes: Buffer): number {
  * The text of an answer, without white space before it. For an answer that is too long, the beginning is enough if it
  * is invalid anyway.
  */
-export async function read(response: Readable, headers: IncomingHttpHeaders, isGood: boolean): Promise<string> {
-  const unpacked = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
+export async function read(response: Readable, headers: IncomingHttpHeaders, isSuccess: boolean): Promise<string> {
+  const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
   const parts: Buffer[] = [];
   let size = 0;
   let isBlank = false;
   let pause = TURN_BYTES;
   try {
-    for await (const given of (unpacked ?? response) as AsyncIterable<Buffer>) {
-      const part = size === 0 ? given.subarray(start(given)) : given;
-      isBlank ||= part.length < given.length;
+    for await (const chunk of (gunzip ?? response) as AsyncIterable<Buffer>) {
+      const part = size === 0 ? chunk.subarray(start(chunk)) : chunk;
+      isBlank ||= part.length < chunk.length;
       if (part.length === 0) continue;
       parts.push(part);
       size += part.length;
@@ -172,13 +176,13 @@ export async function read(response: Readable, headers: IncomingHttpHeaders, isG
       }
       if (size <= MAX_RESPONSE_BYTES) continue;
       response.destroy();
-      if (isGood && parts[0]?.[0] === BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
+      if (isSuccess && parts[0]?.[0] === BRACE) throw readBodyError(`more than ${MAX_RESPONSE_BYTES} bytes`);
       return decodeUtf8(Buffer.concat(parts).subarray(0, BEGINNING_BYTES));
     }
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // an empty body with Content-Encoding gzip is valid
-    if (code === "Z_BUF_ERROR" && unpacked?.bytesWritten === 0) return "";
+    if (code === "Z_BUF_ERROR" && gunzip?.bytesWritten === 0) return "";
     throw error instanceof WebhookError ? error : readBodyError(bodyErrorText(code));
   }
   return size === 0 && isBlank ? " " : decodeUtf8(Buffer.concat(parts));

@@ -24,9 +24,9 @@ export async function exchangeOverHttp2(
   const { connect } = await import("node:http2");
   const socket = await dial(peer, "h2");
   const session = connect(`https://${host}`, { createConnection: () => socket }).on("error", () => {});
-  let answered = false;
-  const limit = setTimeout(
-    () => session.destroy(createTimeoutError(deadline, answered)),
+  let hasResponse = false;
+  const timer = setTimeout(
+    () => session.destroy(createTimeoutError(deadline, hasResponse)),
     Math.max(deadline.at - performance.now(), 0),
   );
   try {
@@ -34,11 +34,11 @@ export async function exchangeOverHttp2(
       .request({ ":method": method, ":path": path, ...HEADERS, "accept-encoding": "gzip" })
       .end(body);
     const [headers] = (await once(stream, "response")) as [IncomingHttpHeaders & IncomingHttpStatusHeader];
-    answered = true;
+    hasResponse = true;
     const code = headers[":status"] ?? 0;
     return { code, headers, text: await read(stream, headers, code < 300) };
   } finally {
-    clearTimeout(limit);
+    clearTimeout(timer);
     session.destroy();
   }
 }

@@ -45,8 +45,10 @@ export function findServiceProgram(
   port: number,
   annotations: ResolvedService["annotations"],
 ): ProgramAddress | undefined {
-  const known = `${name}.${namespace}`;
-  return programs?.get(`${known}:${port}`) ?? programs?.get(known) ?? annotated(name, annotations[SERVED_AT]);
+  const serviceName = `${name}.${namespace}`;
+  return (
+    programs?.get(`${serviceName}:${port}`) ?? programs?.get(serviceName) ?? annotated(name, annotations[SERVED_AT])
+  );
 }
 
 /** The service's address for the API server. */
@@ -65,7 +67,7 @@ export function resolveService(store: StoreView, namespace: string, name: string
   const { type, clusterIP = "", externalName = "", ports } = spec;
   const isExternal = type === "ExternalName";
   if (type === "ClusterIP" && clusterIP === "None") throw new Error('cannot route to service with ClusterIP "None"');
-  if (!isExternal && !ports?.some((each) => each.port === port))
+  if (!isExternal && !ports?.some((item) => item.port === port))
     throw new Error(`no service port ${port} found for service ${quote(name)}`);
   return { host: isExternal ? externalName : clusterIP, isExternal, annotations: metadata.annotations ?? {} };
 }
@@ -85,7 +87,7 @@ export function createServiceResolver(
     if (program) return program;
     if (isExternal && isClosed) throw unreachable(host, port);
     if (isExternal) return { host, port };
-    const unanswered = (): Error => {
+    const noBackendError = (): Error => {
       const refused = goError(connectionError("ECONNREFUSED", host, port), host, "");
       return strict
         ? new GoDialError(refused)
@@ -94,17 +96,17 @@ export function createServiceResolver(
     if (!hasEndpoints(store, namespace, name))
       throw new GoDialError(goError(connectionError("ECONNREFUSED", host, port), host, ""));
     const running = pods?.();
-    if (!running) throw unanswered();
+    if (!running) throw noBackendError();
     const connect = async (): Promise<Duplex> => {
       const connection = await running.connect(host, port).catch(({ code }: NodeJS.ErrnoException) => {
         // an endpoint that is not a pod stands for a server outside
         throw code === "EHOSTUNREACH"
-          ? unanswered()
+          ? noBackendError()
           : new GoDialError(goError(connectionError(code, host, port), host, ""));
       });
       if (!connection.isSimulated) return connection;
       connection.destroy();
-      throw unanswered();
+      throw noBackendError();
     };
     return { host, port, connect };
   };
@@ -123,9 +125,9 @@ function annotated(name: string, text: string | undefined): ProgramAddress | und
   );
 }
 
-const simulatedWarning = (known: string): string =>
-  `the webhook behind service ${quote(known)} was not asked, because its pods are only simulated; ` +
-  `to run it on this machine, use mockube run, or start mockube with --service ${known}=127.0.0.1:PORT`;
+const simulatedWarning = (serviceName: string): string =>
+  `the webhook behind service ${quote(serviceName)} was not asked, because its pods are only simulated; ` +
+  `to run it on this machine, use mockube run, or start mockube with --service ${serviceName}=127.0.0.1:PORT`;
 
 /** Whether the service has a ready endpoint. */
 function hasEndpoints(store: StoreView, namespace: string, name: string): boolean {

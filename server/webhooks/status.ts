@@ -34,21 +34,21 @@ function statusMessage(body: string): string | undefined {
  * knows it, such as `get pods.metrics.k8s.io`.
  */
 export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {
-  const told = statusMessage(body);
-  if (told !== undefined) return told;
+  const message = statusMessage(body);
+  if (message !== undefined) return message;
   return about === undefined ? generalText(code, type, body) : `${generalText(code, type, body)} (${about})`;
 }
 
 function generalText(code: number, type: string | undefined, body: string): string {
-  const said = !type || type.startsWith("text/") ? body.slice(0, MAX_TEXT).trim() : "unknown";
-  if (code === 403 || code === 415) return said;
+  const bodyText = !type || type.startsWith("text/") ? body.slice(0, MAX_TEXT).trim() : "unknown";
+  if (code === 403 || code === 415) return bodyText;
   if (code === 406)
-    return said === "" || said === "unknown"
+    return bodyText === "" || bodyText === "unknown"
       ? "the server was unable to respond with a content type that the client supports"
-      : said;
+      : bodyText;
   const known = TEXTS[code];
   if (known) return known;
   return code >= 500
-    ? `an error on the server (${quote(said)}) has prevented the request from succeeding`
+    ? `an error on the server (${quote(bodyText)}) has prevented the request from succeeding`
     : `the server responded with the status code ${code} but did not return more information`;
 }

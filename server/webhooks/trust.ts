@@ -15,7 +15,7 @@ export interface WebhookTrust {
   readonly context: SecureContext;
   readonly bundle: readonly X509Certificate[];
   /** Whether every certificate is accepted. */
-  readonly isOpen?: boolean;
+  readonly skipVerify?: boolean;
 }
 
 /** The client certificate of mockube, in PEM. */
@@ -39,15 +39,15 @@ const MAX_CACHED = 200;
 
 /** Parses each bundle once: a context with the machine's authorities takes some milliseconds. */
 export class TrustCache {
-  readonly #known = new Map<string, WebhookTrust>();
+  readonly #cache = new Map<string, WebhookTrust>();
   #next = 0;
 
   constructor(private readonly identity?: () => ClientIdentity | undefined) {}
 
   /** Throws UnusableAddress. */
-  of(caBundle = "", isOpen = false): WebhookTrust {
-    const known = this.#known.get(caBundle);
-    if (known?.isOpen === isOpen) return known;
+  of(caBundle = "", skipVerify = false): WebhookTrust {
+    const cached = this.#cache.get(caBundle);
+    if (cached?.skipVerify === skipVerify) return cached;
     const certificates =
       caBundle === "" ? undefined : splitPemCertificates(Buffer.from(caBundle, "base64").toString("latin1"));
     const trust = {
@@ -59,10 +59,10 @@ export class TrustCache {
         allowPartialTrustChain: true,
       }),
       bundle: (certificates ?? []).map((pem) => new X509Certificate(pem)),
-      isOpen,
+      isOpen: skipVerify,
     };
-    if (this.#known.size >= MAX_CACHED) this.#known.clear();
-    this.#known.set(caBundle, trust);
+    if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
+    this.#cache.set(caBundle, trust);
     return trust;
   }
 }
@@ -78,26 +78,28 @@ export function verifyServerCertificate(
   now = new Date(),
 ): string | undefined {
   const { raw, subjectaltname, subject } = socket.getPeerCertificate();
-  const shown = new X509Certificate(raw);
-  const fault = validateValidityPeriod(shown, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
-  if (fault !== undefined || socket.authorized) return fault;
-  const why = String(socket.authorizationError);
+  const certificate = new X509Certificate(raw);
+  const error =
+    validateValidityPeriod(certificate, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
+  if (error !== undefined || socket.authorized) return error;
+  const reason = String(socket.authorizationError);
   // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates,
   // and Go looks at the signature
-  const isSigned = why === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((one) => hasSigned(one, shown, now));
-  if (isSigned && (shown.keyUsage?.some((purpose) => FOR_SERVERS.includes(purpose)) ?? true)) return undefined;
-  if (isSigned || why === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
-  return `x509: certificate signed by unknown authority${hint(shown, bundle, now)}`;
+  const isSigned =
+    reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
+  if (isSigned && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true)) return undefined;
+  if (isSigned || reason === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
+  return `x509: certificate signed by unknown authority${hint(certificate, bundle, now)}`;
 }
 
 /** The extended key usages serverAuth and any. */
-const FOR_SERVERS = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
+const SERVER_USAGES = ["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"];
 
-const hasSigned = (authority: X509Certificate, shown: X509Certificate, now: Date): boolean =>
+const hasSigned = (authority: X509Certificate, certificate: X509Certificate, now: Date): boolean =>
   authority.ca &&
-  authority.subject === shown.issuer &&
+  authority.subject === certificate.issuer &&
   validateValidityPeriod(authority, now) === undefined &&
-  shown.verify(authority.publicKey);
+  certificate.verify(authority.publicKey);
 
 function validateValidityPeriod({ validFrom, validTo }: X509Certificate, now: Date): string | undefined {
   const [from, to] = [new Date(validFrom), new Date(validTo)];
@@ -114,15 +116,15 @@ const FAILURES: Readonly<Record<string, string>> = {
 /**
  * An authority with the right name that did not sign the certificate: the bundle is older than the current authority.
  */
-function hint(shown: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
-  const candidate = bundle.find(({ subject }) => subject === shown.issuer);
+function hint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
+  const candidate = bundle.find(({ subject }) => subject === certificate.issuer);
   if (!candidate) return "";
-  const why = !candidate.ca
+  const reason = !candidate.ca
     ? "x509: invalid signature: parent certificate cannot sign this kind of certificate"
-    : shown.verify(candidate.publicKey)
+    : certificate.verify(candidate.publicKey)
       ? (validateValidityPeriod(candidate, now) ?? "")
       : (FAILURES[candidate.publicKey.asymmetricKeyType ?? ""] ?? "crypto/rsa: verification error");
-  if (why === "") return "";
+  if (reason === "") return "";
   const name = /^(?:CN|O)=(.*)$/m.exec(candidate.subject)?.[1] ?? "";
-  return ` (possibly because of ${quote(why)} while trying to verify candidate authority certificate ${quote(name)})`;
+  return ` (possibly because of ${quote(reason)} while trying to verify candidate authority certificate ${quote(name)})`;
 }

@@ -20,16 +20,16 @@ const CONTEXT = serverContext("kube-apiserver");
 /**
  * Creates missing roles and bindings of a new cluster, and updates existing ones. A new cluster gets all of them in one
  * commit: creating them one by one would take as long as the rest of the start. `aggregate`: aggregated roles get their
- * rules here, not from the controller. `besides`: cluster roles that other parts create at the same time. Source:
+ * rules here, not from the controller. `extraRoles`: cluster roles that other parts create at the same time. Source:
  * pkg/registry/rbac/rest EnsureRBACPolicy.
  */
 export async function ensurePolicy(
   services: Services,
   aggregate: boolean,
-  besides: readonly RbacObject[] = [],
+  extraRoles: readonly RbacObject[] = [],
 ): Promise<void> {
   const policy = bootstrapPolicy();
-  const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...besides].sort((a, b) =>
+  const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );
   const work: Promise<unknown>[] = [];
@@ -108,16 +108,16 @@ function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boo
 
 async function reconcile(services: Services, kind: Kind, existing: RbacObject, expected: RbacObject): Promise<void> {
   // the controller owns the rules of aggregated roles
-  const done = reconcilePolicy(existing, expected.aggregationRule ? { ...expected, rules: [] } : expected);
-  if (done.action === "none") return;
+  const result = reconcilePolicy(existing, expected.aggregationRule ? { ...expected, rules: [] } : expected);
+  if (result.action === "none") return;
   const target = {
     kind,
     namespace: expected.metadata.namespace ?? "",
     name: expected.metadata.name as string,
     subresource: "",
   };
-  if (done.action === "update") {
-    await put(services, CONTEXT, target, done.object);
+  if (result.action === "update") {
+    await put(services, CONTEXT, target, result.object);
     return;
   }
   await remove(services, CONTEXT, target, { preconditions: { uid: existing.metadata.uid } });

@@ -18,7 +18,7 @@ import {
 import { clusterRules, describeBinding, type MissingRole, namespaceRules, type ResolvedRule } from "./resolver.js";
 
 /** How many users (and pairs of user and namespace) are cached. */
-const LIMIT = 500;
+const MAX_CACHE_SIZE = 500;
 
 const missingRoleMessage = ({ missing, name }: MissingRole): string =>
   `${missing.toLowerCase()}.${RBAC_GROUP} ${quote(name)} not found`;
@@ -29,32 +29,32 @@ const missingRoleMessage = ({ missing, name }: MissingRole): string =>
  * Source: plugin/pkg/auth/authorizer/rbac.
  */
 export function rbacAuthorizer(store: Store): Authorizer {
-  const known = new Map<string, readonly ResolvedRule[]>();
-  let following = false;
+  const cache = new Map<string, readonly ResolvedRule[]>();
+  let isWatching = false;
 
-  const follow = (): void => {
-    following = true;
-    const onEvents = (): void => known.clear();
+  const startWatching = (): void => {
+    isWatching = true;
+    const onEvents = (): void => cache.clear();
     for (const kind of [role, roleBinding, clusterRole, clusterRoleBinding])
       store.watch({ prefix: storagePrefix(kind), after: store.revision, onEvents });
   };
-  const remembered = (key: string, find: () => readonly ResolvedRule[]): readonly ResolvedRule[] => {
-    let found = known.get(key);
+  const cached = (key: string, find: () => readonly ResolvedRule[]): readonly ResolvedRule[] => {
+    let found = cache.get(key);
     if (!found) {
-      if (!following) follow();
-      if (known.size >= LIMIT) known.clear();
+      if (!isWatching) startWatching();
+      if (cache.size >= MAX_CACHE_SIZE) cache.clear();
       found = find();
-      known.set(key, found);
+      cache.set(key, found);
     }
     return found;
   };
   return createRuleAuthorizer(
     (user, namespace) => {
-      const who = JSON.stringify([user.name, user.groups]);
-      const everywhere = remembered(who, () => clusterRules(store, user));
+      const userKey = JSON.stringify([user.name, user.groups]);
+      const clusterWide = cached(userKey, () => clusterRules(store, user));
       return namespace
-        ? [everywhere, remembered(`${namespace} ${who}`, () => namespaceRules(store, user, namespace))]
-        : [everywhere];
+        ? [clusterWide, cached(`${namespace} ${userKey}`, () => namespaceRules(store, user, namespace))]
+        : [clusterWide];
     },
     // for a write the rules are not cached: its view may have roles that are not committed yet
     (view) =>
@@ -75,22 +75,22 @@ function createRuleAuthorizer(
     authorize(attributes): AuthorizationDecision {
       const errors: string[] = [];
       for (const list of resolveRules(attributes.user, isNonResourceRequest(attributes) ? "" : attributes.namespace))
-        for (const one of list) {
-          if ("missing" in one) errors.push(missingRoleMessage(one));
+        for (const resolved of list) {
+          if ("missing" in resolved) errors.push(missingRoleMessage(resolved));
           else if (
             isNonResourceRequest(attributes)
-              ? allowsPath(one.rule, attributes.verb, attributes.path)
-              : allowsResource(one.rule, attributes)
+              ? allowsPath(resolved.rule, attributes.verb, attributes.path)
+              : allowsResource(resolved.rule, attributes)
           )
-            return { allowed: true, reason: `RBAC: allowed by ${describeBinding(one)}` };
+            return { allowed: true, reason: `RBAC: allowed by ${describeBinding(resolved)}` };
         }
       return { allowed: false, reason: errors.length ? `RBAC: ${aggregate(errors)}` : "" };
     },
     rulesFor(user, namespace): UserRules {
       const all = resolveRules(user, namespace).flat();
       return {
-        rules: all.flatMap((one) => ("missing" in one ? [] : [one.rule])),
-        errors: all.flatMap((one) => ("missing" in one ? [missingRoleMessage(one)] : [])),
+        rules: all.flatMap((resolved) => ("missing" in resolved ? [] : [resolved.rule])),
+        errors: all.flatMap((resolved) => ("missing" in resolved ? [missingRoleMessage(resolved)] : [])),
       };
     },
   };

@@ -114,13 +114,13 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
   const { namespace = "", serviceaccount = {}, pod, secret, node } = claims["kubernetes.io"] ?? {};
-  const isGone = ({ metadata: { deletionTimestamp } }: ApiObject): boolean =>
+  const isDeleted = ({ metadata: { deletionTimestamp } }: ApiObject): boolean =>
     deletionTimestamp !== undefined && Date.parse(deletionTimestamp) < now - LEEWAY * 1000;
   const name = serviceaccount.name || reject("resource name may not be empty");
   const account = find("serviceaccounts", namespace, name) ?? reject(`serviceaccounts ${quote(name)} not found`);
   if (account.metadata.uid !== serviceaccount.uid)
     reject(`service account UID (${account.metadata.uid}) does not match claim (${serviceaccount.uid ?? ""})`);
-  if (isGone(account)) reject(`service account ${namespace}/${name} has been deleted`);
+  if (isDeleted(account)) reject(`service account ${namespace}/${name} has been deleted`);
   const checkBound = (resource: "pods" | "secrets" | "nodes", ref: TokenReference | undefined, word: string): void => {
     if (!ref) return;
     const object =
@@ -129,7 +129,7 @@ export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: num
     const { uid } = object.metadata;
     if (uid !== ref.uid)
       reject(`${word} UID (${uid}) does not match service account ${word} ref claim (${ref.uid ?? ""})`);
-    if (isGone(object)) reject("service account token has been invalidated");
+    if (isDeleted(object)) reject("service account token has been invalidated");
   };
   checkBound("secrets", secret, "secret");
   checkBound("pods", pod, "pod");
@@ -146,17 +146,17 @@ function userFromClaims({
   "kubernetes.io": { namespace, serviceaccount, pod, node } = {},
 }: TokenClaims): UserInfo {
   const extra: Record<string, readonly string[]> = {};
-  const tell = (key: string, value: string | undefined): void => {
+  const setExtra = (key: string, value: string | undefined): void => {
     if (value) extra[KEY + key] = [value];
   };
-  tell("credential-id", jti && `JTI=${jti}`);
+  setExtra("credential-id", jti && `JTI=${jti}`);
   if (node?.name) {
-    tell("node-name", node.name);
-    tell("node-uid", node.uid);
+    setExtra("node-name", node.name);
+    setExtra("node-uid", node.uid);
   }
   if (pod?.name && pod.uid) {
-    tell("pod-name", pod.name);
-    tell("pod-uid", pod.uid);
+    setExtra("pod-name", pod.name);
+    setExtra("pod-uid", pod.uid);
   }
   return { ...serviceAccountUser(namespace, serviceaccount?.name), uid: serviceaccount?.uid, extra };
 }

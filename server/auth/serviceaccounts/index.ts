@@ -101,14 +101,24 @@ export function createTokens({
     const text = `${encoded({ alg: key.algorithm, kid: key.id })}.${encoded(claims)}`;
     return `${text}.${key.sign(text).toString("base64url")}`;
   };
-  const grant: ServiceAccountTokens["grant"] = (account, bound, { audiences: wanted, seconds, now: at }) => {
+  const grant: ServiceAccountTokens["grant"] = (
+    account,
+    bound,
+    { audiences: requestedAudiences, seconds, now: at },
+  ) => {
     const isExtended =
       bound.pod !== undefined &&
       seconds === INJECTED_SECONDS &&
-      wanted.every((audience) => audiences.includes(audience));
+      requestedAudiences.every((audience) => audiences.includes(audience));
     const id = randomUUID();
-    const life = isExtended ? { seconds: EXTENDED_SECONDS, warnAfter: seconds } : { seconds };
-    const claims = createClaims(account, bound, { issuer: issuers[0], audiences: wanted, now: at, id, ...life });
+    const lifetime = isExtended ? { seconds: EXTENDED_SECONDS, warnAfter: seconds } : { seconds };
+    const claims = createClaims(account, bound, {
+      issuer: issuers[0],
+      audiences: requestedAudiences,
+      now: at,
+      id,
+      ...lifetime,
+    });
     return { token: signed(claims), credential: `JTI=${id}` };
   };
   let documents: { readonly address: string; readonly texts: OpenIdDocuments } | undefined;
@@ -119,10 +129,10 @@ export function createTokens({
     grant,
     forSecret: (account, to) => signed(createSecretClaims(account, to)),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
-      const there = find("pods", namespace, name);
-      const account = there && find("serviceaccounts", namespace, there.spec.serviceAccountName ?? "");
-      if (!account || there.metadata.uid !== uid) return undefined;
-      const bound = { pod: there, node: getPodNode(there, (at) => find("nodes", "", at)) };
+      const storedPod = find("pods", namespace, name);
+      const account = storedPod && find("serviceaccounts", namespace, storedPod.spec.serviceAccountName ?? "");
+      if (!account || storedPod.metadata.uid !== uid) return undefined;
+      const bound = { pod: storedPod, node: getPodNode(storedPod, (at) => find("nodes", "", at)) };
       return grant(account, bound, { audiences: audience ? [audience] : audiences, seconds, now: now() }).token;
     },
     documents(address) {

@@ -98,8 +98,8 @@ export function publicKeys(text: string): PublicKey[] {
     const key = parsed(() => createPublicKey(pem));
     // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own
     // format
-    const isStrange = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");
-    return key && !isStrange ? [publicKey(key)] : [];
+    const isUnsupported = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");
+    return key && !isUnsupported ? [publicKey(key)] : [];
   });
   if (keys.length === 0) throw new Error("data does not contain any valid RSA or ECDSA public keys");
   return keys;

@@ -50,7 +50,7 @@ function decodeStruct(
 
 function decodeAudience(value: unknown): readonly string[] {
   const list = typeof value === "string" ? [value] : value;
-  if (Array.isArray(list) && list.every((one) => typeof one === "string")) return list;
+  if (Array.isArray(list) && list.every((item) => typeof item === "string")) return list;
   throw new InvalidCredentialsError("go-jose/go-jose/jwt: expected string or array value to unmarshal to Audience");
 }
 

@@ -47,7 +47,7 @@ interface ParsedToken {
 interface SignedToken {
   readonly sub?: string;
   readonly aud: readonly string[];
-  owner(at: number, note: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
+  owner(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
 /** The JSON object in a part of a token; undefined where there is none. */
@@ -76,7 +76,7 @@ function parseToken(token: string): ParsedToken | undefined {
     : undefined;
 }
 
-const listed = (texts: readonly string[]): string => `[${texts.map(quote).join(" ")}]`;
+const formatList = (texts: readonly string[]): string => `[${texts.map(quote).join(" ")}]`;
 
 /**
  * Authenticates these tokens. The signature is checked once; each request checks that the token has not expired, and
@@ -84,51 +84,51 @@ const listed = (texts: readonly string[]): string => `[${texts.map(quote).join("
  */
 export function serviceAccountTokenAuthenticator({
   issuers,
-  audiences: own,
+  audiences: apiAudiences,
   keys,
   now,
   ...secretOptions
 }: TokenVerifierOptions): TokenAuthenticator {
   /** Verified tokens by their digests, the last used one at the end. */
   const verified = new Map<string, SignedToken>();
-  const keep = (digest: string, token: SignedToken): void => {
+  const cacheToken = (digest: string, token: SignedToken): void => {
     verified.delete(digest);
     verified.set(digest, token);
     if (verified.size > TOKEN_CACHE_SIZE) verified.delete(verified.keys().next().value as string);
   };
 
-  const judge = (
+  const validate = (
     { sub = "", aud, owner }: SignedToken,
-    wanted: readonly string[],
-    note: AuthenticationRequest["note"],
+    requestedAudiences: readonly string[],
+    annotate: AuthenticationRequest["note"],
   ): MaybePromise<TokenAuthResult> => {
-    if (aud.length === 0) note?.("authentication.k8s.io/legacy-token", sub);
-    const meant = aud.length > 0 ? aud : own;
-    const audiences = wanted.filter((audience) => meant.includes(audience));
+    if (aud.length === 0) annotate?.("authentication.k8s.io/legacy-token", sub);
+    const tokenAudiences = aud.length > 0 ? aud : apiAudiences;
+    const audiences = requestedAudiences.filter((audience) => tokenAudiences.includes(audience));
     if (audiences.length === 0)
       throw new InvalidCredentialsError(
-        `token audiences ${listed(meant)} is invalid for the target audiences ${listed(wanted)}`,
+        `token audiences ${formatList(tokenAudiences)} is invalid for the target audiences ${formatList(requestedAudiences)}`,
       );
-    const user = owner(now(), note);
-    return user instanceof Promise ? user.then((one) => ({ user: one, audiences })) : { user, audiences };
+    const user = owner(now(), annotate);
+    return user instanceof Promise ? user.then((resolved) => ({ user: resolved, audiences })) : { user, audiences };
   };
 
   const bound = (claims: TokenClaims): SignedToken => ({
     ...claims,
-    owner(at, note) {
+    owner(at, annotate) {
       const user = validateClaims(claims, secretOptions.find, at);
       const { warnafter: due } = claims["kubernetes.io"] ?? {};
       if (due && at > due * 1000)
-        note?.(
+        annotate?.(
           "authentication.k8s.io/stale-token",
           `subject: ${claims.sub ?? ""}, seconds after warning threshold: ${Math.floor(at / 1000) - due}`,
         );
       return user;
     },
   });
-  const ofSecret = (payload: Uint8Array, token: string): SignedToken => {
+  const secretToken = (payload: Uint8Array, token: string): SignedToken => {
     const claims = parseSecretClaims(payload);
-    return { ...claims, owner: (at, note) => validateSecretToken(claims, token, secretOptions, at, note) };
+    return { ...claims, owner: (at, annotate) => validateSecretToken(claims, token, secretOptions, at, annotate) };
   };
 
   const verify = async (
@@ -148,24 +148,24 @@ export function serviceAccountTokenAuthenticator({
     throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
   };
 
-  return (token, wanted, note) => {
+  return (token, requestedAudiences, annotate) => {
     const digest = createHash("sha256").update(token).digest("base64");
-    const known = verified.get(digest);
-    if (known) {
-      keep(digest, known);
-      return judge(known, wanted, note);
+    const cached = verified.get(digest);
+    if (cached) {
+      cacheToken(digest, cached);
+      return validate(cached, requestedAudiences, annotate);
     }
-    const said = parseToken(token);
-    if (!said) return undefined;
+    const parsed = parseToken(token);
+    if (!parsed) return undefined;
     // the cluster's own issuer may have the same name
-    const isOurs = issuers.includes(said.issuer);
-    const isOfSecret = said.issuer === SECRET_ISSUER && !(isOurs && said.isBound);
-    if (!isOurs && !isOfSecret) return undefined;
-    return verify(token, said.header, (payload) =>
-      isOfSecret ? ofSecret(payload, token) : bound(parseClaims(payload)),
+    const isOurs = issuers.includes(parsed.issuer);
+    const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isOurs && parsed.isBound);
+    if (!isOurs && !isSecretToken) return undefined;
+    return verify(token, parsed.header, (payload) =>
+      isSecretToken ? secretToken(payload, token) : bound(parseClaims(payload)),
     ).then((signed) => {
-      keep(digest, signed);
-      return judge(signed, wanted, note);
+      cacheToken(digest, signed);
+      return validate(signed, requestedAudiences, annotate);
     });
   };
 }

@@ -19,7 +19,7 @@ export type FieldWrite = (writer: ProtobufSink, values: EncodedFields) => void;
 const writers = new Map<string, Write>();
 
 /** Stands for an object that is absent. */
-const NOTHING: EncodedFields = Object.freeze({});
+const EMPTY_STRUCT: EncodedFields = Object.freeze({});
 
 /** The writer for a struct's content. */
 function structWriter(struct: string): Write {
@@ -43,7 +43,7 @@ function messageWriter(message: ProtobufMessage): Write {
   const optional = message.fields.filter(isOptional).length;
   if (optional >= SPARSE && fields.length <= BITS) return sparseWriter(message, fields);
   return (writer, value) => {
-    const values = (value ?? NOTHING) as EncodedFields;
+    const values = (value ?? EMPTY_STRUCT) as EncodedFields;
     for (const write of fields) write(writer, values);
   };
 }
@@ -71,11 +71,12 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
     if (isOptional(field) && "json" in field) bits.set(field.json, 1 << i);
     else always |= 1 << i;
   return (writer, value) => {
-    const values = (value ?? NOTHING) as EncodedFields;
-    let due = always;
-    for (const name in values) due |= bits.get(name) ?? 0;
+    const values = (value ?? EMPTY_STRUCT) as EncodedFields;
+    let pendingBits = always;
+    for (const name in values) pendingBits |= bits.get(name) ?? 0;
     // the lowest bit is the lowest number
-    for (; due !== 0; due &= due - 1) fields[31 - Math.clz32(due & -due)](writer, values);
+    for (; pendingBits !== 0; pendingBits &= pendingBits - 1)
+      fields[31 - Math.clz32(pendingBits & -pendingBits)](writer, values);
   };
 }
 

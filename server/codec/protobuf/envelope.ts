@@ -32,8 +32,8 @@ export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buf
 const heads = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
 
 function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
-  const known = heads.get(kind);
-  if (known?.apiVersion === apiVersion) return known.bytes;
+  const cached = heads.get(kind);
+  if (cached?.apiVersion === apiVersion) return cached.bytes;
   const writer = new BinaryWriter().raw(MAGIC);
   writer.tag(1, WireType.LengthDelimited).fork();
   const bytes = writer
@@ -50,7 +50,7 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
 /** The length of an envelope with a message of this length. */
 export const wrappedLength = (apiVersion: string, kind: string, message: number): number =>
   // an empty message also has a tag and a length
-  wrap(apiVersion, kind, NOTHING).length - 2 + fieldLength(message);
+  wrap(apiVersion, kind, EMPTY_BUFFER).length - 2 + fieldLength(message);
 
 /** Opens an envelope. Throws DecodeError. */
 export function unwrap(body: Buffer): RuntimeUnknown {
@@ -58,7 +58,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
   if (body.length === MAGIC.length) throw new DecodeError("empty body");
-  const found = { apiVersion: "", kind: "", raw: NOTHING };
+  const found = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
     readFields(reader, "Unknown", (no, wire) => {
@@ -124,7 +124,7 @@ export function listEnvelope(
 ): ListFrame {
   let length = fieldLength(metadata.length);
   for (const item of items) length += fieldLength(item.length);
-  const empty = wrap(apiVersion, kind, NOTHING);
+  const empty = wrap(apiVersion, kind, EMPTY_BUFFER);
   // an empty message is a tag and a zero, followed by the two empty fields of the envelope
   const around = empty.subarray(0, empty.length - EMPTY_FIELDS - 2);
   const inner = Buffer.allocUnsafe(1 + varintLength(length) + fieldLength(metadata.length));
@@ -136,7 +136,7 @@ export function listEnvelope(
   };
 }
 
-const NOTHING: Buffer = Buffer.alloc(0);
+const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 /** The envelope's empty content encoding and type: a tag and a zero each. */
 const EMPTY_FIELDS = 4;
 

@@ -47,18 +47,18 @@ function sharedMember(object: object, field: MessageField): object | undefined {
  * apiVersion) are ignored. `isStored`: its members are never modified, so their bytes are remembered.
  */
 export function encodeMessage(struct: string, object: object, isStored = false): Buffer {
-  const places: [member: object, field: MessageField, start: number, end: number][] = [];
+  const spans: [member: object, field: MessageField, start: number, end: number][] = [];
   sink.reset();
   for (const { field, write } of writersOf(struct)) {
     const start = sink.length;
     const member = sharedMember(object, field);
-    const known = member && written.get(member);
-    if (known?.field === field) sink.raw(known.message.subarray(known.start, known.end));
+    const cached = member && written.get(member);
+    if (cached?.field === field) sink.raw(cached.message.subarray(cached.start, cached.end));
     else write(sink, object as EncodedFields);
-    if (member && isStored) places.push([member, field, start, sink.length]);
+    if (member && isStored) spans.push([member, field, start, sink.length]);
   }
   const message = sink.finish();
-  for (const [member, field, start, end] of places) written.set(member, { field, message, start, end });
+  for (const [member, field, start, end] of spans) written.set(member, { field, message, start, end });
   return message;
 }
 

@@ -18,8 +18,8 @@ const messages = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly b
 
 function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
   const { schema } = kind;
-  const known = messages.get(entry);
-  if (known?.schema === schema) return known.bytes;
+  const cached = messages.get(entry);
+  if (cached?.schema === schema) return cached.bytes;
   const bytes = encodeMessage(schema.name, decodeEntry(entry, kind), true);
   messages.set(entry, { schema, bytes });
   return bytes;

@@ -1,8 +1,8 @@
 import type { WireType } from "@bufbuild/protobuf/wire";
 
-const FIRST_SIZE = 16 * 1024;
+const INITIAL_SIZE = 16 * 1024;
 /** A buffer that has grown beyond this size is not kept for the next message. */
-const KEPT_SIZE = 256 * 1024;
+const MAX_RETAINED_SIZE = 256 * 1024;
 /** Above this length, a native call is faster than a loop over the characters. */
 const SHORT = 40;
 const WORD = 0x1_0000_0000;
@@ -13,14 +13,14 @@ const WORD = 0x1_0000_0000;
  * messages are short, and the library allocates an array for each.
  */
 export class ProtobufSink {
-  #data = Buffer.allocUnsafe(FIRST_SIZE);
+  #data = Buffer.allocUnsafe(INITIAL_SIZE);
   #pos = 0;
   /** The offsets of the lengths of open messages. */
   readonly #open: number[] = [];
 
   /** Begins a new message, and removes the rest of a failed one. */
   reset(): this {
-    if (this.#data.length > KEPT_SIZE) this.#data = Buffer.allocUnsafe(FIRST_SIZE);
+    if (this.#data.length > MAX_RETAINED_SIZE) this.#data = Buffer.allocUnsafe(INITIAL_SIZE);
     this.#pos = 0;
     this.#open.length = 0;
     return this;
@@ -38,7 +38,7 @@ export class ProtobufSink {
     return out;
   }
 
-  #room(bytes: number): void {
+  #reserve(bytes: number): void {
     if (this.#pos + bytes <= this.#data.length) return;
     const larger = Buffer.allocUnsafe(Math.max(this.#data.length * 2, this.#pos + bytes));
     this.#data.copy(larger, 0, 0, this.#pos);
@@ -47,7 +47,7 @@ export class ProtobufSink {
 
   /** A varint for an integer from 0 to 2^53. */
   #varint(value: number): void {
-    this.#room(8);
+    this.#reserve(8);
     let rest = value;
     for (; rest >= WORD; rest = Math.floor(rest / 128)) this.#data[this.#pos++] = (rest % 128) | 0x80;
     for (rest >>>= 0; rest > 0x7f; rest >>>= 7) this.#data[this.#pos++] = (rest & 0x7f) | 0x80;
@@ -61,7 +61,7 @@ export class ProtobufSink {
 
   /** Opens a nested message: `join` writes its length. */
   fork(): this {
-    this.#room(1);
+    this.#reserve(1);
     this.#open.push(this.#pos++);
     return this;
   }
@@ -75,7 +75,7 @@ export class ProtobufSink {
     }
     const bytes = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
     // before the position moves back: the bytes after it are lost when the buffer grows
-    this.#room(bytes - 1);
+    this.#reserve(bytes - 1);
     const end = this.#pos;
     this.#pos = start;
     this.#data.copyWithin(start + bytes, start + 1, end);
@@ -87,7 +87,7 @@ export class ProtobufSink {
   string(text: string): this {
     const { length } = text;
     if (length <= SHORT) {
-      this.#room(1 + length);
+      this.#reserve(1 + length);
       const data = this.#data;
       let at = this.#pos;
       data[at++] = length;
@@ -104,7 +104,7 @@ export class ProtobufSink {
     }
     const bytes = Buffer.byteLength(text);
     this.#varint(bytes);
-    this.#room(bytes);
+    this.#reserve(bytes);
     this.#pos += this.#data.write(text, this.#pos, "utf8");
     return this;
   }
@@ -116,7 +116,7 @@ export class ProtobufSink {
 
   /** Bytes that are encoded already. */
   raw(value: Uint8Array): this {
-    this.#room(value.length);
+    this.#reserve(value.length);
     this.#data.set(value, this.#pos);
     this.#pos += value.length;
     return this;
@@ -142,7 +142,7 @@ export class ProtobufSink {
       this.#varint(value);
       return this;
     }
-    this.#room(10);
+    this.#reserve(10);
     let rest = BigInt.asUintN(64, BigInt(value));
     for (; rest > 0x7fn; rest >>= 7n) this.#data[this.#pos++] = Number(rest & 0x7fn) | 0x80;
     this.#data[this.#pos++] = Number(rest);
@@ -150,7 +150,7 @@ export class ProtobufSink {
   }
 
   double(value: number): this {
-    this.#room(8);
+    this.#reserve(8);
     this.#pos = this.#data.writeDoubleLE(value, this.#pos);
     return this;
   }

@@ -79,7 +79,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
       return raw;
     default: {
       const schema = struct(SCHEMA);
-      const one = (writer: ProtobufSink, no: number, value: unknown): void => {
+      const writeSchema = (writer: ProtobufSink, no: number, value: unknown): void => {
         writer.tag(no, WireType.LengthDelimited).fork();
         schema(writer, value);
         writer.join();
@@ -88,13 +88,13 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
         return (writer, value) => {
           // a schema counts as `allows: true`. Source: apiextensions/v1 marshal.go
           writer.tag(1, WireType.Varint).bool(value === true || (typeof value === "object" && value !== null));
-          if (typeof value === "object" && value !== null) one(writer, 2, value);
+          if (typeof value === "object" && value !== null) writeSchema(writer, 2, value);
         };
       return (writer, value) => {
         if (isAbsent(value)) return;
-        if (!Array.isArray(value)) return one(writer, 1, value);
+        if (!Array.isArray(value)) return writeSchema(writer, 1, value);
         for (const item of value)
-          if (name === "JSONSchemaPropsOrArray") one(writer, 2, item);
+          if (name === "JSONSchemaPropsOrArray") writeSchema(writer, 2, item);
           else writer.tag(2, WireType.LengthDelimited).string(item as string);
       };
     }
@@ -226,7 +226,7 @@ function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialR
   let allows = false;
   let schema: Record<string, unknown> | undefined;
   let list: unknown[] | undefined;
-  const one = (into: Record<string, unknown>): Record<string, unknown> => {
+  const readSchema = (into: Record<string, unknown>): Record<string, unknown> => {
     decoder.message(reader, SCHEMA, into);
     return into;
   };
@@ -237,17 +237,17 @@ function readSchemaOr(name: GoSpecial, reader: ProtobufCursor, decoder: SpecialR
         allows = reader.bool();
       } else if (no === 2) {
         wire(WireType.LengthDelimited, "Schema");
-        schema = one(schema ?? {});
+        schema = readSchema(schema ?? {});
       } else return false;
       return true;
     }
     if (no === 1) {
       wire(WireType.LengthDelimited, "Schema");
-      schema = one(schema ?? {});
+      schema = readSchema(schema ?? {});
     } else if (no === 2) {
       wire(WireType.LengthDelimited, name === "JSONSchemaPropsOrArray" ? "JSONSchemas" : "Property");
       list ??= [];
-      list.push(name === "JSONSchemaPropsOrArray" ? one({}) : reader.text());
+      list.push(name === "JSONSchemaPropsOrArray" ? readSchema({}) : reader.text());
     } else return false;
     return true;
   });

@@ -15,7 +15,7 @@ export class YamlCursor {
 
   constructor(
     readonly text: string,
-    protected readonly fault: string | undefined,
+    protected readonly encodingError: string | undefined,
   ) {}
 
   get column(): number {
@@ -24,7 +24,8 @@ export class YamlCursor {
 
   fail(problem: string): never {
     // the text is cut off at an invalid character, which is then the reason
-    if (this.fault !== undefined && this.at >= this.text.length - 8) throw new YamlSyntaxError(this.fault);
+    if (this.encodingError !== undefined && this.at >= this.text.length - 8)
+      throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);
   }
 

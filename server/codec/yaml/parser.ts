@@ -11,7 +11,7 @@ const TAGS = "tag:yaml.org,2002:";
 type YamlParserState = (this: YamlParser) => YamlParserState;
 
 /** Where a node stands. A list may be indented as its key is. */
-type NodePlace = "flow" | "block" | "beside key";
+type NodeContext = "flow" | "block" | "beside key";
 
 export class YamlParser {
   readonly nodes = new Nodes();
@@ -22,7 +22,7 @@ export class YamlParser {
   private state: YamlParserState = this.documentStart;
   private readonly states: YamlParserState[] = [];
   /** Whether the document begins with directives. */
-  private directed = false;
+  private hasDirectives = false;
   private versioned = false;
   private readonly prefixes = new Map<string, string>();
   private readonly anchors = new Map<string, number>();
@@ -51,7 +51,7 @@ export class YamlParser {
   private documentStart(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === "version" || token.type === "tag prefix") return this.directive(token);
-    if (token.type === "end" && !this.directed) {
+    if (token.type === "end" && !this.hasDirectives) {
       return this.documentEnd();
     }
     for (const [handle, prefix] of [
@@ -61,7 +61,7 @@ export class YamlParser {
       if (!this.prefixes.has(handle)) this.prefixes.set(handle, prefix);
     this.states.push(this.documentEnd);
     if (token.type !== "document start") {
-      if (this.directed) this.fail("did not find expected <document start>", token);
+      if (this.hasDirectives) this.fail("did not find expected <document start>", token);
       return this.blockNode;
     }
     const { type, line } = this.next();
@@ -70,7 +70,7 @@ export class YamlParser {
   }
 
   private directive(token: YamlToken): YamlParserState {
-    this.directed = true;
+    this.hasDirectives = true;
     if (token.type === "version") {
       if (this.versioned) this.fail("found duplicate %YAML directive", token);
       if (token.text !== "1.1") this.fail("found incompatible YAML document", token);
@@ -101,7 +101,7 @@ export class YamlParser {
     return this.node("block");
   }
 
-  private node(place: NodePlace): YamlParserState {
+  private node(context: NodeContext): YamlParserState {
     const { scanner, nodes } = this;
     let token = scanner.peek();
     const { line } = token;
@@ -128,7 +128,7 @@ export class YamlParser {
       mark(nodes.begin(kind, line));
       return state;
     };
-    if (place === "beside key" && token.type === "-") return begin("sequence", this.entryBesideKey);
+    if (context === "beside key" && token.type === "-") return begin("sequence", this.entryBesideKey);
     switch (token.type) {
       case "plain":
       case "text":
@@ -142,11 +142,11 @@ export class YamlParser {
         scanner.skip();
         return begin("mapping", this.firstFlowKey);
       case "block sequence":
-        if (place === "flow") break;
+        if (context === "flow") break;
         scanner.skip();
         return begin("sequence", this.blockEntry);
       case "block mapping":
-        if (place === "flow") break;
+        if (context === "flow") break;
         scanner.skip();
         return begin("mapping", this.blockKey);
     }
@@ -168,10 +168,10 @@ export class YamlParser {
     token: YamlToken,
     line: number,
     then: YamlParserState,
-    place: NodePlace,
+    context: NodeContext,
   ): YamlParserState {
     this.states.push(then);
-    return none.includes(token.type) ? this.empty(line) : this.node(place);
+    return none.includes(token.type) ? this.empty(line) : this.node(context);
   }
 
   private endCollection(): YamlParserState {

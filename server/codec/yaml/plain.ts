@@ -74,10 +74,10 @@ export class PlainScalar {
       } else if (isBlank(c)) {
         let next = at + 1;
         while (isBlank(text.charCodeAt(next))) next++;
-        const behind = text.charCodeAt(next);
-        if (behind === HASH || isBlankOrEnd(behind)) return at;
-        if (behind === COLON && isBlankOrEnd(text.charCodeAt(next + 1))) return at;
-        if (flow > 0 && isFlowIndicator(behind)) return at;
+        const following = text.charCodeAt(next);
+        if (following === HASH || isBlankOrEnd(following)) return at;
+        if (following === COLON && isBlankOrEnd(text.charCodeAt(next + 1))) return at;
+        if (flow > 0 && isFlowIndicator(following)) return at;
         at = next;
         continue;
       } else if (isBlankOrEnd(c) || (flow > 0 && isFlowIndicator(c))) return at;

@@ -87,8 +87,8 @@ export class QuotedScalar {
       } else if (isBlank(c) || isBreak(c) || c === END) {
         let next = at;
         while (isBlank(text.charCodeAt(next))) next++;
-        const behind = text.charCodeAt(next);
-        if (isBreak(behind) || behind === END) {
+        const following = text.charCodeAt(next);
+        if (isBreak(following) || following === END) {
           take(at);
           return "line";
         }

@@ -16,7 +16,7 @@ export interface YamlJson {
 }
 
 /** The value of the first document, and the findings of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
-export function readYaml({ text, fault }: YamlSource): YamlJson {
+export function readYaml({ text, error: fault }: YamlSource): YamlJson {
   const parser = new YamlParser(new YamlScanner(text, fault));
   try {
     while (!parser.done) parser.step();

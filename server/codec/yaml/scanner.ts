@@ -19,18 +19,18 @@ export class YamlScanner extends YamlCursor {
   private readonly indents: number[] = [];
   private readonly keys: SimpleKey[] = [noKey(0)];
   /** The possible key that begins with the next token. */
-  private begins: SimpleKey | undefined;
+  private pendingKey: SimpleKey | undefined;
   private error: Error | undefined;
 
   private tokens: YamlToken[] = [];
   /** The number of tokens that were already removed. */
-  private gone = 0;
+  private discarded = 0;
   private next = 0;
   /** Tokens before this number cannot turn out to begin a key any more. */
-  private sure = 0;
+  private settled = 0;
 
   peek(): YamlToken {
-    while (this.next >= this.sure) {
+    while (this.next >= this.settled) {
       if (this.error) throw this.error;
       this.advance();
     }
@@ -41,8 +41,8 @@ export class YamlScanner extends YamlCursor {
     this.next++;
     if (this.next < 1000) return;
     this.tokens = this.tokens.slice(this.next);
-    this.gone += this.next;
-    this.sure -= this.next;
+    this.discarded += this.next;
+    this.settled -= this.next;
     this.next = 0;
   }
 
@@ -58,10 +58,10 @@ export class YamlScanner extends YamlCursor {
 
   /** Tokens are returned only when no key can begin with them any more. Source: yaml_parser_fetch_more_tokens. */
   private ensure(): void {
-    while (this.sure < this.tokens.length) {
-      const { key } = this.tokens[this.sure];
-      if (key !== undefined && key.number === this.gone + this.sure && this.isValid(key)) return;
-      this.sure++;
+    while (this.settled < this.tokens.length) {
+      const { key } = this.tokens[this.settled];
+      if (key !== undefined && key.number === this.discarded + this.settled && this.isValid(key)) return;
+      this.settled++;
     }
   }
 
@@ -78,19 +78,19 @@ export class YamlScanner extends YamlCursor {
   }
 
   private add(token: YamlToken): void {
-    token.key = this.begins;
-    this.begins = undefined;
+    token.key = this.pendingKey;
+    this.pendingKey = undefined;
     this.tokens.push(token);
   }
 
   /** Inserts a token before an existing one, or at the end if that one was returned already. */
   private insert(number: number, token: YamlToken): void {
     const { tokens } = this;
-    const place = number - this.gone;
+    const index = number - this.discarded;
     tokens.push(token);
-    if (place < this.sure) return;
-    for (let i = tokens.length - 1; i > place; i--) tokens[i] = tokens[i - 1];
-    tokens[place] = token;
+    if (index < this.settled) return;
+    for (let i = tokens.length - 1; i > index; i--) tokens[i] = tokens[i - 1];
+    tokens[index] = token;
   }
 
   /** A token of one character. */
@@ -105,11 +105,11 @@ export class YamlScanner extends YamlCursor {
     const key = this.keys[this.keys.length - 1];
     key.possible = true;
     key.required = this.flow === 0 && this.indent === this.column;
-    key.number = this.gone + this.tokens.length;
+    key.number = this.discarded + this.tokens.length;
     key.at = this.at;
     key.line = this.line;
     key.column = this.column;
-    this.begins = key;
+    this.pendingKey = key;
   }
 
   private removeKey(): void {
@@ -166,7 +166,7 @@ export class YamlScanner extends YamlCursor {
 
   /** The token that begins with this character. */
   private fetchContent(c: number): void {
-    const apart = isBlankOrEnd(this.text.charCodeAt(this.at + 1));
+    const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.at + 1));
     const inFlow = this.flow > 0;
     if (c === TAB || c === 37 || c === 64 || c === 96 || (inFlow && (c === 124 || c === 62)))
       this.fail("found character that cannot start any token");
@@ -175,12 +175,12 @@ export class YamlScanner extends YamlCursor {
     else if (c === 93) this.close("]");
     else if (c === 125) this.close("}");
     else if (c === 44) this.comma();
-    else if (c === DASH && apart) this.entry();
-    else if (c === QUESTION && (apart || inFlow)) this.explicitKey();
-    else if (c === COLON && (apart || inFlow)) this.colon();
-    else if (c === 42) this.beside(() => readAnchor(this, "alias"));
-    else if (c === 38) this.beside(() => readAnchor(this, "anchor"));
-    else if (c === 33) this.beside(() => readTag(this));
+    else if (c === DASH && blankFollows) this.entry();
+    else if (c === QUESTION && (blankFollows || inFlow)) this.explicitKey();
+    else if (c === COLON && (blankFollows || inFlow)) this.colon();
+    else if (c === 42) this.nodeProperty(() => readAnchor(this, "alias"));
+    else if (c === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
+    else if (c === 33) this.nodeProperty(() => readTag(this));
     else if (c === 124 || c === 62) this.block(c === 124);
     else this.value(c);
   }
@@ -205,7 +205,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** A token before a value, or in place of one. */
-  private beside(read: () => YamlToken): void {
+  private nodeProperty(read: () => YamlToken): void {
     this.saveKey();
     this.keyAllowed = false;
     this.add(read());
@@ -220,7 +220,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   private end(): void {
-    if (this.fault !== undefined) throw new YamlSyntaxError(this.fault);
+    if (this.encodingError !== undefined) throw new YamlSyntaxError(this.encodingError);
     if (this.column > 0) {
       this.line++;
       this.lineStart = this.at;
@@ -230,7 +230,7 @@ export class YamlScanner extends YamlCursor {
 
   private open(type: "[" | "{"): void {
     this.saveKey();
-    this.keys.push(noKey(this.gone + this.tokens.length));
+    this.keys.push(noKey(this.discarded + this.tokens.length));
     this.flow++;
     if (this.flow > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
     this.keyAllowed = true;
@@ -244,7 +244,7 @@ export class YamlScanner extends YamlCursor {
       // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is
       // ignored
       const { number } = this.keys.pop() as SimpleKey;
-      const first = this.tokens[number - this.gone];
+      const first = this.tokens[number - this.discarded];
       if (first) first.key = undefined;
     }
     this.keyAllowed = false;

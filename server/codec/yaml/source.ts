@@ -5,7 +5,7 @@ export interface YamlSource {
   /** Ends with NULs, so that the scanner can look ahead. */
   readonly text: string;
   /** The error where the text ends early, because of an invalid character. */
-  readonly fault?: string;
+  readonly error?: string;
 }
 
 const END = "\0\0\0\0";
@@ -15,22 +15,22 @@ const CONTROLS = "control characters are not allowed";
 const CONTROL = /[^\P{Cc}\t\n\r\u0085]|[\ufffe\uffff]/u;
 const LONE = /[\ud800-\udbff](?![\udc00-\udfff])|(?<![\ud800-\udbff])[\udc00-\udfff]/;
 
-export function decodeSource(given: string | Uint8Array): YamlSource {
-  if (typeof given === "string") return sourceFromText(given);
-  const bytes = Buffer.from(given.buffer, given.byteOffset, given.byteLength);
+export function decodeSource(input: string | Uint8Array): YamlSource {
+  if (typeof input === "string") return sourceFromText(input);
+  const bytes = Buffer.from(input.buffer, input.byteOffset, input.byteLength);
   const mark = bytes.length >= 2 ? bytes.readUInt16BE(0) : 0;
   if (mark === 0xfffe || mark === 0xfeff) return sourceFromUtf16(bytes.subarray(2), mark === 0xfeff);
   if (isUtf8(bytes)) return sourceFromText(bytes.toString("utf8"));
-  const { at, fault } = badUtf8(bytes);
-  return sourceFromText(bytes.toString("utf8", 0, at), fault);
+  const { at, error } = badUtf8(bytes);
+  return sourceFromText(bytes.toString("utf8", 0, at), error);
 }
 
-function sourceFromText(given: string, fault?: string): YamlSource {
-  const marked = given.startsWith("\ufeff");
-  const text = marked ? given.slice(1) : given;
+function sourceFromText(input: string, error?: string): YamlSource {
+  const marked = input.startsWith("\ufeff");
+  const text = marked ? input.slice(1) : input;
   const at = text.search(CONTROL);
   if (at >= 0) return cutOff(text, at, marked ? 3 : 0, utf8Size, CONTROLS);
-  return fault ? cutOff(text, text.length, marked ? 3 : 0, utf8Size, fault) : { text: text + END };
+  return error ? cutOff(text, text.length, marked ? 3 : 0, utf8Size, error) : { text: text + END };
 }
 
 function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
@@ -38,7 +38,7 @@ function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
   const text = (big ? Buffer.from(whole).swap16() : whole).toString("utf16le");
   const lone = text.isWellFormed() ? -1 : text.search(LONE);
   const control = text.search(CONTROL);
-  const cut = (at: number, fault: string): YamlSource => cutOff(text, at, 2, () => 2, fault);
+  const cut = (at: number, error: string): YamlSource => cutOff(text, at, 2, () => 2, error);
   if (control >= 0 && (lone < 0 || control < lone)) return cut(control, CONTROLS);
   if (lone >= 0)
     return cut(lone, text.charCodeAt(lone) >= 0xdc00 ? "unexpected low surrogate area" : "expected low surrogate area");
@@ -53,7 +53,7 @@ const utf8Size = (c: number): number =>
 const CHUNK = 512;
 
 /** The readable part of a text with an error at `at`: the chunks before it. */
-function cutOff(text: string, at: number, taken: number, size: (c: number) => number, fault: string): YamlSource {
+function cutOff(text: string, at: number, taken: number, size: (c: number) => number, error: string): YamlSource {
   let start = 0;
   for (let i = 0; i <= at; i++) {
     const bytes = i < text.length ? size(text.charCodeAt(i)) : 1;
@@ -62,23 +62,23 @@ function cutOff(text: string, at: number, taken: number, size: (c: number) => nu
     start = i;
     taken = bytes;
   }
-  return { text: text.slice(0, start) + END, fault };
+  return { text: text.slice(0, start) + END, error };
 }
 
 /** The position of the first byte that is not valid UTF-8, and the error. */
-function badUtf8(bytes: Buffer): { at: number; fault: string } {
+function badUtf8(bytes: Buffer): { at: number; error: string } {
   for (let at = 0; ; ) {
     const first = bytes[at];
     const width = first < 0x80 ? 1 : first >> 5 === 6 ? 2 : first >> 4 === 14 ? 3 : first >> 3 === 30 ? 4 : 0;
-    if (width === 0) return { at, fault: "invalid leading UTF-8 octet" };
-    if (at + width > bytes.length) return { at, fault: "incomplete UTF-8 octet sequence" };
+    if (width === 0) return { at, error: "invalid leading UTF-8 octet" };
+    if (at + width > bytes.length) return { at, error: "incomplete UTF-8 octet sequence" };
     let value = width === 1 ? first : first & (0x7f >> width);
     for (let i = 1; i < width; i++) {
-      if (bytes[at + i] >> 6 !== 2) return { at, fault: "invalid trailing UTF-8 octet" };
+      if (bytes[at + i] >> 6 !== 2) return { at, error: "invalid trailing UTF-8 octet" };
       value = (value << 6) | (bytes[at + i] & 0x3f);
     }
-    if (value < [0, 0, 0x80, 0x800, 0x10000][width]) return { at, fault: "invalid length of a UTF-8 sequence" };
-    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff) return { at, fault: "invalid Unicode character" };
+    if (value < [0, 0, 0x80, 0x800, 0x10000][width]) return { at, error: "invalid length of a UTF-8 sequence" };
+    if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff) return { at, error: "invalid Unicode character" };
     at += width;
   }
 }

@@ -4,7 +4,7 @@
  */
 import { exactText } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
-import { RawText, WALKED_DEPTH } from "../json.js";
+import { MAX_PARSED_DEPTH, RawText } from "../json.js";
 import { Mapping, toYamlKey, type YamlKey } from "./mapping.js";
 import type { Nodes } from "./nodes.js";
 import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolve.js";
@@ -115,11 +115,11 @@ export class YamlValues {
       kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
     const top = this.open[this.open.length - 1];
     if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
-    else if (typeof value !== "number" || Number.isFinite(value)) this.place(value);
+    else if (typeof value !== "number" || Number.isFinite(value)) this.addValue(value);
     else throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf"}`);
   }
 
-  private place(value: unknown): void {
+  private addValue(value: unknown): void {
     const top = this.open[this.open.length - 1];
     if (!top) {
       this.value = value;
@@ -140,7 +140,7 @@ export class YamlValues {
     const { alias } = this.open.pop() as YamlCollection;
     if (alias >= 0) this.aliases.delete(alias);
     // values that are nested too deep stay text
-    if (value !== undefined) this.place(this.open.length < WALKED_DEPTH ? value : new RawText(flatText(value)));
+    if (value !== undefined) this.addValue(this.open.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
   }
 
   private isMerge(node: number): boolean {
@@ -155,18 +155,18 @@ export class YamlValues {
   /** Merges one mapping, or several, into the current one. In a list the first has precedence, so it is read last. */
   private merge(into: Mapping, node: number): void {
     const { nodes } = this;
-    const refusal = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
-    const isMapping = (one: number): boolean =>
-      nodes.kinds[nodes.kinds[one] === "alias" ? nodes.target(one) : one] === "mapping";
+    const mergeError = new DecodeError("yaml: map merge requires map or sequence of maps as the value");
+    const isMapping = (item: number): boolean =>
+      nodes.kinds[nodes.kinds[item] === "alias" ? nodes.target(item) : item] === "mapping";
     if (isMapping(node)) {
       this.node(node, -1, into);
       return;
     }
-    if (nodes.kinds[node] !== "sequence") throw refusal;
+    if (nodes.kinds[node] !== "sequence") throw mergeError;
     // the collection that is opened last is read first
-    for (let one = node + 1; nodes.kinds[one] !== "end"; one = nodes.after(one)) {
-      if (!isMapping(one)) throw refusal;
-      this.node(one, -1, into);
+    for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
+      if (!isMapping(item)) throw mergeError;
+      this.node(item, -1, into);
     }
   }
 }

@@ -22,7 +22,7 @@ export interface DispatchServices {
   readonly streams: Set<() => void>;
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
-  readonly counts?: Pick<RequestMetrics, "watching">;
+  readonly metrics?: Pick<RequestMetrics, "watching">;
   /** The fault that hits the watch which is asked for. */
   readonly hit?: ChosenHit;
   /** Whether a component of the process asks: see RequestContext. */

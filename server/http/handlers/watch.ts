@@ -27,7 +27,7 @@ export async function watchCollection(
     ? await webSocketOutput(response, connection, protobuf !== undefined)
     : bodyOutput(response);
   if (!direct) return void reply.hijack();
-  const output = makePausable(direct, server.counts?.watching(kind));
+  const output = makePausable(direct, server.metrics?.watching(kind));
   if (isSilentFromStart(server.hit, query)) output.hold();
   const stop = streamWatch(services, clock, () => services.random(), output, {
     kind,
@@ -40,12 +40,12 @@ export async function watchCollection(
   });
   reply.hijack();
   streams.add(stop);
-  const about = () => getFaultTarget(call);
-  const unfollow = registerWatch(server, request, about, output, () =>
+  const getTarget = () => getFaultTarget(call);
+  const unregister = registerWatch(server, request, getTarget, output, () =>
     stop(tooOldToWatch(query.resourceVersion, services.store.revision)),
   );
   output.onClose(() => {
     streams.delete(stop);
-    unfollow();
+    unregister();
   });
 }

@@ -19,7 +19,7 @@ const listName = (kind: Kind): string => kind.schema.name.replace(/[^.]+$/, list
 
 interface CustomOperation
   extends Pick<OpenApiOperation, "path" | "method" | "action" | "verb" | "noun" | "description" | "params" | "body"> {
-  readonly answer: Payload;
+  readonly response: Payload;
   readonly codes: readonly number[];
 }
 
@@ -45,13 +45,13 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     description: text("ListOptions", "resourceVersion"),
   };
   const gvk = { group: kind.group, version: kind.version, kind: kind.kind };
-  const add = ({ params, answer, codes, ...operation }: CustomOperation): void => {
+  const add = ({ params, response, codes, ...operation }: CustomOperation): void => {
     out.push({
       ...operation,
       params: [prettyParam(text), ...params],
       consumes: operation.method === "patch" ? PATCH_TYPES : TYPES,
       produces: TYPES,
-      responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: answer })),
+      responses: codes.map((code) => ({ code, description: CODES[code] ?? "", payload: response })),
       gvk,
     });
   };
@@ -81,7 +81,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     noun: namespaced + kind.kind,
     description: `create ${article} ${kind.kind}`,
     params: [...metaParams("CreateOptions", text), ...within],
-    answer: own,
+    response: own,
     codes: [200, 201, 202],
     body: write,
   });
@@ -93,14 +93,14 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     noun: `Collection${namespaced}${kind.kind}`,
     description: `delete collection of ${kind.kind}`,
     params: [...lists, ...within],
-    answer: status,
+    response: status,
     codes: [200],
   });
-  const item = (sub: string, answer: Payload, body: OpenApiOperation["body"]): void => {
+  const item = (sub: string, response: Payload, body: OpenApiOperation["body"]): void => {
     const path = `${collection}/{name}${sub && `/${sub}`}`;
     const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
     const of = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
-    const about = { path, noun, answer };
+    const about = { path, noun, answer: response };
     const updating = [...metaParams("UpdateOptions", text), ...named];
     const patching = [...metaParams("PatchOptions", text), ...named];
     add({
@@ -142,7 +142,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     noun: namespaced + kind.kind,
     description: `delete ${article} ${kind.kind}`,
     params: [...metaParams("DeleteOptions", text), ...named],
-    answer: status,
+    response: status,
     codes: [200, 202],
     body: { payload: { ref: `${META}.DeleteOptions` }, required: false },
   });
@@ -225,12 +225,12 @@ const KEYWORDS = new Set(
     /\s+/,
   ),
 );
-const PLACES = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
+const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
 
 /** The entries of a map as Go writes them; extensions stand behind the keywords. */
-const sortKeys = (map: OpenApiDocument, place = (key: string): string => key): OpenApiDocument =>
-  Object.fromEntries(Object.entries(map).sort(([a], [b]) => (place(a) < place(b) ? -1 : 1)));
-const inOrder = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, (key) => PLACES.get(key) ?? key);
+const sortKeys = (map: OpenApiDocument, sortKey = (key: string): string => key): OpenApiDocument =>
+  Object.fromEntries(Object.entries(map).sort(([a], [b]) => (sortKey(a) < sortKey(b) ? -1 : 1)));
+const inOrder = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
 /**
@@ -239,13 +239,13 @@ const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"
  */
 function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
   const out: OpenApiDocument = {};
-  const each = (map: unknown): OpenApiDocument =>
+  const publishAll = (map: unknown): OpenApiDocument =>
     Object.fromEntries(
       Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [k, publish(v, version, native)]),
     );
   for (const [key, value] of Object.entries(schema)) {
     if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
-    if (key === "properties") out[key] = each(value);
+    if (key === "properties") out[key] = publishAll(value);
     else if ((key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null)
       out[key] = publish(value as OpenApiDocument, version, native);
     else out[key] = value;

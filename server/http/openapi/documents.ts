@@ -62,13 +62,13 @@ const routesOfVersion = (gv: GroupVersion, text: Descriptions): OpenApiOperation
 function buildDocument(
   { text, release }: DocumentSources,
   routes: readonly OpenApiOperation[],
-  place: OpenApiScope,
+  scope: OpenApiScope,
   of: readonly Kind[] = [],
   custom = false,
 ): OpenApiDocument {
-  const schemas = new Schemas(place, text, release);
-  for (const kind of of) if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, place.version, text);
-  return place.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
+  const schemas = new Schemas(scope, text, release);
+  for (const kind of of) if (!kind.schema.builtIn) defineCustom(kind, kind.schema, schemas, scope.version, text);
+  return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
 /**
@@ -78,8 +78,8 @@ function buildDocument(
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their
   // own group version
-  const place: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
-  return buildDocument(sources, routesOfVersion(gv, sources.text), place, gv.kinds, gv.custom);
+  const scope: OpenApiScope = gv.custom ? { version: 3 } : { version: 3, group: gv.group, groupVersion: gv.version };
+  return buildDocument(sources, routesOfVersion(gv, sources.text), scope, gv.kinds, gv.custom);
 }
 
 const customDocument = (gv: GroupVersion, sources: DocumentSources, now: Date): RenderedDocument =>
@@ -122,15 +122,16 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   groups.delete("");
 
   const builders = new Map<string, () => RenderedDocument>();
-  const known = (name: string): string | undefined => (options.text || release !== NEWEST ? undefined : HASHES[name]);
-  const build = (name: string, document: () => OpenApiDocument, hash = known(name)): unknown =>
+  const knownHash = (name: string): string | undefined =>
+    options.text || release !== NEWEST ? undefined : HASHES[name];
+  const build = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
     builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
   for (const [name, route] of Object.entries(ROOT_DOCUMENTS))
     build(name, () => buildDocument(sources, [route], { version: 3 }));
   for (const group of groups) build(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
-    else build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv) ? known(name) : undefined);
+    else build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv) ? knownHash(name) : undefined);
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));

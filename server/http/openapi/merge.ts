@@ -10,12 +10,12 @@ const PARAMETERS = "#/parameters/";
 
 /** A copy of the value in which `visit` replaces each reference. */
 function withRefs<T>(value: T, visit: (ref: string) => string): T {
-  if (Array.isArray(value)) return value.map((one) => withRefs(one, visit)) as T;
+  if (Array.isArray(value)) return value.map((item) => withRefs(item, visit)) as T;
   if (typeof value !== "object" || value === null) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, one]) => [
+    Object.entries(value).map(([name, item]) => [
       name,
-      name === "$ref" && typeof one === "string" ? visit(one) : withRefs(one, visit),
+      name === "$ref" && typeof item === "string" ? visit(item) : withRefs(item, visit),
     ]),
   ) as T;
 }
@@ -32,7 +32,7 @@ function filterByPrefix(
   } = spec as { paths?: OpenApiSection; definitions?: OpenApiSection; parameters?: OpenApiSection };
   const kept = Object.fromEntries(Object.entries(paths).filter(([path]) => path.startsWith(prefix)));
   const used = { [DEFINITIONS]: {} as OpenApiSection, [PARAMETERS]: {} as OpenApiSection };
-  const left: unknown[] = [kept];
+  const pending: unknown[] = [kept];
   const visit = (ref: string): string => {
     for (const [start, from] of [
       [DEFINITIONS, definitions],
@@ -41,11 +41,11 @@ function filterByPrefix(
       const name = ref.slice(start.length);
       if (!ref.startsWith(start) || !from[name] || used[start][name]) continue;
       used[start][name] = from[name];
-      left.push(from[name]);
+      pending.push(from[name]);
     }
     return ref;
   };
-  while (left.length > 0) withRefs(left.pop(), visit);
+  while (pending.length > 0) withRefs(pending.pop(), visit);
   return { paths: kept, definitions: used[DEFINITIONS], parameters: used[PARAMETERS] };
 }
 
@@ -55,8 +55,8 @@ const isSame = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: Op
 /** New names for definitions whose names are taken by different ones: `NAME_v2` and so on. */
 function chooseNames(known: OpenApiSection, added: OpenApiSection): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
-  for (const [name, one] of Object.entries(added)) {
-    const isTaken = (as: string): boolean => known[as] !== undefined && !isSame(known[as], one);
+  for (const [name, definition] of Object.entries(added)) {
+    const isTaken = (as: string): boolean => known[as] !== undefined && !isSame(known[as], definition);
     let next = name;
     for (let i = 2; isTaken(next) || (next !== name && added[next]); i++) next = `${name}_v${i}`;
     if (next !== name) names.set(name, next);
@@ -66,13 +66,13 @@ function chooseNames(known: OpenApiSection, added: OpenApiSection): ReadonlyMap<
 
 function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<string, string>): OpenApiSection {
   const all = { ...known };
-  for (const [name, one] of Object.entries(added)) {
+  for (const [name, definition] of Object.entries(added)) {
     const as = names.get(name) ?? name;
-    const there = all[as];
-    const kinds = [...((there?.[KINDS] as object[] | undefined) ?? [])];
-    for (const kind of (one[KINDS] as object[] | undefined) ?? [])
+    const existing = all[as];
+    const kinds = [...((existing?.[KINDS] as object[] | undefined) ?? [])];
+    for (const kind of (definition[KINDS] as object[] | undefined) ?? [])
       if (!kinds.some((known) => isDeepStrictEqual(known, kind))) kinds.push(kind);
-    all[as] = { ...(there ?? one), ...(kinds.length > 0 ? { [KINDS]: kinds } : {}) };
+    all[as] = { ...(existing ?? definition), ...(kinds.length > 0 ? { [KINDS]: kinds } : {}) };
   }
   return all;
 }

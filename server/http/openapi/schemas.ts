@@ -77,11 +77,11 @@ export class Schemas {
   private readonly prefix: string;
 
   constructor(
-    private readonly place: OpenApiScope,
+    private readonly scope: OpenApiScope,
     private readonly text: SchemaText,
     readonly release: Release = NEWEST,
   ) {
-    this.prefix = place.version === 2 ? "#/definitions/" : "#/components/schemas/";
+    this.prefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
   }
 
   /** A reference to a definition; `all()` will contain it and all definitions that it refers to. */
@@ -113,7 +113,7 @@ export class Schemas {
     if (special) {
       this.found.set(name, {
         ...(description ? { description } : {}),
-        ...(this.place.version === 2 ? special.v2 : special.v3),
+        ...(this.scope.version === 2 ? special.v2 : special.v3),
       });
       return;
     }
@@ -141,31 +141,31 @@ export class Schemas {
   private groupVersionKinds(name: string, struct: StructFact): OpenApiDocument[] | undefined {
     if (!COMMON_KINDS.has(name)) return struct.gvk?.map(({ group, version, kind }) => ({ group, kind, version }));
     const kind = struct.go;
-    if (this.place.version === 3 && this.place.groupVersion !== undefined) {
-      const own = { group: this.place.group ?? "", kind, version: this.place.groupVersion };
+    if (this.scope.version === 3 && this.scope.groupVersion !== undefined) {
+      const own = { group: this.scope.group ?? "", kind, version: this.scope.groupVersion };
       const core = { group: "", kind, version: "v1" };
       return own.group === "" && own.version === "v1" ? [core] : [core, own];
     }
     const known =
-      this.place.version === 2 ? SCHEME_VERSIONS : SCHEME_VERSIONS.filter(([group]) => !SERVERS_ONLY.has(group));
+      this.scope.version === 2 ? SCHEME_VERSIONS : SCHEME_VERSIONS.filter(([group]) => !SERVERS_ONLY.has(group));
     return known.flatMap(([group, versions]) => versions.map((version) => ({ group, kind, version })));
   }
 
   private property(struct: string, field: FieldFact): OpenApiDocument {
     const description = this.text.field(struct, field.name);
     const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
-    const named = (each: unknown) =>
-      each && field.itemEnum ? { ...(each as OpenApiDocument), enum: field.itemEnum } : each;
+    const named = (item: unknown) =>
+      item && field.itemEnum ? { ...(item as OpenApiDocument), enum: field.itemEnum } : item;
     const fallback =
       field.default !== undefined ? field.default : field.type.k === "struct" && !field.pointer ? {} : undefined;
     // in v3 a reference may not have other keys beside it
     const wrap =
-      this.place.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
+      this.scope.version === 3 && $ref !== undefined && (description !== undefined || fallback !== undefined);
     const doc: OpenApiDocument = {
       description,
       type,
       format: field.format ?? format,
-      default: this.place.version === 3 ? fallback : undefined,
+      default: this.scope.version === 3 ? fallback : undefined,
       enum: field.enum,
       items: named(items),
       allOf: wrap ? [{ $ref }] : undefined,
@@ -204,7 +204,7 @@ export class Schemas {
    */
   private element(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);
-    if (this.place.version === 2 || ref.ptr) return doc;
+    if (this.scope.version === 2 || ref.ptr) return doc;
     const zero = zeroOf(ref);
     if (zero === undefined) return doc;
     const { $ref, ...rest } = doc;

@@ -11,7 +11,7 @@ interface OpenApiFormat {
   bytes(document: RenderedDocument): Buffer;
 }
 
-const JSON_FORM: OpenApiFormat = { subtypes: ["json"], contentType: "application/json", bytes: (d) => d.json };
+const JSON_FORMAT: OpenApiFormat = { subtypes: ["json"], contentType: "application/json", bytes: (d) => d.json };
 const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
   // the second spelling is no valid media type; old clients ask for it all the same
   subtypes: [
@@ -21,18 +21,19 @@ const protobufFormat = (version: "v2" | "v3"): OpenApiFormat => ({
   contentType: `application/com.github.proto-openapi.spec.${version}.v1.0+protobuf`,
   bytes: (d) => d.protobuf(),
 });
-const V2_FORMS = [JSON_FORM, protobufFormat("v2")];
-const V3_FORMS = [JSON_FORM, protobufFormat("v3")];
+const V2_FORMATS = [JSON_FORMAT, protobufFormat("v2")];
+const V3_FORMATS = [JSON_FORMAT, protobufFormat("v3")];
 
 /**
  * The first form that a clause of the Accept header fits, best clause first. Source: kube-openapi pkg/handler and
  * pkg/handler3, which both use goautoneg.
  */
-function negotiateFormat(accept: string | undefined, forms: readonly OpenApiFormat[]): OpenApiFormat | undefined {
+function negotiateFormat(accept: string | undefined, formats: readonly OpenApiFormat[]): OpenApiFormat | undefined {
   const clauses = parseAccept(accept || "*/*");
   for (const { type, subtype } of clauses)
-    for (const form of forms)
-      if ((type === "application" || type === "*") && (subtype === "*" || form.subtypes.includes(subtype))) return form;
+    for (const format of formats)
+      if ((type === "application" || type === "*") && (subtype === "*" || format.subtypes.includes(subtype)))
+        return format;
   return undefined;
 }
 
@@ -43,19 +44,19 @@ export async function serveV2(
 ): Promise<void> {
   const compress = request.method !== "HEAD" && /\bgzip\b/.test(request.headers["accept-encoding"] ?? "");
   reply.header("vary", "Accept-Encoding, Accept");
-  const form = negotiateFormat(request.headers.accept, V2_FORMS);
-  if (!form) {
+  const format = negotiateFormat(request.headers.accept, V2_FORMATS);
+  if (!format) {
     empty(reply, 406);
     return;
   }
   const document = await documentOf();
   reply.header("etag", `"${document.hash}"`);
-  let body = form.bytes(document);
+  let body = format.bytes(document);
   if (compress) {
     reply.header("content-encoding", "gzip");
     body = await document.gzip(body);
   }
-  sendContent(reply, form.contentType, document.lastModified, body, document.hash);
+  sendContent(reply, format.contentType, document.lastModified, body, document.hash);
 }
 
 /** How long documents are written at a stretch, in milliseconds: there may be hundreds, and others ask too. */
@@ -71,13 +72,13 @@ export async function serveIndex(
   { reply }: NonResourceRequest,
 ): Promise<void> {
   const paths: Record<string, { readonly serverRelativeURL: string }> = {};
-  let began = performance.now();
+  let startTime = performance.now();
   for (const name of others.size > 0 ? [...new Set([...documents.names, ...others.keys()])].sort() : documents.names) {
     const own = documents.v3(name);
     paths[name] = { serverRelativeURL: own ? urlOf(name, own) : (others.get(name) as string) };
-    if (performance.now() - began < TIME_SLICE_MS) continue;
+    if (performance.now() - startTime < TIME_SLICE_MS) continue;
     await setImmediate();
-    began = performance.now();
+    startTime = performance.now();
   }
   sendContent(reply, "text/plain; charset=utf-8", new Date(), Buffer.from(JSON.stringify({ paths })));
 }
@@ -98,8 +99,8 @@ export function serveV3(
     return;
   }
   reply.header("vary", "Accept");
-  const form = negotiateFormat(request.headers.accept, V3_FORMS);
-  if (!form) {
+  const format = negotiateFormat(request.headers.accept, V3_FORMATS);
+  if (!format) {
     empty(reply, 406);
     return;
   }
@@ -107,7 +108,7 @@ export function serveV3(
   const hash = query.get("hash");
   if (hash) {
     if (hash !== document.hash) {
-      reply.header("content-type", form.contentType).header("location", urlOf(name, document));
+      reply.header("content-type", format.contentType).header("location", urlOf(name, document));
       empty(reply, 301);
       return;
     }
@@ -115,7 +116,7 @@ export function serveV3(
     expires.setUTCFullYear(expires.getUTCFullYear() + 1);
     reply.header("cache-control", "public, immutable").header("expires", expires.toUTCString().replace("GMT", "UTC"));
   }
-  sendContent(reply, form.contentType, document.lastModified, form.bytes(document), document.hash);
+  sendContent(reply, format.contentType, document.lastModified, format.bytes(document), document.hash);
 }
 
 function empty(reply: FastifyReply, code: number): void {
@@ -126,12 +127,12 @@ function empty(reply: FastifyReply, code: number): void {
 function sendContent(reply: FastifyReply, type: string, modified: Date, body: Buffer, hash?: string): void {
   const { request } = reply;
   reply.header("last-modified", modified.toUTCString()).header("accept-ranges", "bytes");
-  const known = request.headers["if-none-match"];
+  const ifNoneMatch = request.headers["if-none-match"];
   const since = request.headers["if-modified-since"];
   const fresh =
-    known !== undefined
+    ifNoneMatch !== undefined
       ? hash !== undefined &&
-        known.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
+        ifNoneMatch.split(",").some((tag) => [`"${hash}"`, "*"].includes(tag.trim().replace(/^W\//, "")))
       : since !== undefined && Math.floor(modified.getTime() / 1000) * 1000 <= Date.parse(since);
   if (fresh && (request.method === "GET" || request.method === "HEAD")) {
     reply.code(304).send();

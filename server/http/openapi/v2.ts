@@ -37,10 +37,10 @@ class SharedParameters {
   private readonly found = new Map<string, OpenApiDocument>();
 
   use(param: OpenApiDocument): OpenApiDocument {
-    const { name, in: place } = param as { name: string; in: string };
+    const { name, in: location } = param as { name: string; in: string };
     const ref = (param.schema as { $ref?: string } | undefined)?.$ref;
-    const ofKind = place === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
-    if (ofKind || name === "name" || (place === "query" && (name === "fieldValidation" || name === "dryRun")))
+    const ofKind = location === "body" && !ref?.startsWith("#/definitions/io.k8s.apimachinery");
+    if (ofKind || name === "name" || (location === "query" && (name === "fieldValidation" || name === "dryRun")))
       return param;
     const text = JSON.stringify(param);
     let key = this.names.get(text);

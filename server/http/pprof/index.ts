@@ -56,8 +56,8 @@ export function pprofHandler(recorder: ProfileRecorder = record): (call: NonReso
       );
     reply.header("x-content-type-options", "nosniff");
     busy = true;
-    const given = query.get("seconds") ?? "";
-    const seconds = (/^\d{1,6}$/.test(given) && Number(given)) || DEFAULT_SECONDS;
+    const input = query.get("seconds") ?? "";
+    const seconds = (/^\d{1,6}$/.test(input) && Number(input)) || DEFAULT_SECONDS;
     let timer: NodeJS.Timeout | undefined;
     const ended = new Promise<void>((resolve) => {
       // CPU time is real time, whatever the cluster's clock shows

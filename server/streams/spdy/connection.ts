@@ -26,7 +26,7 @@ export interface SpdyHandler {
   close(): void;
 }
 
-const MOST_STREAMS = 10_000;
+const MAX_STREAMS = 10_000;
 /** The maximum size of answers that the client has not read. */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024;
 /** The time for the client to close a finished connection. */
@@ -35,28 +35,28 @@ const LINGER_MS = 10_000;
 export class SpdyConnection implements SpdyTransport {
   private readonly streams = new Map<number, SpdyStream>();
   private readonly writer = new HeaderWriter();
-  private readonly valve: Backpressure;
-  private last = 0;
-  private isOver = false;
+  private readonly backpressure: Backpressure;
+  private lastStreamId = 0;
+  private isClosed = false;
 
   constructor(
     private readonly wire: Duplex,
     private readonly handler: SpdyHandler,
     private readonly clock: WireClock,
   ) {
-    this.valve = new Backpressure(
-      { pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.answer(pingFrame(2)) },
+    this.backpressure = new Backpressure(
+      { pause: () => wire.pause(), resume: () => wire.resume(), ping: () => this.sendControl(pingFrame(2)) },
       clock,
     );
     const reader = new FrameReader({
       control: (frame) => this.control(frame),
       data: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),
     });
-    wire.on("error", () => this.gone());
-    wire.on("end", () => this.gone());
-    wire.on("close", () => this.gone());
+    wire.on("error", () => this.onDisconnect());
+    wire.on("end", () => this.onDisconnect());
+    wire.on("close", () => this.onDisconnect());
     wire.on("data", (bytes: Buffer) => {
-      if (this.isOver) return;
+      if (this.isClosed) return;
       try {
         reader.take(bytes);
       } catch (error) {
@@ -69,9 +69,9 @@ export class SpdyConnection implements SpdyTransport {
 
   /** Closes the connection after all data is sent. `status` is 1 when the client violated the protocol. */
   close(status = 0): void {
-    if (this.isOver) return;
-    this.answer(goAwayFrame(this.last, status));
-    this.over();
+    if (this.isClosed) return;
+    this.sendControl(goAwayFrame(this.lastStreamId, status));
+    this.teardown();
     this.wire.end();
     const timer = this.clock.setTimeout(() => this.wire.destroy(), LINGER_MS);
     this.wire.on("close", () => this.clock.clearTimeout(timer));
@@ -82,32 +82,32 @@ export class SpdyConnection implements SpdyTransport {
     this.wire.write(dataFrame(id, bytes, isLast), done);
   }
 
-  shut(stream: SpdyStream): void {
-    this.valve.shut(stream);
+  pauseFor(stream: SpdyStream): void {
+    this.backpressure.pauseFor(stream);
   }
 
-  open(stream: SpdyStream): void {
-    this.valve.open(stream);
+  resumeFor(stream: SpdyStream): void {
+    this.backpressure.resumeFor(stream);
   }
 
   forget({ id }: SpdyStream, isReset: boolean): void {
-    if (this.streams.delete(id) && isReset && !this.isOver) this.answer(resetFrame(id, RESET.cancel));
+    if (this.streams.delete(id) && isReset && !this.isClosed) this.sendControl(resetFrame(id, RESET.cancel));
   }
 
-  private gone(): void {
-    const wasOver = this.isOver;
-    this.over();
+  private onDisconnect(): void {
+    const wasClosed = this.isClosed;
+    this.teardown();
     this.wire.destroy();
-    if (!wasOver) this.handler.close();
+    if (!wasClosed) this.handler.close();
   }
 
-  private over(): void {
-    this.isOver = true;
-    this.valve.stop();
+  private teardown(): void {
+    this.isClosed = true;
+    this.backpressure.stop();
     for (const stream of this.streams.values()) stream.destroy();
   }
 
-  private answer(frame: Buffer): void {
+  private sendControl(frame: Buffer): void {
     if (this.wire.writableLength > MAX_UNREAD_BYTES) this.wire.destroy();
     else this.wire.write(frame);
   }
@@ -125,31 +125,31 @@ export class SpdyConnection implements SpdyTransport {
       }
       case "ping":
         // the client's pings have odd IDs, its answers even ones
-        if (frame.id % 2 === 1) this.answer(pingFrame(frame.id));
+        if (frame.id % 2 === 1) this.sendControl(pingFrame(frame.id));
         break;
       case "goaway":
-        this.gone();
+        this.onDisconnect();
         break;
     }
   }
 
   /** The status with which a stream is reset at once, if it is refused. */
-  private refusalOf(id: number, headers: SpdyHeaders): number | undefined {
-    if (id % 2 === 0 || id <= this.last) return RESET.protocolError;
-    this.last = id;
-    if (this.streams.size >= MOST_STREAMS) return RESET.refused;
+  private resetStatusFor(id: number, headers: SpdyHeaders): number | undefined {
+    if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;
+    this.lastStreamId = id;
+    if (this.streams.size >= MAX_STREAMS) return RESET.refused;
     return this.handler.accepts(headers) ? undefined : RESET.cancel;
   }
 
   private begin(id: number, headers: SpdyHeaders, isLast: boolean): void {
-    const refusal = this.refusalOf(id, headers);
-    if (refusal !== undefined) {
-      this.answer(resetFrame(id, refusal));
+    const resetStatus = this.resetStatusFor(id, headers);
+    if (resetStatus !== undefined) {
+      this.sendControl(resetFrame(id, resetStatus));
       return;
     }
     const stream = new SpdyStream(id, headers, this);
     this.streams.set(id, stream);
-    this.answer(replyFrame(id, this.writer));
+    this.sendControl(replyFrame(id, this.writer));
     if (isLast) stream.receive(Buffer.alloc(0), true);
     this.handler.open(stream);
   }

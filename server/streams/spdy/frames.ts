@@ -17,7 +17,7 @@ const CONTROL = 0x80000000;
 const HEAD_BYTES = 8;
 /** A longer control frame ends the connection. */
 const MAX_CONTROL_BYTES = 64 * 1024;
-const LAST = 1;
+const FLAG_FIN = 1;
 
 interface FrameHandler {
   control(frame: SpdyFrame): void;
@@ -53,7 +53,7 @@ export class FrameReader {
       const length = all.readUIntBE(5, 3);
       if (first < CONTROL) {
         if (first === 0) throw new SpdyError("data of no stream");
-        this.open = { id: first, left: length, isLast: (flags & LAST) !== 0 };
+        this.open = { id: first, left: length, isLast: (flags & FLAG_FIN) !== 0 };
         all = all.subarray(HEAD_BYTES);
         continue;
       }
@@ -67,41 +67,41 @@ export class FrameReader {
   }
 
   private parse(type: number, flags: number, body: Buffer): SpdyFrame {
-    const isLast = (flags & LAST) !== 0;
-    const need = (isFine: boolean): void => {
-      if (!isFine) throw new SpdyError(`control frame ${type} is malformed`);
+    const isLast = (flags & FLAG_FIN) !== 0;
+    const check = (isValid: boolean): void => {
+      if (!isValid) throw new SpdyError(`control frame ${type} is malformed`);
     };
     const id = (): number => {
       const value = body.readUInt32BE(0) & 0x7fffffff;
-      need(value !== 0);
+      check(value !== 0);
       return value;
     };
     switch (type) {
       case 1:
-        need(body.length > 10);
+        check(body.length > 10);
         return { type: "stream", id: id(), headers: this.headers.read(body.subarray(10)), isLast };
       case 2:
-        need(body.length > 4);
+        check(body.length > 4);
         return { type: "reply", id: id(), headers: this.headers.read(body.subarray(4)), isLast };
       case 3:
-        need(body.length === 8 && body.readUInt32BE(4) !== 0);
+        check(body.length === 8 && body.readUInt32BE(4) !== 0);
         return { type: "reset", id: id(), status: body.readUInt32BE(4) };
       case 4:
-        need(body.length >= 4 && body.length === 4 + 8 * body.readUInt32BE(0));
+        check(body.length >= 4 && body.length === 4 + 8 * body.readUInt32BE(0));
         return { type: "other" };
       case 6:
-        need(body.length === 4 && flags === 0 && body.readUInt32BE(0) !== 0);
+        check(body.length === 4 && flags === 0 && body.readUInt32BE(0) !== 0);
         return { type: "ping", id: body.readUInt32BE(0) };
       case 7:
-        need(body.length === 8 && flags === 0);
+        check(body.length === 8 && flags === 0);
         return { type: "goaway", last: body.readUInt32BE(0), status: body.readUInt32BE(4) };
       case 8:
-        need(body.length > 4);
+        check(body.length > 4);
         // all headers are one compressed stream, so these must be read too
         this.headers.read(body.subarray(4));
         return { type: "other" };
       case 9:
-        need(body.length === 8 && flags === 0);
+        check(body.length === 8 && flags === 0);
         return { type: "other" };
       default:
         throw new SpdyError(`unknown control frame ${type}`);
@@ -120,7 +120,7 @@ function frame(type: number, isLast: boolean, ...body: readonly (number | Buffer
   head.writeUInt16BE(0x8000 | VERSION, 0);
   head.writeUInt16BE(type, 2);
   head.writeUInt32BE(
-    bytes.reduce((sum, { length }) => sum + length, isLast ? LAST << 24 : 0),
+    bytes.reduce((sum, { length }) => sum + length, isLast ? FLAG_FIN << 24 : 0),
     4,
   );
   return Buffer.concat([head, ...bytes]);
@@ -136,6 +136,6 @@ export const goAwayFrame = (last: number, status: number): Buffer => frame(7, fa
 export function dataFrame(id: number, bytes: Uint8Array, isLast: boolean): Buffer {
   const head = Buffer.alloc(HEAD_BYTES);
   head.writeUInt32BE(id, 0);
-  head.writeUInt32BE(bytes.length + (isLast ? LAST << 24 : 0), 4);
+  head.writeUInt32BE(bytes.length + (isLast ? FLAG_FIN << 24 : 0), 4);
   return Buffer.concat([head, bytes]);
 }

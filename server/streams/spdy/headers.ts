@@ -10,7 +10,7 @@ export type SpdyHeaders = ReadonlyMap<string, string>;
 
 /** The maximum size and number of headers in one frame. */
 const MAX_BYTES = 64 * 1024;
-const MOST_HEADERS = 100;
+const MAX_HEADERS = 100;
 /** The size of zlib's window. */
 const WINDOW = 32 * 1024;
 
@@ -62,7 +62,7 @@ function parse(text: Buffer): SpdyHeaders {
     return text.toString("utf8", at - length, at);
   };
   const count = number();
-  if (count > MOST_HEADERS) throw new SpdyError("too many headers");
+  if (count > MAX_HEADERS) throw new SpdyError("too many headers");
   const headers = new Map<string, string>();
   for (let i = 0; i < count; i++) {
     const name = word();

@@ -6,14 +6,14 @@ import type { SpdyHeaders } from "./headers.js";
 export interface SpdyTransport {
   send(id: number, bytes: Uint8Array, isLast: boolean, done: (error?: Error | null) => void): void;
   /** Called when its reader has enough data, and when it needs more. */
-  shut(stream: SpdyStream): void;
-  open(stream: SpdyStream): void;
+  pauseFor(stream: SpdyStream): void;
+  resumeFor(stream: SpdyStream): void;
   forget(stream: SpdyStream, isReset: boolean): void;
 }
 
 /** The maximum size of unread data, above which the client's connection is not read. */
 const HIGH_WATER_MARK = 256 * 1024;
-const NOTHING = new Uint8Array();
+const EMPTY = new Uint8Array();
 
 /** One stream of a connection. Destroying it resets it. */
 export class SpdyStream extends Duplex {
@@ -22,7 +22,7 @@ export class SpdyStream extends Duplex {
   constructor(
     readonly id: number,
     readonly headers: SpdyHeaders,
-    private readonly carrier: SpdyTransport,
+    private readonly transport: SpdyTransport,
   ) {
     super({ readableHighWaterMark: HIGH_WATER_MARK });
     this.on("error", () => {});
@@ -30,30 +30,30 @@ export class SpdyStream extends Duplex {
 
   receive(bytes: Buffer, isLast: boolean): void {
     if (this.isComplete || this.destroyed) return;
-    if (bytes.length > 0 && !this.push(bytes)) this.carrier.shut(this);
+    if (bytes.length > 0 && !this.push(bytes)) this.transport.pauseFor(this);
     if (!isLast) return;
     this.isComplete = true;
     this.push(null);
   }
 
   override _read(): void {
-    this.carrier.open(this);
+    this.transport.resumeFor(this);
   }
 
   override _write(bytes: Buffer, _encoding: string, done: (error?: Error | null) => void): void {
     const rest = bytes.subarray(COPY_BUFFER_BYTES);
     const next =
       rest.length > 0 ? (error?: Error | null) => (error ? done(error) : this._write(rest, _encoding, done)) : done;
-    this.carrier.send(this.id, bytes.subarray(0, COPY_BUFFER_BYTES), false, next);
+    this.transport.send(this.id, bytes.subarray(0, COPY_BUFFER_BYTES), false, next);
   }
 
   override _final(done: (error?: Error | null) => void): void {
-    this.carrier.send(this.id, NOTHING, true, done);
+    this.transport.send(this.id, EMPTY, true, done);
   }
 
   override _destroy(error: Error | null, done: (error?: Error | null) => void): void {
-    this.carrier.open(this);
-    this.carrier.forget(this, !(this.isComplete && this.writableFinished));
+    this.transport.resumeFor(this);
+    this.transport.forget(this, !(this.isComplete && this.writableFinished));
     done(error);
   }
 }

@@ -13,7 +13,7 @@ type NegotiatedSpdyProtocol = { readonly protocol: string } | { readonly code: 4
 
 /** The client's first protocol that is also in `ours`, or why there is none. */
 function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly string[]): NegotiatedSpdyProtocol {
-  const bad = (why: string): NegotiatedSpdyProtocol => ({ code: 400, text: `unable to upgrade: ${why}` });
+  const bad = (reason: string): NegotiatedSpdyProtocol => ({ code: 400, text: `unable to upgrade: ${reason}` });
   const named = headers[VERSIONS.toLowerCase()];
   if (named === undefined)
     return bad(`header ${VERSIONS} does not exist in request with ${Object.keys(headers).length} headers`);

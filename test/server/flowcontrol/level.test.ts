@@ -61,7 +61,7 @@ describe("flow control: queues", () => {
     const after = new RetryAfter();
     const refusals = { 0: 5, 1: 5, 2: 20, 3: 1, 4: 1, 20: 1, 21: 1 };
     const seconds = Object.entries(refusals).map(([second, count]) => {
-      for (let i = 0; i < count; i++) after.note(Number(second) * 1000);
+      for (let i = 0; i < count; i++) after.recordRejection(Number(second) * 1000);
       return after.seconds;
     });
     expect(seconds).toEqual([1, 2, 2, 4, 4, 3, 2]);

@@ -64,7 +64,7 @@ describe("WatchQueue", () => {
     queue.begin();
     queue.add(items(2));
     expect(client.got.map(String)).toEqual(["earlyearly", "k0k0k0k0k0", "k1k1k1k1k1"]);
-    expect(queue.behind).toBe(30);
+    expect(queue.bufferedBytes).toBe(30);
   });
 
   it("encodes events only as the client drains, and keeps their order", async () => {
@@ -85,13 +85,13 @@ describe("WatchQueue", () => {
     const { queue } = queueFor(client, 100 * KB);
     queue.begin();
     queue.add(items(50, 100 * KB).values());
-    const first = queue.behind;
+    const first = queue.bufferedBytes;
     expect(first).toBe(100 * KB);
     queue.add(items(3, 100 * KB));
-    expect(queue.behind - first).toBe(300 * KB);
+    expect(queue.bufferedBytes - first).toBe(300 * KB);
     while (client.got.length < 53) await client.read();
     await client.read();
-    expect(queue.behind).toBe(0);
+    expect(queue.bufferedBytes).toBe(0);
   });
 
   it("yields to the event loop while scanning many unselected objects", async () => {

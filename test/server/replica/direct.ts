@@ -33,7 +33,7 @@ export function replicaOf(
   const refused = { post: () => Promise.reject(new Error("there are no webhooks")), close() {} };
   const counts = new ServerMetrics(services.kinds, store);
   let replica: ReplicaServer | undefined;
-  const hear = (heard: WatchMessage): void => replica?.store.hear(structuredClone(heard));
+  const hear = (heard: WatchMessage): void => replica?.store.dispatch(structuredClone(heard));
   const origin = createOrigin(
     { services: server.services, webhooks: webhooks ?? refused, tokens, admission: counts.admission },
     hear,
@@ -42,8 +42,8 @@ export function replicaOf(
   const perform = (name: Name, given: readonly unknown[]): any => (origin[name] as any)(...structuredClone(given));
   replica = createReplicaServer(
     {
-      now: (name, ...given) => crossing(() => perform(name, given)),
-      async ask(name, ...given) {
+      callSync: (name, ...given) => crossing(() => perform(name, given)),
+      async call(name, ...given) {
         await before?.(name, given);
         const outcome = await Promise.allSettled([(async () => perform(name, given))()]);
         const [{ status }] = outcome;
@@ -52,7 +52,7 @@ export function replicaOf(
           return (outcome[0] as PromiseFulfilledResult<never>).value;
         });
       },
-      tell: (name, ...given) => void perform(name, given),
+      notify: (name, ...given) => void perform(name, given),
     },
     { tokens: tokens && { audiences: tokens.audiences } },
   );

@@ -1,4 +1,4 @@
-const MOST_VARINT_BYTES = 10;
+const MAX_VARINT_BYTES = 10;
 
 /** Writes a protobuf message, field by field. */
 export class OpenApiWriter {
@@ -14,7 +14,7 @@ export class OpenApiWriter {
     const size = Buffer.byteLength(value, "utf8");
     this.varint(field * 8 + 2);
     this.varint(size);
-    this.room(size);
+    this.reserve(size);
     this.length += this.buffer.write(value, this.length, "utf8");
   }
 
@@ -31,7 +31,7 @@ export class OpenApiWriter {
 
   double(field: number, value: number): void {
     this.varint(field * 8 + 1);
-    this.room(8);
+    this.reserve(8);
     this.length = this.buffer.writeDoubleLE(value, this.length);
   }
 
@@ -39,7 +39,7 @@ export class OpenApiWriter {
     const bytes = value.finish();
     this.varint(field * 8 + 2);
     this.varint(bytes.length);
-    this.room(bytes.length);
+    this.reserve(bytes.length);
     this.length += bytes.copy(this.buffer, this.length);
   }
 
@@ -51,7 +51,7 @@ export class OpenApiWriter {
     const start = this.length;
     write();
     const size = this.length - start;
-    this.room(MOST_VARINT_BYTES);
+    this.reserve(MAX_VARINT_BYTES);
     this.buffer.copyWithin(start + Math.max(1, Math.ceil((32 - Math.clz32(size)) / 7)), start, this.length);
     this.length = start;
     this.varint(size);
@@ -59,7 +59,7 @@ export class OpenApiWriter {
   }
 
   private varint(value: number): void {
-    this.room(MOST_VARINT_BYTES);
+    this.reserve(MAX_VARINT_BYTES);
     let rest = value;
     while (rest > 127) {
       this.buffer[this.length++] = (rest % 128) + 128;
@@ -68,7 +68,7 @@ export class OpenApiWriter {
     this.buffer[this.length++] = rest;
   }
 
-  private room(size: number): void {
+  private reserve(size: number): void {
     if (this.length + size <= this.buffer.length) return;
     const grown = Buffer.allocUnsafe(Math.max(this.buffer.length * 2, this.length + size));
     this.buffer.copy(grown, 0, 0, this.length);
