@@ -1,4 +1,4 @@
-/** Writes that wait for the API server at the same time. */
+/** The maximum number of writes in flight. */
 const CONCURRENCY = 50;
 
 /** Does the work for all items, many at the same time. After an error no further item begins. */

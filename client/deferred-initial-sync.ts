@@ -1,6 +1,6 @@
 /**
- * In a large cluster that starts again, most objects are as the controllers left them. Their first look at those can
- * wait until new work is done.
+ * When a large cluster restarts, most objects are as the controllers left them, so their initial sync waits until new
+ * work is done.
  */
 import { listPages } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
@@ -12,7 +12,7 @@ export class DeferredInitialSync {
   readonly #store: Pick<Store, "list" | "revision">;
   /** The revision when the cluster began to serve clients. */
   #upTo = 0;
-  /** Undefined when all were told. */
+  /** Undefined after `replayDeferred` has finished. */
   #deferred: { readonly prefix: string; readonly notify: (entry: KeyValue) => void }[] | undefined = [];
   #isReplayingOld = false;
 
@@ -20,17 +20,15 @@ export class DeferredInitialSync {
     this.#store = store;
   }
 
-  /** All that exists now is old. */
+  /** Marks all existing objects as old. */
   markRevision(): void {
     this.#upTo = this.#store.revision;
   }
 
-  /** Whether a handler is just being told of an old object. Queues put such keys behind all others. */
+  /** Whether an old object is being replayed right now. Queues give its keys low priority. */
   readonly isOldWork = (): boolean => this.#isReplayingOld;
 
-  /**
-   * Tells a new handler of the entries below a prefix. If it can wait, it hears of the old ones in `replayDeferred`.
-   */
+  /** Replays the entries under a prefix to a new handler. With `canWait`, old entries are left to `replayDeferred`. */
   replayExisting(prefix: string, notify: (entry: KeyValue) => void, canWait: boolean): void {
     const waiting = canWait ? this.#deferred : undefined;
     waiting?.push({ prefix, notify });
@@ -38,7 +36,7 @@ export class DeferredInitialSync {
     this.#replay(waiting ? entries.filter(({ revision }) => revision > this.#upTo) : entries, notify);
   }
 
-  /** Tells the waiting handlers of all objects, in their present state. It pauses after each step. */
+  /** Replays the current state of all objects to the deferred handlers, yielding after each page. */
   *replayDeferred(): Generator<void, void> {
     for (const { prefix, notify } of this.#deferred ?? [])
       for (const entries of listPages(this.#store, prefix, PAGE_SIZE)) {

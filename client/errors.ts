@@ -1,7 +1,7 @@
 import { publicMessage } from "../api/machinery/engine-errors.js";
 
 /**
- * What failed in a client's call. Controllers read the Status and not the class of an error, as they know only the API.
+ * The Status of a failed call. Controllers check it instead of the error's class, because they depend only on the API.
  */
 interface StatusLike {
   reason?: string;

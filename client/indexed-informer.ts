@@ -38,7 +38,7 @@ export interface InformerChange {
 export abstract class IndexedInformer implements Informer {
   protected readonly handlers = new Set<InformerHandler<ApiObject>>();
   readonly #keysOf = new Map<string, (object: ApiObject) => readonly string[]>();
-  /** Those that were used: most clusters never ask most of them. */
+  /** Built on first use, because most clusters query few of them. */
   readonly #indexes = new Map<string, InformerIndex>();
 
   abstract get(namespace: string, name: string): ApiObject | undefined;

@@ -16,13 +16,13 @@ export interface ClientCall {
   readonly subresource?: string;
   readonly body?: unknown;
   /**
-   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined:
+   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined if
    * nothing changed, and an HTTP client would have sent no write.
    */
   written?(): unknown;
 }
 
-/** Makes the call, with additional options if it is a write. */
+/** Creates the call, with additional options if it is a write. */
 export type CallRunner<R> = (extraOptions?: WriteOptions) => Promise<R>;
 
 /** A function around each call. Whether it is active is checked at each call. */

@@ -10,7 +10,7 @@ export function createLimiter(concurrency = 1): Limiter {
     try {
       return await work();
     } finally {
-      // the free place goes to the task that waits longest, not to a new one
+      // hand the slot to the longest-waiting task, so that a new one cannot overtake it
       const next = waiting.shift();
       if (next) next();
       else free++;

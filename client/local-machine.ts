@@ -1,4 +1,4 @@
-/** Questions about the processes and folders that kubeconfigs and state folders refer to. */
+/** Checks of the processes and folders that kubeconfigs and state folders refer to. */
 import { realpathSync } from "node:fs";
 import path from "node:path";
 

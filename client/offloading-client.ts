@@ -128,7 +128,7 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 
   /**
-   * The object as it is stored. If the write removed the last finalizer, the object is gone, and the answer of the
+   * The object as it is stored. If the write removed the last finalizer, the object is gone, and the response of the
    * write is returned.
    */
   private storedOrResponse(namespace: string, response: ApiObject): ApiObject {

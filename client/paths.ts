@@ -10,7 +10,7 @@ function validatePathSegment(what: string, text: string): string {
 }
 
 /**
- * Refuses a name that would change the path it is put in. Without a name, a request would be about all objects. Source:
+ * Rejects a name that would change the path it is put in. Without a name, a request would be about all objects. Source:
  * client-go rest/request.go Name.
  */
 export function validateResourceName(name = ""): string {
@@ -18,7 +18,7 @@ export function validateResourceName(name = ""): string {
   return validatePathSegment("resource name", name);
 }
 
-/** The same for a namespace, which may be empty. Source: client-go rest/request.go Namespace. */
+/** Validates a namespace, which may be empty. Source: client-go rest/request.go Namespace. */
 export const validateNamespaceSegment = (namespace: string): string => validatePathSegment("namespace", namespace);
 
 /** The path of one object in a collection, such as `/api/v1/nodes`. */

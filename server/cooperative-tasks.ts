@@ -1,5 +1,5 @@
 /**
- * Runs long work in short shares, so that requests are served in between. All clusters of a process have one event
+ * Runs long work in short time slices, so that requests are served in between. All clusters of a process have one event
  * loop.
  */
 

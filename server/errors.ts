@@ -1,5 +1,5 @@
 /**
- * The catalogue of API errors. Every answer without a 2xx code is an `ApiError` from this file; texts, reasons and
+ * The catalogue of API errors. Every response without a 2xx code is an `ApiError` from this file; texts, reasons and
  * codes are those of apimachinery's pkg/api/errors.
  */
 
@@ -156,8 +156,8 @@ interface InvalidSubject {
   readonly kind: string;
 }
 /**
- * A 422 from a list of findings; its message has one finding unchanged, or several as `[a, b]`. Source:
- * errors.NewInvalid, utilerrors.Aggregate (which drops duplicates).
+ * A 422 from a list of errors; its message has one error unchanged, or several as `[a, b]`. Source: errors.NewInvalid,
+ * utilerrors.Aggregate (which drops duplicates).
  */
 export function invalid(subject: InvalidSubject, name: string, errors: readonly FieldError[]): ApiError {
   const texts = [...new Set(errors.map((e) => `${e.field}: ${e.message}`))];
@@ -176,7 +176,10 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
  */
 export const notImplemented = (what: string): ApiError =>
   statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
-/** The same for a whole resource: it is not found, as on a server where it is disabled, and the error says why. */
+/**
+ * For a resource that mockube does not support: it is not found, as on a server where it is disabled, and the error
+ * says why.
+ */
 export const resourceNotImplemented = (resource: string): ApiError =>
   statusError(
     404,

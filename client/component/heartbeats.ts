@@ -1,7 +1,6 @@
 /**
- * How the control plane knows that the nodes of this process are alive. To renew all their Leases each ten seconds
- * would be most of the work of an idle cluster, so their kubelets write them only for clients: before a client reads
- * them, and regularly while one watches them.
+ * Tells the control plane that this process's nodes are alive. Renewing every Lease each ten seconds would be most of
+ * an idle cluster's work, so kubelets renew them only before a client reads them, and while one watches them.
  */
 
 /** The kubelets of this process. */
@@ -15,7 +14,7 @@ export class Heartbeats {
   private source: HeartbeatSource | undefined;
   private watchers = 0;
 
-  /** Until the returned function is called. */
+  /** Registers the source. Returns a function that unregisters it. */
   from(source: HeartbeatSource): () => void {
     this.source = source;
     return () => {
@@ -28,7 +27,7 @@ export class Heartbeats {
     return this.source?.isBeating(node) ?? false;
   }
 
-  /** Before a client reads Leases. */
+  /** Call this before a client reads Leases. */
   renew(): Promise<void> {
     return this.source?.renew() ?? Promise.resolve();
   }

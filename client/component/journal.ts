@@ -1,6 +1,6 @@
 /**
- * What components hold back at present, and by which rule, so that users can ask for it. Each sync of a key replaces
- * its statements. No component acts on them.
+ * Records what each component is waiting for and why, for `mockube why`. Each sync of a key replaces its statements. No
+ * component acts on them.
  */
 
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -19,7 +19,7 @@ export interface NamedObject {
 /** Something that is not done yet, or not completely. Read as: `about` `state`: `because`; `rule`. */
 export interface DecisionStatement {
   readonly about: NamedObject;
-  /** The object whose controller states this, where a source answers for another object. */
+  /** The object whose controller makes the statement, if it is not the one that was queried. */
   readonly of?: NamedObject;
   /** `is not created` */
   readonly state: Phrase;
@@ -34,7 +34,7 @@ export interface DecisionStatement {
   readonly rule?: string | Phrase;
   /** Objects with statements that explain more. */
   readonly waitsFor?: readonly NamedObject[];
-  /** What would change it. */
+  /** What would unblock it. */
   readonly unblocks?: Phrase;
   /** The next automatic step, and when (milliseconds): `next try`. */
   readonly next?: { readonly what: Phrase; readonly at: number };
@@ -99,7 +99,7 @@ const unchanged = (a: DecisionStatement, b: DecisionStatement): boolean =>
   phraseValuesEqual(a.unblocks, b.unblocks) &&
   areSameObjects(a.waitsFor, b.waitsFor);
 
-/** What a source decides about the objects of one kind. */
+/** Adapts a function that explains objects of one kind to `DecisionJournal.source`. */
 export const explainKind =
   <T extends ApiObject>(kind: string, objects: Informer<T>, explain: (object: T) => readonly DecisionStatement[]) =>
   (about: NamedObject): readonly DecisionStatement[] => {

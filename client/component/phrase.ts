@@ -1,4 +1,4 @@
-/** What components say, as data: `controllers/why/` says it in the language of the reader. */
+/** A translatable message, which `controllers/why/` renders in the reader's language. */
 
 export interface Phrase {
   /** The English text around the values. */
@@ -22,7 +22,7 @@ export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase =>
 
 const isPhrase = (value: PhraseValue): value is Phrase => typeof value === "object";
 
-/** Whether both say the same. Phrases of the same place in the code share their English text. */
+/** Whether two values are equal. Phrases from the same call site share their `english` array. */
 export const phraseValuesEqual = (a: PhraseValue, b: PhraseValue): boolean =>
   a === b ||
   (isPhrase(a) &&

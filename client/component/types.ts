@@ -59,21 +59,15 @@ export interface ControllerContext {
   /** For components that write Events without a recorder, so that all names of Events differ. */
   readonly eventNames: EventNameGenerator;
   readonly heartbeats: Heartbeats;
-  /** Where components state what they hold back, and why. */
+  /** Where components record what they are waiting for, and why. */
   readonly journal: DecisionJournal;
   /** Seeded random numbers in [0,1), for jitter, names and placement. */
   random(): number;
   /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
   readonly isResumed?: boolean;
-  /**
-   * Whether the API server has more writes to do than it can do at once. Work that waits in a queue takes far less
-   * memory than writes that wait there.
-   */
+  /** Whether the API server has a backlog of writes. Work should then stay queued, where it takes far less memory. */
   readonly isBehind?: () => boolean;
-  /**
-   * Whether the work that is queued right now is only the first look at an object after a restart. It waits for all
-   * other work.
-   */
+  /** Whether the keys being enqueued belong to the initial sync after a restart, which has low priority. */
   readonly isOldWork?: (() => boolean) | undefined;
   /** Counts work in progress, so that `settle` knows when the control plane is at rest. */
   readonly activity: ActivityTracker;
@@ -132,8 +126,8 @@ export interface QueueOptions {
   /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
   canDelay?(key: string): boolean;
   /**
-   * How many pods one reconcile of the key looks at. With hundreds, the key waits while other work goes on, so that one
-   * look serves many changes.
+   * The number of pods that a reconcile of the key reads. Keys with hundreds are delayed, so that one reconcile covers
+   * many changes.
    */
   sizeOf?(key: string): number;
   readonly reconcile: Reconcile;
@@ -147,7 +141,10 @@ export interface RunningController {
 /** The controller in a folder's index.ts. `start` connects informers to a queue and returns at once. */
 export interface Controller {
   readonly name: string;
-  /** Its start reads the objects of all kinds. In a large cluster it starts when the others have done the new work. */
+  /**
+   * Whether it reads objects of all kinds at startup. In a large cluster, it starts after the others have handled new
+   * work.
+   */
   readonly readsAll?: true | undefined;
   start(ctx: ControllerContext): RunningController;
 }

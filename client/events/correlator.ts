@@ -26,15 +26,15 @@ const join = (...parts: (string | undefined)[]): string => parts.map((part) => p
 
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
 export class EventCorrelator {
-  /** The messages, and the time of the last one. Mostly there is one. */
+  /** The distinct messages of each aggregation group (usually one), and the time of the last. */
   private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
-  /** The time is that of the first Event. */
+  /** Events seen before, each with the time of its first occurrence. */
   private readonly seen = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
-  /** The time is when the bucket of tokens is full again. */
+  /** The spam filter's token buckets, each stored as the time at which it is full again. */
   private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
 
   /**
-   * `newName` names a combined Event about `involved`. Undefined: the Event is dropped. Times are milliseconds since
+   * `newName` names a combined Event about `involved`. Undefined if the Event is dropped. Times are milliseconds since
    * the epoch.
    */
   correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {

@@ -1,4 +1,4 @@
-/** Stands for a text, and takes a fifth of its memory: a cluster remembers thousands of Events. */
+/** A hash that replaces a string key. It takes a fifth of the memory, and a cluster caches thousands of Events. */
 export type Digest = number;
 
 /** 52 bits: among ten thousand texts, the chance that two have the same digest is one in a hundred million. */
@@ -13,7 +13,6 @@ export function digest(text: string): Digest {
   return (a >>> 0) * 2 ** 20 + (b >>> 12);
 }
 
-/** What is remembered about a text. */
 interface DigestLruEntry<V> {
   /** Milliseconds since the epoch. */
   readonly time: number;
@@ -22,15 +21,12 @@ interface DigestLruEntry<V> {
 
 const NONE = -1;
 /**
- * The links of each place: the next place with the same remainder, the one used before, the one used after, and the
- * first place with this remainder.
+ * Offsets in `#links`, which has LINKS numbers per slot: the next slot in the same hash bucket, the two LRU neighbours,
+ * and the head of the bucket with this slot's number.
  */
 const [NEXT, OLDER, NEWER, FIRST, LINKS] = [0, 1, 2, 3, 4];
 
-/**
- * Forgets the entry that was not used for longest. It takes a quarter of the memory of a Map, as a cluster can have
- * tens of thousands of these.
- */
+/** An LRU cache that takes a quarter of a Map's memory, because a cluster can have tens of thousands of entries. */
 export class DigestLruCache<V> {
   readonly #keys: Digest[] = [];
   readonly #times: number[] = [];
@@ -63,7 +59,7 @@ export class DigestLruCache<V> {
     this.#values[slot] = value;
   }
 
-  /** The index of the link to the first place with the same remainder. */
+  /** The index in `#links` of the head of a key's bucket. */
   #bucket(key: Digest): number {
     return (key % (this.#links.length / LINKS)) * LINKS + FIRST;
   }
@@ -81,7 +77,7 @@ export class DigestLruCache<V> {
     this.#links[bucket] = slot;
   }
 
-  /** A free place, or the one that was not used for longest. */
+  /** Returns a free slot, evicting the least recently used entry if needed. */
   #allocateSlot(): number {
     const size = this.#keys.length;
     if (size < this.limit) {
@@ -105,7 +101,7 @@ export class DigestLruCache<V> {
     }
   }
 
-  /** Removes a place from the order of use. */
+  /** Removes a slot from the LRU list. */
   #unlink(slot: number): void {
     const older = this.#links[slot * LINKS + OLDER];
     const newer = this.#links[slot * LINKS + NEWER];
@@ -115,7 +111,6 @@ export class DigestLruCache<V> {
     else this.#links[newer * LINKS + OLDER] = older;
   }
 
-  /** Puts a place at the end of the order of use. */
   #linkAsNewest(slot: number): void {
     this.#links[slot * LINKS + OLDER] = this.#newest;
     this.#links[slot * LINKS + NEWER] = NONE;

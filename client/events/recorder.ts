@@ -14,7 +14,7 @@ interface RecorderDeps {
   readonly log: Logger;
   readonly activity: ActivityTracker;
   readonly eventNames: EventNameGenerator;
-  /** Events are written from then on, because a server that starts has more urgent work. Undefined: at once. */
+  /** Events are held back until this resolves, because a starting server has more urgent work. */
   readonly whenReady?: Promise<void> | undefined;
 }
 

@@ -14,9 +14,9 @@ import { createEvent } from "./names.js";
 
 /** How long an Event without repetition is remembered, in milliseconds. */
 const WINDOW_MS = 6 * 60_000;
-/** Most Events that are remembered: the limit of client-go for the older kind. */
+/** The same limit as client-go's cache for core/v1 Events. */
 const CACHE_SIZE = 4096;
-/** Most bytes in a note. */
+/** The maximum length of a note. */
 const NOTE_LIMIT = 1024;
 
 interface SeriesRecord {

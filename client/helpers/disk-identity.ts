@@ -37,7 +37,7 @@ const NAME_IN_PATH = /\/(pvc-[a-z0-9-]+)_[a-z0-9-]+_[a-z0-9.-]+$/;
 export interface DiskIdentity {
   /** Identical for all volumes of one disk. It contains the user's text. */
   readonly key: string;
-  /** Whether the disk was provisioned for the volume with this name. Absent where no provisioner makes such disks. */
+  /** Whether the disk was provisioned for the volume with this name. Absent if no provisioner makes such disks. */
   isProvisionedAs?(name: string): boolean;
   /** For an NFS export: the exports that would contain it, the nearest first, each with the path from there. */
   readonly parents?: readonly { readonly key: string; readonly path: string }[];

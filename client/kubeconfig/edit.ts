@@ -85,7 +85,7 @@ export function removeClusters(
     const ownerExtension = readOwnerExtension(context);
     if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
     const names = ownedEntryNames(context);
-    // an entry without a mark comes from a version that wrote none
+    // an entry without an owner extension comes from a version that wrote none
     return (
       ownerExtension !== undefined ||
       (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))

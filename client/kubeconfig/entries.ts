@@ -21,7 +21,7 @@ interface KubeconfigNames {
   readonly user: string;
 }
 
-/** Whether the cluster of an entry with this mark and address no longer exists. */
+/** Whether the cluster of an entry with this owner extension and address no longer exists. */
 export type IsClusterGone = (ownerExtension: OwnerExtension, server: string) => boolean;
 
 export const itemFields = (item: KubeconfigItem | undefined, field: string): Readonly<Record<string, unknown>> => {
@@ -84,7 +84,7 @@ function isFree(config: KubeconfigEntries, name: string, isGone: IsClusterGone):
     const names = ownedEntryNames(context);
     if (context.name !== name && names?.cluster !== name) return true;
     const ownerExtension = readOwnerExtension(context);
-    // an entry without a mark comes from a version that wrote none, or from the user
+    // an entry without an owner extension comes from a version that wrote none, or from the user
     return (
       names?.cluster === name &&
       (ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context)))

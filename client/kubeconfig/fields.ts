@@ -1,11 +1,11 @@
 /**
- * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, in
- * Go's words. Source: client-go tools/clientcmd/api/v1 types.go.
+ * The fields of a kubeconfig and their types. Unknown fields are ignored; a value of the wrong type is an error, with
+ * Go's message. Source: client-go tools/clientcmd/api/v1 types.go.
  */
 import { canonicalBase64, jsonTypeName } from "../../server/codec/specials.js";
 import { KubeconfigError } from "./error.js";
 
-/** The place of a value: the struct with the field, and the path from the top. */
+/** The location of a value: the struct with the field, and the path from the top. */
 interface FieldLocation {
   readonly struct: string;
   readonly path: string;

@@ -50,7 +50,7 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
     ...(proxy
       ? validateProxyUrl(proxy).map((error) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`)
       : []),
-    // client-go's words, although it refuses the kubeconfig and neither value overrides the other
+    // client-go's message, although it refuses the kubeconfig and neither value overrides the other
     ...(file && data.length > 0
       ? [
           `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,

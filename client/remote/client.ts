@@ -17,7 +17,7 @@ import type { ApiConnection, Sleep } from "./connection.js";
 import { listAll } from "./list.js";
 import { createRequestSender, type RestClientOptions, realSleep, type SendRequest } from "./requests.js";
 
-/** The informers of the same process: the client reads there what it modifies, and puts there what it has written. */
+/** The informers of the same process. The client reads from them in `modify`, and adds the results of its writes. */
 export interface ObjectCache {
   /** The object, if an informer of its resource has it. */
   cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
@@ -51,10 +51,7 @@ interface RemoteClientState {
   readonly send: SendRequest;
   readonly informers: ObjectCache | undefined;
   readonly pause: Sleep;
-  /**
-   * The objects that are being modified: the changes of this process follow each other, and have no conflicts among
-   * themselves.
-   */
+  /** A lock for each object that is being modified, so that this process does not conflict with itself. */
   readonly locks: Map<string, { readonly limiter: Limiter; users: number }>;
 }
 
@@ -214,7 +211,7 @@ class RemoteResourceClient implements ResourceClient {
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
-    // the informers learn of it by their watch: the answer does not tell whether the object is gone
+    // the informers learn of it by their watch: the response does not tell whether the object is gone
     await this.request({ method: "DELETE", namespace, name: validateResourceName(name), body, options });
   }
 
@@ -240,7 +237,7 @@ class RemoteResourceClient implements ResourceClient {
   }
 }
 
-/** Without managedFields, where an informer has left out a part of them: then the server keeps its own. */
+/** Drops managedFields that an informer has trimmed, so that the server keeps its own. */
 function withoutPartialManagedFields(object: ApiObject): ApiObject {
   const { managedFields = [], ...metadata } = object.metadata;
   return managedFields.some(({ manager, fieldsV1 }) => manager && !fieldsV1) ? { ...object, metadata } : object;

@@ -1,13 +1,13 @@
 import type { IncomingMessage } from "node:http";
 
 /**
- * A connection to an API server, with a user's credentials. `remoteServer` in client/remote/transport.ts makes one from
- * a kubeconfig.
+ * A connection to an API server, with a user's credentials. `createTransport` in client/remote/transport.ts makes one
+ * from a kubeconfig.
  */
 export interface ApiConnection {
   /**
-   * Resolves when an answer begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for each
-   * pause in the answer.
+   * Resolves when a response begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for
+   * each pause in the response.
    */
   request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
 }
@@ -20,5 +20,5 @@ interface ConnectionRequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Resolves after this time, or when the signal is given. */
+/** Resolves after this time, or when the signal aborts. */
 export type Sleep = (ms: number, signal?: AbortSignal) => Promise<void>;

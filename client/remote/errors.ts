@@ -1,5 +1,5 @@
 /**
- * Makes errors of answers, as client-go does. Sources: client-go rest/request.go transformResponse,
+ * Converts failed responses to errors, as client-go does. Sources: client-go rest/request.go transformResponse,
  * errors.NewGenericServerResponse.
  */
 import { ApiError, qualifiedResource, type Status } from "../../server/errors.js";
@@ -13,7 +13,7 @@ export interface RequestSubject {
   readonly name?: string;
 }
 
-/** An answer that has arrived as a whole. */
+/** A fully received response. */
 export interface ReceivedResponse {
   readonly code: number;
   /** The Content-Type. */

@@ -17,8 +17,8 @@ const keyOf = ({ metadata: { namespace, name } }: ApiObject): string =>
 const NONE: readonly ApiObject[] = [];
 
 /**
- * The objects that the server has told of. It hears of some changes twice, and not in order: by a watch, and by the
- * answer to a write of its own process. So only a later version replaces an object.
+ * A cache of the server's objects. A change can arrive twice and out of order, from the watch and from the response to
+ * a local write, so only a newer version replaces an object.
  */
 export class RemoteInformer extends IndexedInformer {
   /** By namespace and name; "" is the namespace of cluster-scoped objects. */
@@ -65,13 +65,13 @@ export class RemoteInformer extends IndexedInformer {
     return () => this.handlers.delete(handler);
   }
 
-  /** A new or changed object. `isReset`: an earlier version counts, too. */
+  /** Stores a new or changed object. With `isReset`, an older version is accepted too. */
   put(object: ApiObject, isReset = false): void {
     const { namespace = "", name = "", uid } = object.metadata;
     const before = this.get(namespace, name);
     const [newVersion, oldVersion] = [resourceVersionOf(object), resourceVersionOf(before)];
     if (before && !(isReset ? newVersion !== oldVersion : isNewerResourceVersion(newVersion, oldVersion))) return;
-    // another object has the name now, and the deletion of the first one was not heard
+    // the object was recreated, and the watch missed its deletion
     if (before && before.metadata.uid !== uid) this.#drop(before);
     this.#store(object, before?.metadata.uid === uid ? before : undefined);
   }
@@ -84,8 +84,8 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   /**
-   * All objects of a namespace, or of all with "", as they were at `version`. `isReset`: the server's history has begun
-   * anew, so what is known of later versions is void.
+   * Replaces the objects of a namespace ("" for all) with a list at `version`. `isReset` means that the server's
+   * history has restarted, so newer cached versions are discarded too.
    */
   replace(namespace: string, objects: readonly ApiObject[], version: string, isReset: boolean): void {
     const present = new Set(objects.map(keyOf));

@@ -24,11 +24,11 @@ export interface ListRequest extends ClientListOptions {
   /** "": all. */
   readonly namespace: string;
   readonly userAgent?: string;
-  /** Called for each object, which belongs to the caller. */
+  /** Transforms each listed object. */
   readonly transform?: (object: ApiObject) => ApiObject;
 }
 
-/** The server has forgotten the resourceVersion, or the page that follows. */
+/** Whether the resourceVersion or continue token has expired. */
 export const isExpired = (error: unknown): boolean => error instanceof ApiError && error.code === 410;
 
 /** The query of a list or watch. */
@@ -58,7 +58,7 @@ export async function listAll(
       if (next && isExpired(error)) return undefined;
       throw error;
     });
-    // the list took too long, and one request gets all
+    // the continue token expired, so start again without pagination
     if (!page) items.length = 0;
     const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await fetchPage({}));
     // items of built-in kinds come without their type

@@ -9,15 +9,12 @@ export interface InformerSelection extends ClientListOptions {
   /** Only those in this namespace. */
   readonly namespace?: string;
   /**
-   * Only those in namespaces that have objects of another resource, such as Secrets where pods are. `counts`: which of
-   * these other objects matter; all by default. Informers show the others only when all that is beside them is there.
-   * Each of these namespaces has a watch, and so a connection, of its own.
+   * Watches only the namespaces that contain objects of a primary resource, such as Secrets where there are pods.
+   * `counts` filters the primary objects. They become visible only after their namespace has synced here. Each
+   * namespace has its own watch and connection.
    */
   readonly beside?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
-  /**
-   * Leaves out which fields each manager owns (`fieldsV1`): this can be half of an object. Updates do not change what
-   * the server knows of it.
-   */
+  /** Drops `fieldsV1` from managedFields, which can be half of an object. Updates leave the server's copy intact. */
   readonly isLean?: boolean;
 }
 
@@ -26,10 +23,7 @@ export interface InformerOptions extends Pick<ReflectorOptions, "server" | "send
   report(error: Error, ref: ResourceRef): void;
 }
 
-/**
- * How long the objects of a namespace are kept after the last one beside them has gone, because the next one often
- * follows.
- */
+/** How long a namespace stays watched after its last primary object is deleted, because a replacement often follows. */
 const NAMESPACE_LINGER_MS = 300_000;
 
 const stripManagedFieldSets = (object: ApiObject): ApiObject => {
@@ -46,7 +40,7 @@ const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "
 export class ReflectedInformer {
   readonly informer: RemoteInformer;
   readonly #reflectors = new Map<string, Reflector>();
-  /** Informers with objects that are needed beside those of this one. */
+  /** Informers whose `beside` selection refers to this one. */
   readonly #dependents: ReflectedInformer[] = [];
   /**
    * The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten
@@ -77,11 +71,11 @@ export class ReflectedInformer {
     return this.primary ? this.primary.synced.then(own) : own();
   }
 
-  /** The answer to a write, which often arrives before the watch tells of it. */
+  /** Caches the result of a write, which often arrives before its watch event. */
   written(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
     const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
-    // what the watch has told already may be newer: the object can be gone since
+    // if the watch has passed this version, the object may have been deleted since
     if (!reflector?.isBefore(resourceVersion)) return;
     const isSelected =
       !(this.selection.fieldSelector || this.selection.labelSelector) ||
@@ -114,8 +108,8 @@ export class ReflectedInformer {
   }
 
   /**
-   * Opens the namespaces of these objects, and resolves when theirs are there. If the server refuses them, the objects
-   * are shown without.
+   * Starts watching the namespaces of these primary objects. Resolves when each has synced or was rejected by the
+   * server.
    */
   async #openNamespacesOf(objects: readonly ApiObject[]): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
@@ -127,7 +121,7 @@ export class ReflectedInformer {
     );
   }
 
-  /** Closes a namespace some time after the last object has gone for which it is open. */
+  /** Stops watching a namespace some time after its last primary object is deleted. */
   async #closeWhenUnused(namespace: string): Promise<void> {
     const { counts = () => true } = this.selection.beside ?? {};
     const isNeeded = (): boolean => this.primary?.informer.list(namespace).some(counts) === true;

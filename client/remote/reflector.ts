@@ -1,4 +1,4 @@
-/** Keeps an informer as the server has the objects. Source: client-go tools/cache/reflector.go. */
+/** Keeps an informer in sync with the server, by list and watch. Source: client-go tools/cache/reflector.go. */
 import type { IncomingMessage } from "node:http";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { ApiError, isForbidden, type Status } from "../../server/errors.js";
@@ -13,7 +13,6 @@ import { readJson, readResponse, type SendRequest } from "./requests.js";
 export interface ReflectorOptions {
   readonly server: ApiConnection;
   readonly send: SendRequest;
-  /** Which objects. */
   readonly request: ListRequest & Required<Pick<ListRequest, "keep">>;
   readonly informer: RemoteInformer;
   /** Gets new and changed objects before the informer shows them. They wait for the promise. */
@@ -39,7 +38,7 @@ const MIN_WATCH_TIMEOUT_SECONDS = 300;
 const WATCH_IDLE_TIMEOUT_MS = 180_000;
 /** A watch that ends sooner and brings nothing is a failure. */
 const VERY_SHORT_WATCH_MS = 1000;
-/** After these answers a watch can go on where it was: the server is busy, or the credentials are renewed. */
+/** After these codes, a watch resumes without a relist: the server is busy, or the credentials need renewing. */
 const TRANSIENT_STATUS_CODES: readonly number[] = [401, 403, 429, 503, 504];
 
 export class Reflector {
@@ -49,11 +48,11 @@ export class Reflector {
    */
   readonly synced: Promise<void>;
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
-  /** The version up to which changes were heard. Undefined: the objects have to be listed. */
+  /** The resourceVersion to watch from. Undefined if a list is needed. */
   #position: string | undefined;
-  /** The last position, also where it is no longer valid. */
+  /** The last resourceVersion seen, kept even after it has expired. */
   #lastVersion = "";
-  /** The connection broke, and another server may answer next: one that has begun anew. */
+  /** Set when the connection breaks, because the server may come back with a new history. */
   #mayHaveReset = false;
   #delay = BACKOFF_INITIAL_MS;
   #failedAt = Number.NEGATIVE_INFINITY;
@@ -65,12 +64,12 @@ export class Reflector {
     this.synced = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
-    // not all wait for it
+    // avoids an unhandled rejection if no caller awaits it
     this.synced.catch(() => {});
     void this.#run();
   }
 
-  /** Whether the watch has not come to this version yet, so that it will tell what happens to the object later. */
+  /** Whether the watch has yet to reach this version. */
   isBefore(version: string | undefined): boolean {
     return this.#position !== undefined && isNewerResourceVersion(version, this.#position);
   }
@@ -140,9 +139,7 @@ export class Reflector {
     await this.options.pause(delay, this.#attempt.signal);
   }
 
-  /**
-   * Whether the server is at an earlier version than the one that was heard last. A watch from there would stay silent.
-   */
+  /** Whether the server's resourceVersion is older than the last one seen. A resumed watch would then get no events. */
   async #hasServerReset(): Promise<boolean> {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
@@ -223,7 +220,7 @@ function parseEvent(line: string): ReceivedEvent {
   return event;
 }
 
-/** A handler that throws has a fault, and no list or watch can mend it. */
+/** Rethrows a handler's error as uncaught: it is a bug, which a relist cannot fix. */
 function runHandlers(change: () => void): void {
   try {
     change();
@@ -234,10 +231,7 @@ function runHandlers(change: () => void): void {
   }
 }
 
-/**
- * The lines of an answer, as many at once as have arrived. The end of a line that is cut off is missing, so it is left
- * out.
- */
+/** Yields the complete lines of a response in batches, as they arrive. */
 async function* readLineBatches(response: IncomingMessage): AsyncGenerator<readonly string[]> {
   let parts: string[] = [];
   for await (const part of response.setEncoding("utf8") as AsyncIterable<string>) {

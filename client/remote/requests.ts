@@ -21,8 +21,8 @@ export interface RestRequest extends RequestSubject {
 
 export interface RestClientOptions {
   /**
-   * How many requests may wait for an answer; 50 by default. Watches do not count. Events have places of their own, a
-   * quarter of these.
+   * The maximum number of requests in flight, not counting watches; 50 by default. Events have a separate limit, a
+   * quarter of this.
    */
   readonly atOnce?: number;
   /** Called when a request has ended: with its error, or with undefined after a success. */
@@ -43,10 +43,7 @@ export const realSleep: Sleep = async (ms, signal) => {
 
 export type SendRequest = <T>(request: RestRequest) => Promise<T>;
 
-/**
- * The value of the answer. Rejects with an ApiError if the server refuses, and with the system's error if there is no
- * answer.
- */
+/** Returns a function that sends a request and decodes the response. It rejects with an ApiError or a network error. */
 export function createRequestSender(
   server: ApiConnection,
   { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {},
@@ -118,7 +115,7 @@ function decodeResponse(response: ReceivedResponse, request: RequestSubject): un
   throw errorFromResponse(response, request);
 }
 
-/** Outside of strings: hashes in strings often have as many digits. */
+/** Matches only outside of strings, because hashes often contain as many digits. */
 const LONG_NUMBER = /(":|[[,])\s*-?\d{16}/;
 
 /** JSON where whole numbers beyond 2^53 keep their value. */

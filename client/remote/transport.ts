@@ -38,8 +38,8 @@ interface TransportRequestOptions {
 export interface RestTransport {
   readonly url: string;
   /**
-   * Resolves when an answer begins, with any status. Rejects if there is none: with a CredentialError if no request was
-   * sent.
+   * Resolves when a response begins, with any status. Rejects if there is none: with a CredentialError if no request
+   * was sent.
    */
   request(method: string, path: string, options?: TransportRequestOptions): Promise<IncomingMessage>;
   /**

@@ -1,10 +1,7 @@
-/** Old work keeps the turns of the event loop short, because a new pod needs dozens of them. */
+/** Small batches keep event loop turns short, because a new pod needs dozens of turns. */
 const LOW_PRIORITY_BATCH = 32;
 
-/**
- * The keys that wait in a queue, first come, first served. Old work comes last, as the first list does in
- * controller-runtime's priority queue.
- */
+/** A FIFO of keys. Low-priority keys come last, like the initial list in controller-runtime's priority queue. */
 export class PendingKeys {
   readonly #normal: string[] = [];
   readonly #lowPriority = new Set<string>();
@@ -21,7 +18,7 @@ export class PendingKeys {
     this.#lowPriority.add(key);
   }
 
-  /** Returns whether the key waited as old work. */
+  /** Returns whether the key was queued with low priority. */
   removeLowPriority(key: string): boolean {
     return this.#lowPriority.delete(key);
   }

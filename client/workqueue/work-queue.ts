@@ -12,18 +12,15 @@ import { exponentialBackoff } from "./backoff.js";
 import { WorkQueueMetrics } from "./metrics.js";
 import { PendingKeys } from "./pending-keys.js";
 
-/** From this number of pods on, a key waits: about ten times as long as its reconcile takes. */
+/** Keys with at least this many pods are delayed, by about ten times the duration of their reconcile. */
 const LARGE_WORKLOAD_PODS = 500;
 const DELAY_MS_PER_POD = 0.03;
 
-/**
- * Whether more work may begin in this turn, after `begun` pieces. A few always may, so that no controller waits for the
- * others.
- */
+/** Whether more work may start in this turn. Two items always may, so that no controller starves. */
 export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean =>
   begun < 2 || !ctx.isBehind?.();
 
-/** `sizeOf` for a queue whose keys name objects that tell their size. */
+/** Builds `sizeOf` from a function of the key's object. */
 export const sizeBy =
   <T extends ApiObject>(informer: Informer<T>, size: (object: T) => number | undefined) =>
   (key: string): number => {
@@ -47,12 +44,12 @@ export function createWorkQueue(
   const metrics = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
    * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of
-   * `ctx.activity`; those of a patient queue share one.
+   * `ctx.activity`; with `batchDelayMs`, they share one.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
   const waiting = new PendingKeys();
-  /** The waiting keys of a patient queue that do not wait for a quiet moment. */
+  /** With `batchDelayMs`: the waiting keys that must not be delayed. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
   /** What starts the next work: the end of this turn, a quiet moment, or both. */
@@ -153,7 +150,7 @@ export function createWorkQueue(
       return;
     }
     const earlier = delayed.get(key);
-    // no caller waited for the periodic timer, but one may wait for the scheduled one
+    // a scheduled timer replaces a periodic one, because callers may wait for it
     const becomesScheduled = earlier?.repeats === "periodic" && periodic === "scheduled";
     const due = Math.min(ctx.clock.now() + ms, becomesScheduled ? earlier.due : Number.POSITIVE_INFINITY);
     if (earlier && earlier.due <= due && !becomesScheduled) return;
@@ -183,7 +180,7 @@ export function createWorkQueue(
   };
 }
 
-/** A started controller with the functions that end its parts, in their order. */
+/** Combines stop functions, which run in order, into a running controller. */
 export const stoppable = (...stops: readonly (() => void)[]): RunningController => ({
   stop() {
     for (const stop of stops) stop();

@@ -29,7 +29,7 @@ function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, ex
 
 /**
  * `identity`: the client certificate that shows that the API server may act for its users. The result throws errors
- * with upstream's texts where a service has no endpoint, and UnusableAddress where its caBundle is invalid.
+ * with upstream's messages if a service has no endpoint, and WebhookConfigError if its caBundle is invalid.
  */
 export function createBackendResolver(
   store: StoreView,
@@ -49,7 +49,7 @@ export function createBackendResolver(
       async connect() {
         try {
           const socket = await dial({ ...find(namespace, name, port), name: `${name}.${namespace}.svc`, trust });
-          // also when no request waits for an answer any more
+          // handle errors even after the request has stopped waiting
           return socket.on("error", () => socket.destroy());
         } catch (error) {
           throw new ProxyDialError(publicMessage(error));

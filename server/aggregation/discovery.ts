@@ -66,7 +66,7 @@ function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[
     });
 }
 
-/** Throws when the server does not answer, or when its answer cannot be read. */
+/** Throws when the server does not answer, or when its response cannot be read. */
 export async function discover(
   getTransport: () => ProxyTransport,
   group: string,

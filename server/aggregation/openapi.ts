@@ -11,7 +11,7 @@ export interface AggregatedOpenApi {
   readonly version: string;
   /** The URLs of the OpenAPI 3 documents, by names such as `apis/example.com/v1`. */
   readonly urls: ReadonlyMap<string, string>;
-  /** The OpenAPI 2 document; undefined where the server has none. */
+  /** The OpenAPI 2 document; undefined if the server has none. */
   v2(): Promise<Record<string, unknown> | undefined>;
 }
 

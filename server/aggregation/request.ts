@@ -31,7 +31,7 @@ async function read(response: IncomingMessage): Promise<Buffer> {
   return response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
 }
 
-/** Throws errors with Go's text. */
+/** Throws errors with Go's message. */
 export async function send(
   transport: ProxyTransport,
   method: "GET" | "DELETE",

@@ -9,7 +9,9 @@ export { type AuditEvent, type AuditPolicy, DEFAULT_POLICY } from "./policy.js";
 export { checkPolicy, readPolicy } from "./policy-file.js";
 export type { AuditSink } from "./recorder.js";
 
-/** `listeners` get an event in the turn in which it happens, before the client gets its answer. They must not throw. */
+/**
+ * `listeners` get an event in the turn in which it happens, before the client gets its response. They must not throw.
+ */
 export function createAuditSink(
   policy: AuditPolicy,
   now: () => number,

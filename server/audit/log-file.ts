@@ -22,14 +22,14 @@ interface LogFile {
   close(): Promise<void>;
 }
 
-/** The most that may wait for a slow disk. Lines beyond it are lost, as in kube-apiserver. */
+/** The maximum buffered for a slow disk. Lines beyond it are lost, as in kube-apiserver. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 const MEGABYTE = 1024 * 1024;
 const DAY_MS = 86_400_000;
 
 /**
  * Opens a file to which lines are appended. Old files are named and kept like kube-apiserver's:
- * `audit-2026-07-01T08-00-00.000.log` (lumberjack). Errors: the operating system's, when the file cannot be written.
+ * `audit-2026-07-01T08-00-00.000.log` (lumberjack). Throws if the file cannot be written.
  */
 export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   const { path: file, mode, maxSize, onError } = options;
@@ -49,7 +49,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     maxLength: MAX_WAITING_BYTES,
     mode: 0o600,
   });
-  // otherwise a first long line would put the file aside before it is open, and land in the next one
+  // wait until the file is open, or a long first line would rotate it before being written to it
   const opened = new Promise<void>((resolve) => stream.once("ready", resolve).once("error", () => resolve()));
   let failed = false;
   const fail = (error: Error): void => {

@@ -13,7 +13,7 @@ const KINDS = ["Policy", "PolicyList", "Event", "EventList"];
 
 /**
  * Reads the policy from the text of a file. Unknown fields are ignored, and `warn` gets a text about them. Throws
- * errors with upstream's text. Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
+ * errors with upstream's message. Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
  */
 export async function readPolicy(text: string, warn: (text: string) => void): Promise<Policy> {
   const policy = await decode(text, warn).catch((error) => {

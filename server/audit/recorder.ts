@@ -30,8 +30,8 @@ const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
 const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 
 /**
- * The audit events of one request. Its stages follow from the request: it arrives, its answer begins, its answer ends.
- * Sources: apiserver pkg/endpoints/filters audit.go and authn_audit.go, pkg/audit request.go and context.go.
+ * The audit events of one request. Its stages follow from the request: it arrives, its response begins, its response
+ * ends. Sources: apiserver pkg/endpoints/filters audit.go and authn_audit.go, pkg/audit request.go and context.go.
  */
 export class AuditRecorder implements AuditRecord {
   private readonly received: number;
@@ -96,7 +96,7 @@ export class AuditRecorder implements AuditRecord {
     if (this.isLevelEnabled("Request")) this.requestObject = this.omitFields(text());
   }
 
-  /** The answer is an API object. If it is a Status, its short fields are recorded at every level. */
+  /** The response is an API object. If it is a Status, its short fields are recorded at every level. */
   logResponseObject(status: Status | undefined, text: () => string): void {
     if (this.state === "ended") return;
     if (status) {
@@ -106,7 +106,7 @@ export class AuditRecorder implements AuditRecord {
     if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.omitFields(text());
   }
 
-  /** The answer's headers are sent. A request that was refused before authentication has only one event. */
+  /** The response's headers are sent. A request that was refused before authentication has only one event. */
   started(code: number): void {
     if (this.state !== "open") return;
     this.status = { ...(this.status ?? { metadata: {} }), code };
@@ -116,7 +116,7 @@ export class AuditRecorder implements AuditRecord {
     else this.ended();
   }
 
-  /** The answer has ended, or the client has disconnected. */
+  /** The response has ended, or the client has disconnected. */
   ended(): void {
     if (this.state === "open") {
       this.status = { metadata: {}, status: "Success", message: "Connection closed early" };

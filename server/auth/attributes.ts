@@ -48,7 +48,7 @@ function unescaped(pathname: string): string {
   }
 }
 
-/** A list or watch with a field selector for one name is allowed by a right on that name. */
+/** A list or watch with a field selector for one name is allowed by a permission on that name. */
 function nameFromFieldSelector(query: URLSearchParams): string {
   const text = query.get("fieldSelector");
   if (!text) return "";

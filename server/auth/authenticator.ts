@@ -29,9 +29,9 @@ export interface Authenticator {
   /** The user of a request: anonymous without credentials, undefined (401) with invalid ones. */
   request(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
-   * The user of a bearer token, for one of these audiences (none: the API server's own). Throws BadCredential, with
-   * upstream's message, for an invalid token; a token that is empty before its first space is anonymous, as in a
-   * header.
+   * The user of a bearer token, for one of these audiences (none: the API server's own). Throws
+   * InvalidCredentialsError, with upstream's message, for an invalid token; a token that is empty before its first
+   * space is anonymous, as in a header.
    */
   token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
@@ -44,15 +44,15 @@ export function reject(reason: string): never {
 }
 
 /**
- * One way to authenticate a token, such as a table. undefined: the token is unknown here; BadCredential: it is invalid.
- * `audiences` is never empty.
+ * Authenticates one type of token. Returns undefined for an unknown token, and throws InvalidCredentialsError for an
+ * invalid one. `audiences` is never empty.
  */
 export type TokenAuthenticator = (
   token: string,
   audiences: readonly string[],
   annotate?: AuthenticationRequest["note"],
 ) => MaybePromise<TokenAuthResult | undefined>;
-/** One way to authenticate a whole request, such as by the connection's certificate; returns the same as KnowsToken. */
+/** Authenticates a whole request, for example by its client certificate. Fails like a TokenAuthenticator. */
 export type RequestAuthenticator = (request: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
 /** The API server itself, by the name of its issuer. */
@@ -67,14 +67,13 @@ interface AuthenticatorConfig {
   readonly tokens: readonly TokenAuthenticator[];
   /** Whether a request without credentials is anonymous instead of refused. Default: true. */
   readonly anonymous?: boolean;
-  /** Gets the reason of a refusal, which the answer does not contain. */
+  /** Gets the reason of a refusal, which the response does not contain. */
   onFailure?(why: string): void;
 }
 
 /**
- * Combines several ways to authenticate. The first success wins, even if another way refused its credentials: with a
- * valid token, an invalid certificate does not matter. Without a success, one invalid credential is enough for a
- * refusal.
+ * Combines authenticators. The first success wins, so an invalid certificate does not matter if the token is valid.
+ * Without a success, any invalid credential rejects the request.
  */
 export function createAuthenticator({
   audiences: apiAudiences,
@@ -150,7 +149,7 @@ function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise
   return value instanceof Promise ? value.then(next) : next(value);
 }
 
-/** Returns undefined instead of throwing BadCredential. */
+/** Returns undefined instead of throwing InvalidCredentialsError. */
 function recover<T>(
   run: () => MaybePromise<T>,
   onError: (reason: string) => void = () => {},

@@ -40,7 +40,7 @@ export interface Authorizer {
   authorize(attributes: AuthorizationAttributes): AuthorizationDecision;
   /** The rules for a user in a namespace, cluster-wide ones included. */
   rulesFor(user: UserInfo, namespace: string): UserRules;
-  /** The same with the roles in a view; absent where roles do not matter. */
+  /** Returns an authorizer that reads roles from `view`. Absent if roles do not matter. */
   on?(view: StoreView): Authorizer;
 }
 

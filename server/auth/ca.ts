@@ -33,7 +33,7 @@ const COMMON_NAME = "2.5.4.3";
 const KEY_ID = "2.5.29.14";
 const named = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
 
-/** Makes a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
+/** Creates a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
 export function generateCertificates(
   names: readonly string[],
   addresses: readonly string[],

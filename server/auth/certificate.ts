@@ -26,7 +26,7 @@ interface CertificateFields {
 export interface Issuer {
   /** The subject in the authority's own certificate. */
   readonly name: Buffer;
-  /** Empty where the authority has none. */
+  /** Empty if the authority has none. */
   readonly keyId: Buffer;
   readonly notAfter: Date;
 }

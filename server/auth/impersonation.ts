@@ -1,6 +1,6 @@
 /**
- * Impersonation. The constrained modes (verbs such as impersonate:user-info, with a right on the request itself) are
- * tried before the older verb "impersonate". Source: apiserver pkg/endpoints/filters/impersonation (gate
+ * Impersonation. The constrained modes (verbs such as impersonate:user-info, with a permission on the request itself)
+ * are tried before the older verb "impersonate". Source: apiserver pkg/endpoints/filters/impersonation (gate
  * ConstrainedImpersonation, on in 1.36). Upstream caches a success for ten seconds; mockube checks every request.
  */
 import { quote } from "../../api/machinery/field.js";
@@ -21,7 +21,7 @@ const UNAUTHENTICATED = "system:unauthenticated";
 const ANONYMOUS = "system:anonymous";
 const EXTRA_HEADER = "impersonate-extra-";
 const NODE_KEY = "authentication.kubernetes.io/node-name";
-/** From this number of groups or values on, a right on all of them is checked first. */
+/** With at least this many groups or values, a wildcard permission is checked first. */
 const WILDCARD_CHECK_THRESHOLD = 4;
 
 type UserExtra = Record<string, string[]>;
@@ -83,7 +83,7 @@ function goUser(uid: string, groups: readonly string[], extra: UserExtra | undef
 }
 
 interface ImpersonationMode {
-  /** "" is the older mode. */
+  /** "" is legacy impersonation. */
   readonly name: string;
   /** Whether the mode is for such users; only constrained modes are asked. */
   applies(target: UserInfo, requestor: UserInfo): boolean;
@@ -106,7 +106,7 @@ const MODES: readonly ImpersonationMode[] = [
 
 interface ImpersonatedUser {
   readonly user: UserInfo;
-  /** The verb of the constrained right that allowed it; "" for the older right. */
+  /** The verb of the constrained permission that allowed it; "" for legacy impersonation. */
   readonly constraint: string;
 }
 

@@ -4,7 +4,7 @@ const PREFIX = "base64url.bearer.authorization.k8s.io.";
 
 interface ProtocolToken {
   readonly token: string;
-  /** The other protocols; one of them is needed for the answer. */
+  /** The other protocols; one of them is needed for the response. */
   readonly protocols: string;
 }
 

@@ -5,7 +5,7 @@ import type { UserInfo } from "../pipeline/types.js";
 const FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n?|\n|$)/y;
 
 /**
- * The users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's text.
+ * The users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's message.
  * Source: apiserver pkg/authentication/token/tokenfile NewCSV.
  */
 export function readTokenFile(content: string | Uint8Array, file: string): Map<string, UserInfo> {

@@ -22,10 +22,7 @@ import { jsonTypeName } from "./specials.js";
 const protobuf = loadOnce(() => import("./protobuf/body.js"));
 const yaml = loadOnce(() => import("./yaml.js"));
 
-/**
- * A decoded body. `strictErrors` are findings for `fieldValidation`; with Strict, `strictMessage` is the whole text of
- * the 400.
- */
+/** A decoded body. `strictErrors` are handled according to `fieldValidation`. */
 interface DecodedBody {
   readonly object: ApiObject;
   readonly strictErrors: readonly string[];
@@ -44,7 +41,7 @@ interface BodyOptions {
   readonly yaml?: boolean;
   /** The body is protobuf rather than JSON. */
   readonly protobuf?: boolean;
-  /** Strict findings are errors, with the message of `fieldValidation=Strict`. */
+  /** Whether strict decoding errors are thrown, as for `fieldValidation=Strict`. */
   readonly strict?: boolean;
   /** The version of Kubernetes, which may not know all fields. Default: the newest. */
   readonly release?: Release;
@@ -124,7 +121,7 @@ function summarizeBody(body: Buffer): string {
 
 /**
  * Decodes a body for a create or an update. Throws DecodeError with the complete message of the 400: an unreadable
- * body, a type error, a wrong kind, strict findings (with `strict`), a wrong API version.
+ * body, a type error, a wrong kind, strict errors (with `strict`), a wrong API version.
  */
 export async function decodeBody(
   body: Buffer,

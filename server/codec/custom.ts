@@ -20,7 +20,7 @@ const objectMeta = structDecoder("io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMet
 export const decodeCustom = (schema: CustomSchema, value: ExactJson): Decoded =>
   decodeInPlace(schema, toPlainJson(value) as ApiObject);
 
-/** The same for an object that is not shared: it is modified. */
+/** Like `decodeCustom`, but modifies the object. */
 function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded {
   if (typeof object !== "object" || object === null) return { object, strictErrors: [] };
   const strictErrors: string[] = [];
@@ -37,8 +37,8 @@ function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded
 }
 
 /**
- * The same for the text of a body, which may have duplicate keys. `keys` is negative when the text must be parsed
- * exactly; otherwise the value itself becomes the object.
+ * Decodes the text of a body, which may have duplicate keys. `keys` is negative when the text must be parsed exactly;
+ * otherwise the value itself becomes the object.
  */
 export function decodeCustomText(
   schema: CustomSchema,

@@ -78,7 +78,7 @@ export const listFrame = (apiVersion: string, listKind: string, metadata: object
   tail: END,
 });
 
-/** The same for a custom kind's list: its keys are sorted, and no field is omitted. */
+/** Like `listFrame`, for a custom kind's list: its keys are sorted, and no field is omitted. */
 export const mapListFrame = (apiVersion: string, listKind: string, metadata: object): ListFrame => ({
   head: Buffer.from(`{"apiVersion":${stringify(apiVersion)},"items":[`),
   separator: COMMA,

@@ -1,16 +1,16 @@
 /**
- * Reads JSON texts that are much alike, such as the pods of one Deployment. A part that has the same bytes as in the
- * text before is not read again: both values share it. For pods, this takes half of the time of JSON.parse, and less
- * than a third of the memory. The values must not be modified.
+ * Parses a series of similar JSON texts, such as the pods of one Deployment. A part with the same bytes as in the
+ * previous text is shared instead of parsed again, so the results must not be modified. For pods, this takes half the
+ * time of JSON.parse and less than a third of the memory.
  */
 import { define } from "../../api/machinery/exact.js";
 
-/** A value of the last text. It is overwritten by the value at the same place of the next one. */
+/** A value in the previous text. The next text's value at the same position overwrites it. */
 class ParsedValueNode {
   value: unknown;
-  /** The number of its bytes. */
+  /** The length in bytes. */
   length = 0;
-  /** The first of them. */
+  /** The first byte. */
   first = 0;
   /** Of an object: its keys, and the number of bytes of each with its colon. */
   readonly keys: string[] = [];
@@ -34,10 +34,10 @@ export class IncrementalJsonParser {
   #root = new ParsedValueNode();
   #bytes: Buffer = this.#previous;
   #at = 0;
-  /** The same two texts, to compare several bytes at a time. */
+  /** Views of the previous and the current text, for comparing eight bytes at a time. */
   #previousView = toDataView(this.#previous);
   #view = this.#previousView;
-  /** Up to the place `#sameUntil`, the bytes are those of the text before, where they stand `#shift` places later. */
+  /** Up to offset `#sameUntil`, byte i of this text equals byte i + `#shift` of the previous one. */
   #shift = 0;
   #sameUntil = -1;
   readonly #recent = new Array<string>(STRING_CACHE_SIZE).fill("");
@@ -61,10 +61,7 @@ export class IncrementalJsonParser {
     }
   }
 
-  /**
-   * Reads the next value, which is new, into the part at the same place of the text before, where that begins at
-   * `from`.
-   */
+  /** Parses a changed value into `part`, whose old value starts at offset `from` of the previous text. */
   #value(part: ParsedValueNode, from: number): void {
     const start = this.#at;
     const first = this.#bytes[start];
@@ -117,7 +114,7 @@ export class IncrementalJsonParser {
     keyLengths[index] = this.#at - start;
   }
 
-  /** Reads a member or an item. Returns where the next one begins in the text before. */
+  /** Reads a member or an item. Returns where the next one begins in the previous text. */
   #member({ parts, values }: ParsedValueNode, index: number, from: number): number {
     if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
@@ -131,8 +128,8 @@ export class IncrementalJsonParser {
   }
 
   /**
-   * Whether the next bytes are those at `from` in the text before. The byte after them counts, too, because a number
-   * can go on.
+   * Whether the next bytes equal those at `from` in the previous text. One more byte is compared, because a number may
+   * continue.
    */
   #repeats(from: number, length: number): boolean {
     const shift = from - this.#at;
@@ -145,7 +142,7 @@ export class IncrementalJsonParser {
     const before = this.#previousView;
     const end = Math.min(this.#bytes.length, this.#previous.length - shift);
     let i = this.#at;
-    // Equal numbers have equal bytes, except for the two zeros. But the text before is JSON, which has no zero bytes.
+    // Equal doubles have equal bytes, except for +0 and -0, which cannot occur because JSON has no zero bytes.
     while (i + 8 <= end && words.getFloat64(i, true) === before.getFloat64(i + shift, true)) i += 8;
     while (i < end && words.getUint8(i) === before.getUint8(i + shift)) i++;
     this.#shift = shift;
@@ -178,7 +175,7 @@ export class IncrementalJsonParser {
     return JSON.parse(bytes.toString(undefined, start, end));
   }
 
-  /** Times, addresses and names of volumes stand several times in a pod. Each is made once. */
+  /** Interns ASCII strings, because times, addresses and volume names repeat within a pod. */
   #ascii(start: number, end: number, slot: number): string {
     const bytes = this.#bytes;
     const known = this.#recent[slot];

@@ -1,6 +1,6 @@
 /**
  * JSON text as Go reads it. Most text goes through JSON.parse. It hides duplicate keys, the spelling of numbers and
- * Go's syntax errors: the fast `survey` finds text with these, and the slower `parseExactly` reads it.
+ * Go's syntax errors: the fast `countJsonKeys` finds text with these, and the slower `parseExactly` reads it.
  */
 
 import { ExactEntries as AnyEntries, compact, define, NumberText, RawText } from "../../api/machinery/exact.js";
@@ -402,5 +402,5 @@ export function duplicateFields(text: string, value?: unknown): string[] {
   return [...found].slice(0, MAX_STRICT_ERRORS);
 }
 
-/** Go collects no more findings than this. */
+/** Go collects no more errors than this. */
 const MAX_STRICT_ERRORS = 100;

@@ -1,6 +1,6 @@
 /**
- * Decoders compiled from the schema facts, one for each struct: they return a JSON value as Go would write it.
- * Without a `Track` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted.
+ * Decoders compiled from the schema facts, one for each struct: they return a JSON value as Go would write it. Without
+ * a `DecodeTracker` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted.
  * With one it continues after errors, as Go does, and collects them. Callers begin without one.
  */
 
@@ -12,11 +12,11 @@ import { type ExactJson, JsonEntries, NumberText, RawText } from "./json.js";
 import { canonicalBase64, InvalidSpecialValue, jsonTypeName, READERS, SPECIAL_ZERO } from "./specials.js";
 import { DecodeTracker, TypeMismatchError } from "./tracker.js";
 
-/** Thrown in blind mode for a value of the wrong type. */
+/** Thrown in fast mode for a value of the wrong type. */
 export const RETRY = new Error("decode again with a track");
 
 /**
- * The counts of the current blind run. Runs are synchronous and not nested, so no two of them share these variables.
+ * The counts of the current fast run. Runs are synchronous and not nested, so no two of them share these variables.
  * `keys` counts keys (only when `counting`), `unknown` the unknown ones. `storing`: the result will be stored.
  */
 export const fastDecodeState: {
@@ -173,7 +173,7 @@ function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   }
 }
 
-/** Handles a value of the wrong type: blind runs end, tracked ones record the error and ignore the value. */
+/** Handles a value of the wrong type: fast runs end, tracked ones record the error and ignore the value. */
 function typeMismatch(
   value: ExactJson,
   type: string,
@@ -281,7 +281,7 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
     const out: Record<string, unknown> = {};
     if (tracker) {
-      // Findings have the order of the text, entries the order of the keys.
+      // Errors are reported in input order, while the entries are sorted by key.
       const path = tracker.path;
       const read = new Map<string, unknown>();
       for (const [key, each] of entries ?? Object.entries(value as Record<string, ExactJson>)) {
@@ -442,7 +442,7 @@ function trackedFields(plan: StructPlan, value: object, tracker: DecodeTracker, 
     tracker.fields = fields;
     const merged = before === undefined ? item : overlay(slot.field.type, slot.field.pointer, before, item);
     seenValues.set(i, merged);
-    // The errors are recorded already, so the combination of both values is decoded without a track.
+    // The errors are recorded already, so the combination of both values is decoded with a throwaway tracker.
     if (before !== undefined && !tracker.error) read[i] = slot.decode(merged, new DecodeTracker());
   }
 }

@@ -5,7 +5,7 @@ import type { ExactJson } from "./json.js";
 import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
 import { DecodeTracker } from "./tracker.js";
 
-/** The canonical object, and the errors of strict decoding, with upstream's text and order. */
+/** The canonical object, and the errors of strict decoding, with upstream's message and order. */
 export interface Decoded {
   readonly object: ApiObject;
   readonly strictErrors: readonly string[];
@@ -20,7 +20,7 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
   return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strict };
 }
 
-/** Decodes in blind mode; undefined when a tracked run is needed. */
+/** Decodes in fast mode; undefined when a tracked run is needed. */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {
   fastDecodeState.counting = counting;
   fastDecodeState.keys = 0;

@@ -82,7 +82,7 @@ const raw = (value: ExactJson): unknown =>
 /** Managed fields that JSON.parse could have made. */
 export const plainFields = new WeakSet<object>();
 
-/** The same for managed fields. They never change, so each is checked once, not at every write of its object. */
+/** Like `raw`, for managed fields. They never change, so each is checked once, not at every write of its object. */
 function fields(value: ExactJson): unknown {
   if (typeof value === "object" && value !== null && plainFields.has(value)) return value;
   const out = raw(value);

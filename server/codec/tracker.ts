@@ -20,12 +20,12 @@ export class TypeMismatchError extends DecodeError {
   }
 }
 
-/** Go collects no more findings than this. */
+/** Go collects no more errors than this. */
 const MAX_STRICT = 100;
 
 /**
- * The position and the findings of a decoding. There are two paths, as in Go: strict findings contain list indexes and
- * map keys, type errors only struct fields (embedded structs included) and the struct that has the field.
+ * The position and the errors of a decoding. There are two paths, as in Go: strict errors contain list indexes and map
+ * keys, type errors only struct fields (embedded structs included) and the struct that has the field.
  */
 export class DecodeTracker {
   readonly strict: string[] = [];

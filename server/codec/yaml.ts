@@ -14,7 +14,7 @@ import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yaml-out.js";
 
-/** The text of yaml.v2 for several findings in one error. */
+/** The text of yaml.v2 for several errors in one error. */
 export const duplicatesMessage = (duplicates: readonly string[]): string =>
   `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;
 

@@ -51,7 +51,7 @@ function percentDecode(text: string): string {
 
 /**
  * Connects to `target` through `proxy`, as if directly. For forwarded requests it connects only to the proxy. `open`
- * connects to the proxy. Throws errors with Go's text.
+ * connects to the proxy. Throws errors with Go's message.
  */
 export async function connectThrough(
   proxy: URL,

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 
-/** Reads the proxy's answer, and not a byte more: the following bytes come from the server behind it. */
+/** Reads the proxy's response, and not a byte more: the following bytes come from the server behind it. */
 export class ProxyResponseReader {
   #wake: () => void = () => {};
   #error: Error | undefined;

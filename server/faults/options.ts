@@ -164,7 +164,7 @@ const MAX_DELAY_MS = 24 * 3_600_000;
 /** Option names with a unit, and the names that they stand for. */
 const UNITS = { delayMs: "delay", retryAfterSeconds: "retryAfter" } as const;
 
-/** The same fault without these names. Throws a 400 when both names are set. */
+/** Replaces the aliases in `UNITS` with the plain option names. Throws a 400 if both are set. */
 export function withoutUnits<F extends object>(fault: F): F {
   const options = { ...fault } as Record<string, unknown>;
   for (const [name, plain] of Object.entries(UNITS)) {

@@ -15,7 +15,7 @@ export interface ServedKinds {
 
 export interface RequestedResource {
   readonly group: string;
-  /** Absent where it is unknown. */
+  /** Absent if it is unknown. */
   readonly version?: string;
   readonly resource: string;
   readonly subresource: string;
@@ -77,7 +77,7 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
   ...[...views, ...connect].map(({ name }) => name),
 ];
 
-/** The built-in kind that the fault's author probably meant. Undefined: it may be a kind that is defined later. */
+/** The built-in kind that the fault's author probably meant. Undefined if it may be a kind that is defined later. */
 function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
   const own = all.filter(({ schema }) => schema.builtIn);
   const [first, qualifier] = splitGroup(word.toLowerCase());

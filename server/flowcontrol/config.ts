@@ -57,7 +57,7 @@ function objectsOf<S>(
 
 const NO_DEMAND: SeatDemand = { peak: 0, smoothed: 0 };
 
-/** Computes the seats of each level. `demands`: by name; a missing level wants none. */
+/** Computes the seats of each level from the demands, by level name. A missing level has no demand. */
 export function computeSeats(
   levels: FlowConfig["levels"],
   demands: ReadonlyMap<string, SeatDemand>,

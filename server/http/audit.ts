@@ -1,4 +1,4 @@
-/** Where the audit log meets HTTP. */
+/** Records HTTP requests in the audit log. */
 import { randomUUID } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { isIP, type Socket } from "node:net";
@@ -19,12 +19,12 @@ import { parsePath } from "./request-info.js";
 
 declare module "fastify" {
   interface FastifyRequest {
-    /** What the audit log hears of this request; undefined where there is none. */
+    /** The request's audit recorder. Undefined if nothing is recorded. */
     audit: RequestAudit | undefined;
   }
 }
 
-/** The client may say what a request is called. Source: endpoints/filters audit_init.go. */
+/** The client may supply the audit ID. Source: endpoints/filters audit_init.go. */
 export const auditId = ({ headers }: FastifyRequest): string =>
   (headers["audit-id"] as string | undefined) || randomUUID();
 
@@ -87,7 +87,7 @@ function auditResponse(response: ServerResponse, audit: RequestAudit): void {
     return response;
   }) as typeof end;
   response.once("close", ended);
-  // another protocol takes the connection over; Node itself does this too, when an answer has left
+  // called for a protocol upgrade, and by Node itself after a response has been sent
   response.detachSocket = (socket: Socket) => {
     if (!response.headersSent) {
       audit.started(101);
@@ -113,7 +113,7 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
   return ips;
 }
 
-/** Tells the audit log the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
+/** Records the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
 export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject): ApiObject {
   request.audit?.logRequestObject(object.metadata, () => {
     const input = copyToEdit(object);
@@ -129,17 +129,14 @@ export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObje
 
 const INTERNAL_OPTIONS = { kind: "DeleteOptions", apiVersion: "meta.k8s.io/__internal" };
 
-/** Tells the audit log the options in the body of a DELETE, which upstream reads into its internal type. */
+/** Records the options in the body of a DELETE, which upstream reads into its internal type. */
 export function auditOptions<T extends object | undefined>(request: FastifyRequest, options: T): T {
   if (options)
     request.audit?.logRequestObject(undefined, () => goJson({ ...INTERNAL_OPTIONS, ...options, ...INTERNAL_OPTIONS }));
   return options;
 }
 
-/**
- * Tells the audit log a patch, as it came if it is JSON. Upstream loses the whole event of any other patch; here YAML
- * is told as JSON.
- */
+/** Records a patch, converting YAML to JSON. Upstream loses the whole event if the patch is not JSON. */
 export function auditPatch(request: FastifyRequest, decoded: unknown): void {
   request.audit?.logRequestObject(undefined, () => {
     const text = (request.body as Buffer | undefined)?.toString("utf8") ?? "";

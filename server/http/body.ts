@@ -56,7 +56,7 @@ async function withBadRequestErrors<T>(run: () => Promise<T>): Promise<T> {
 
 /**
  * The object in the body of a create or an update, decoded with `schema` (undefined: that of the kind in the body).
- * `fieldValidation` decides whether findings are refused, become warnings or are ignored.
+ * `fieldValidation` decides whether strict decoding errors fail the request, become warnings or are ignored.
  */
 export async function decodeBody(
   request: FastifyRequest,

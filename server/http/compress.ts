@@ -1,6 +1,6 @@
 import { gzip } from "node:zlib";
 
-/** Larger answers are compressed for clients that accept it. Source: responsewriters defaultGzipThresholdBytes. */
+/** Larger responses are compressed for clients that accept it. Source: responsewriters defaultGzipThresholdBytes. */
 export const GZIP_THRESHOLD = 128 * 1024;
 
 /**

@@ -28,10 +28,10 @@ const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[
 export const joinList = (list: ListParts): Buffer =>
   Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
 
-/** Each piece waits for a turn of the event loop, and these are long in a busy cluster. */
+/** Chunks are large because each waits for an event loop turn, which is slow in a busy cluster. */
 const CHUNK_BYTES = 512 * 1024;
 
-/** The same as a stream, for long lists: while a slow client reads, no copy of the list is kept. */
+/** Streams a long list: while a slow client reads, no copy of the list is kept. */
 export const streamList = (list: ListParts): Readable => Readable.from(listChunks(list));
 
 function* listChunks({ head, separator, tail, entries, item }: ListParts): Iterable<Buffer> {
@@ -69,8 +69,8 @@ interface CompressedEntries {
 const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
 /**
- * A group ends at a key whose hash has this many zeros at its end, so that an added or removed item changes no other
- * group; or when the group is long.
+ * A group ends at a key whose hash has none of these bits set, or at `MAX_ITEMS`. Adding or removing an item thus
+ * changes no other group.
  */
 const MASK = 63;
 const MAX_ITEMS = 256;

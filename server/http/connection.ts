@@ -9,12 +9,12 @@ import type { Socket } from "node:net";
 export const MAX_REQUEST_HEADER_BYTES = 1024 * 1024 + 4096;
 const RESET_AFTER_MS = 500;
 
-/** The answers of net/http to bytes that are no request, and to headers that are too long. */
+/** The responses of net/http to bytes that are no request, and to headers that are too long. */
 export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
   // each further piece of data causes this error again
   if (code === "ECONNRESET" || socket.destroyed || socket.writableEnded) return;
-  // Clients open connections that they may never use. They would take any data on such a connection for the answer to
+  // Clients open connections that they may never use. They would take any data on such a connection for the response to
   // their next request.
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
     socket.destroy();
@@ -26,14 +26,14 @@ export function handleClientError(error: Error, socket: Socket): void {
 }
 
 /**
- * If the connection closed at once, a client that still sends would lose the answer. Source: net/http
+ * If the connection closed at once, a client that still sends would lose the response. Source: net/http
  * rstAvoidanceDelay.
  */
 function destroyLater(socket: Socket): void {
   setTimeout(() => socket.destroy(), RESET_AFTER_MS).unref();
 }
 
-/** The same for an answer that is sent before the request's body has arrived. */
+/** Delays the close after a response that is sent before the request's body has arrived. */
 export function closeGracefully(socket: Socket): void {
   // Node calls this after the last answer was sent
   socket.destroySoon = () => {
@@ -45,7 +45,7 @@ export function closeGracefully(socket: Socket): void {
 const leaveRunning = (): void => {};
 
 /**
- * Keeps the HTTP parser running while an answer is being sent. Node would pause it, but a paused TLS socket still
+ * Keeps the HTTP parser running while a response is being sent. Node would pause it, but a paused TLS socket still
  * delivers decrypted data, which a paused parser refuses with a 400 (HPE_PAUSED). `opened`: the event after which HTTP
  * uses the connection.
  */

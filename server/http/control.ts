@@ -4,10 +4,7 @@ import type { NonResourceRequest } from "./non-resource.js";
 import { sendRawJson } from "./respond.js";
 import { getUpgradeConnection } from "./upgrade.js";
 
-/**
- * The answer of a route that keeps the connection for bytes of its own. The client asks for that with the header
- * `Upgrade`.
- */
+/** Returned by a route that takes over the connection. The client must send an `Upgrade` header. */
 export class ConnectionHijack {
   constructor(readonly take: (connection: Duplex) => void) {}
 }
@@ -24,13 +21,13 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
   open.add(stop);
   socket.on("close", () => open.delete(stop));
   take(socket);
-  // the client has left while the route was at work
+  // the client disconnected while the route was running
   if (socket.destroyed) socket.emit("close");
 }
 
 /**
- * A command for mockube itself; returns the JSON of the answer, or lines of JSON until the client disconnects. Throws
- * ApiErrors. `body`: unchanged, empty where there is none.
+ * A command for mockube itself; returns the JSON of the response, or lines of JSON until the client disconnects. Throws
+ * ApiErrors. `body`: unchanged, empty if there is none.
  */
 type ControlRoute = (query: URLSearchParams, body: Buffer) => object | Promise<object> | Readable;
 

@@ -6,7 +6,7 @@ import type { RequestDeadline } from "../pipeline/types.js";
 /** Source: handlers.requestTimeoutUpperBound. */
 const MAX_TIMEOUT_MS = 34_000;
 
-/** Such an answer has no Content-Type. Source: apiserver pkg/server/filters/timeout.go. */
+/** Such a response has no Content-Type. Source: apiserver pkg/server/filters/timeout.go. */
 const TIMEOUT_STATUS = {
   metadata: {},
   status: "Failure",

@@ -1,4 +1,4 @@
-/** What faults do to requests over HTTP. */
+/** Applies injected faults to HTTP requests. */
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
@@ -23,7 +23,7 @@ import { booleanParameter, type ListQuery } from "./query.js";
 import type { PausableOutput } from "./watch-output.js";
 import type { StreamClock } from "./watch-stream.js";
 
-/** Serves a request on a resource, unless and until a fault hits it. Throws ApiErrors. */
+/** Serves a resource request, applying the first fault that matches it. Throws ApiErrors. */
 export async function serveWithFaults(
   faults: RequestFaults,
   server: DispatchServices,
@@ -47,7 +47,7 @@ export async function serveWithFaults(
     return serve({ ...server, services: { ...server.services, store }, hit: chosen, resume: store.resume });
   }
   const response = fault.committed ? await bufferResponse(reply, () => serve(server), chosen) : undefined;
-  // it has become a stream
+  // the response was streamed, so the fault cannot apply
   if (fault.committed && !response) return;
   annotateFault(request, chosen);
   if (fault.delay !== undefined) {
@@ -73,21 +73,19 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
   warn: () => {},
 };
 
-/**
- * The name in the body of a create. The audit log is told of the object here, because the request may get no further.
- */
+/** The name in the body of a create. The object is audited here, because a fault may keep the handler from running. */
 async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
   try {
     return (
       auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? ""
     );
   } catch {
-    // what is wrong with it is said when it is served
+    // the handler reports an invalid body
     return "";
   }
 }
 
-/** Describes a request by what faults are chosen by. */
+/** The attributes of a request that faults are matched against. */
 export function getFaultTarget({ user, path, query, request }: ResourceRequest): FaultTarget {
   const attributes = getAuthorizerAttributes(
     user,
@@ -96,24 +94,20 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
     { type: "resource", path },
     query,
   ) as ResourceAttributes;
-  // Source: the semantics of resourceVersion for get, list and watch; who wants the initial events of no version wants
-  // those of now
+  // a watch may be served from the cache, unless it has sendInitialEvents without a resourceVersion
   const cached =
     Boolean(query.get("resourceVersion")) ||
     (attributes.verb === "watch" && booleanParameter(query, "sendInitialEvents") !== true);
   return { ...attributes, version: path.version, user: user.name, cached };
 }
 
-/**
- * Who watches on from a version hears nothing; a new watch gets the state that it begins with, or its client would not
- * even start.
- */
+/** A resumed watch is silent at once. A new one first gets its initial state, or its client would never start. */
 export const isSilentFromStart = (
   hit: ChosenHit | undefined,
   { resourceVersion, sendInitialEvents }: ListQuery,
 ): boolean => hit?.effect.fault.watch === "silent" && !sendInitialEvents && !["", "0"].includes(resourceVersion);
 
-/** Follows a watch that has begun, so that faults can hit it from now on. Returns how to say that it has ended. */
+/** Registers an open watch, so that faults can hit it. Returns a function that unregisters it. */
 export function registerWatch(
   { faults, hit, resume }: Pick<DispatchServices, "faults" | "hit" | "resume">,
   request: FastifyRequest,
@@ -147,7 +141,7 @@ export function registerWatch(
       try {
         resume?.();
       } catch {
-        // too much has happened since
+        // the missed events have been compacted
         onGone();
       }
     },
@@ -164,7 +158,7 @@ interface BufferedResponse {
   send(): void;
 }
 
-/** Lets a request be served, and keeps its answer back. What was refused anyway is no matter of the fault. */
+/** Serves a request, but holds back the response. A request that fails by itself does not count as a hit. */
 async function bufferResponse(
   reply: FastifyReply,
   serve: () => Promise<void>,
@@ -200,7 +194,7 @@ async function bufferResponse(
   };
 }
 
-/** False: the client did not wait so long. Then its request is not served, as upstream's is cancelled. */
+/** Returns false if the client disconnects first. The request is then cancelled, as upstream. */
 async function pause(clock: StreamClock, ms: number, { raw }: FastifyReply): Promise<boolean> {
   if (raw.destroyed) return false;
   return new Promise((resolve) => {
@@ -226,7 +220,7 @@ function sendFaultError(fault: ErrorFault, target: FaultTarget, reply: FastifyRe
     .send(text);
 }
 
-/** A TCP reset. Node has it for plain sockets only; below TLS there is one. */
+/** Sends a TCP reset. Node supports this only on plain sockets, so for TLS the underlying handle is used. */
 function resetConnection(socket: Socket): void {
   const { _handle: handle } = socket as Socket & {
     readonly _handle?: { readonly _parent?: { reset?(done: () => void): void } };

@@ -1,7 +1,7 @@
 import { type ApiError, customError, notAcceptable } from "../errors.js";
 import { type AcceptClause, parseAccept, routeAccepts } from "./accept.js";
 
-/** Media types an answer can have. */
+/** Media types a response can have. */
 export type MediaType = "application/json" | "application/yaml" | "application/vnd.kubernetes.protobuf";
 
 /** The form that the client requests instead of the object itself. */
@@ -12,7 +12,7 @@ export interface NegotiatedMediaType {
   readonly as?: Transform;
   /** `v` of the transform: v1 or v1beta1. */
   readonly version?: string;
-  /** The parameters after the media type in the answer's Content-Type. */
+  /** The parameters after the media type in the response's Content-Type. */
   readonly parameters?: string;
   /** Whether JSON is indented. */
   readonly pretty?: boolean;
@@ -25,19 +25,19 @@ const TRANSFORMS: ReadonlySet<string> = new Set(["Table", "PartialObjectMetadata
 interface EndpointRestrictions {
   /** Whether it can answer with a watch. */
   readonly watchable?: boolean;
-  /** false where an answer cannot be a Table or partial metadata: errors and discovery. */
+  /** false if a response cannot be a Table or partial metadata: errors and discovery. */
   readonly transforms?: boolean;
-  /** false where an answer can be partial metadata, but not a Table: objects that are posted to a subresource. */
+  /** false if a response can be partial metadata, but not a Table: objects that are posted to a subresource. */
   readonly tables?: boolean;
-  /** false where no router has checked the types before: for paths that the aggregator answers itself. */
+  /** false if no router has checked the types before: for paths that the aggregator answers itself. */
   readonly routed?: boolean;
   /** Whether it can answer with plain text, although clients cannot request only that: logs. */
   readonly plain?: boolean;
-  /** false where objects have no protobuf form (custom resources); a Table or partial metadata of them has one. */
+  /** false if objects have no protobuf form (custom resources); a Table or partial metadata of them has one. */
   readonly protobuf?: boolean;
 }
 
-/** What was accepted, by header and then by `restrictionsKey`. */
+/** Negotiation results, by Accept header and then by `restrictionsKey`. */
 const cache = new Map<string, NegotiatedMediaType[]>();
 const MAX_CACHED_HEADERS = 256;
 
@@ -60,7 +60,7 @@ export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
   customError(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
 
 /**
- * Negotiates the form of an answer. Throws a 406 when nothing matches: with the router's text when no clause names a
+ * Negotiates the form of a response. Throws a 406 when nothing matches: with the router's text when no clause names a
  * type of the path, with the negotiator's text when only the parameters do not match. Source:
  * negotiation.NegotiateMediaTypeOptions.
  */

@@ -62,7 +62,7 @@ export interface NonResourceOptions {
   flags?(): Readonly<Record<string, string>>;
   /** Records the profiles of /debug/pprof; V8's own profiler by default. */
   readonly recorder?: ProfileRecorder;
-  /** The documents with which other programs verify service account tokens; undefined where the issuer has none. */
+  /** The documents with which other programs verify service account tokens; undefined if the issuer has none. */
   openId?(socket?: Socket): OpenIdDocuments | undefined;
   /** The commands below /mockube; absent: 404. */
   readonly control?: ControlRoutes;
@@ -221,7 +221,7 @@ async function discoverAggregated(
 }
 
 /**
- * The ETag is the hash of the JSON that Go would write, for every form of the answer. Source: apiserver
+ * The ETag is the hash of the JSON that Go would write, for every form of the response. Source: apiserver
  * pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
  */
 async function sendAggregated(

@@ -7,7 +7,7 @@ import type { MediaType } from "./negotiate.js";
  */
 export type ProtobufResponseEncoder = typeof import("../codec/protobuf/response.js");
 
-/** The encoder, if the client gets its answer in protobuf. */
+/** The encoder, if the client gets its response in protobuf. */
 export const getProtobufEncoder = (
   mediaType: MediaType,
 ): ProtobufResponseEncoder | Promise<ProtobufResponseEncoder> | undefined =>

@@ -32,7 +32,7 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
   return value.toLowerCase() !== "false" && value !== "0";
 }
 
-/** An integer parameter. Throws a 400 with Go's text when it is invalid. Source: strconv.ParseInt. */
+/** An integer parameter. Throws a 400 with Go's message when it is invalid. Source: strconv.ParseInt. */
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;

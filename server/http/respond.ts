@@ -16,7 +16,7 @@ import type { NegotiatedMediaType } from "./negotiate.js";
 import { getProtobufEncoder, type ProtobufResponseEncoder } from "./protobuf.js";
 import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js";
 
-/** The data that an answer needs besides its object. */
+/** The data that a response needs besides its object. */
 export interface ResponseOptions {
   readonly accepted: NegotiatedMediaType;
   readonly now: number;
@@ -37,9 +37,9 @@ export function parseIncludeObject(query: URLSearchParams): IncludeObject {
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
 const NEWLINE = Buffer.from("\n");
 
-/** An answer in both formats; only the requested one is made. */
+/** A response in both formats; only the requested one is made. */
 interface ResponseBody {
-  /** The Status, if the answer is one. */
+  /** The Status, if the response is one. */
   readonly status?: Status;
   json(): Buffer;
   /** undefined when there is no protobuf form: then JSON is sent. */
@@ -94,7 +94,7 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
 }
 
-/** The same for lists: parts that were compressed before are reused. */
+/** Like `sendBytes`, for lists: parts that were compressed before are reused. */
 async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
   if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
   else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));

@@ -48,7 +48,8 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
 }
 
 /**
- * Runs after the answers to earlier requests were sent. Node ensures this order for other requests, but not for these.
+ * Runs after the responses to earlier requests were sent. Node ensures this order for other requests, but not for
+ * these.
  */
 function afterPendingResponses(socket: Socket, run: () => void): void {
   const { _httpMessage: response } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };

@@ -33,7 +33,7 @@ export function warnFirstClient(server: Server, texts: readonly string[]): void 
 }
 
 /**
- * The `Warning` headers of one answer: without duplicates and invalid texts, and shortened when they are too long in
+ * The `Warning` headers of one response: without duplicates and invalid texts, and shortened when they are too long in
  * total.
  */
 export class Warnings {

@@ -6,7 +6,7 @@ import type { UpgradeConnection } from "./upgrade.js";
 export interface WatchOutput {
   /** Tells the client that the watch has begun. `mediaType` is that of its events. */
   begin(mediaType: string): void;
-  /** `onSent` runs when the client has taken them. */
+  /** The callback runs when the events have been flushed. */
   send(events: readonly Buffer[], onSent?: () => void): void;
   /** Bytes that the client has not read yet. */
   readonly bufferedBytes: number;
@@ -15,17 +15,17 @@ export interface WatchOutput {
   onClose(run: () => void): void;
 }
 
-/** An output that can fall silent: nothing reaches the client, and nothing is lost. */
+/** An output that can be paused. Events are buffered until `release`. */
 export interface PausableOutput extends WatchOutput {
   hold(): void;
   release(): void;
 }
 
-/** `onEvents` hears how many events are sent. */
+/** `onEvents` receives the size of each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   let held: Buffer[] | undefined;
   let bytes = 0;
-  /** The last one is for all. */
+  /** Only the last callback is kept, because it covers the earlier batches too. */
   let whenSent: (() => void) | undefined;
   return {
     begin: (mediaType) => output.begin(mediaType),
@@ -56,7 +56,7 @@ export function makePausable(output: WatchOutput, onEvents?: (events: number) =>
   };
 }
 
-/** One event after the other in the body of an answer. */
+/** Streams events in the body of an HTTP response. */
 export function bodyOutput(response: ServerResponse): WatchOutput {
   return {
     begin(mediaType) {
@@ -77,17 +77,17 @@ export function bodyOutput(response: ServerResponse): WatchOutput {
   };
 }
 
-/** What url.ParseRequestURI takes. */
+/** The origins that url.ParseRequestURI accepts. */
 const ADDRESS = /^([a-z][a-z0-9+.-]*:|\/)/i;
-/** The length that stands before each protobuf event in a body; a message has its own. */
+/** The length prefix of a protobuf event, which WebSocket messages omit. */
 const FRAME_BYTES = 4;
 
 const library = loadOnce(() => import("ws"));
 
 /**
- * Each event in a message of its own: JSON as text, protobuf as bytes. The client must name its origin and at most one
- * protocol, which is answered whatever it is; undefined if it does not, and was told so. Source: x/net/websocket, which
- * kube-apiserver uses with its defaults, and handlers.WatchServer.HandleWS.
+ * Sends each event as a WebSocket message: JSON as text, protobuf as binary. Rejects the handshake and returns
+ * undefined unless the client sends an Origin and at most one protocol. Source: x/net/websocket with its defaults, and
+ * handlers.WatchServer.HandleWS.
  */
 export async function webSocketOutput(
   response: ServerResponse,

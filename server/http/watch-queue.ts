@@ -40,7 +40,7 @@ export class WatchQueue {
   readonly #encoder: WatchEncoder;
   readonly #waiting: WatchBatch[] = [];
   #bytes = 0;
-  /** Events wait until the answer has begun, and while the client has enough to read. */
+  /** Events wait until the response has begun, and while the client has enough to read. */
   #isPaused = true;
   #hasEnded = false;
 
@@ -65,7 +65,7 @@ export class WatchQueue {
     this.#bytes += batch.bytes;
   }
 
-  /** Called when the answer has begun, and when the client has room again. */
+  /** Called when the response has begun, and when the client has room again. */
   begin(): void {
     if (this.#hasEnded) return;
     this.#isPaused = false;

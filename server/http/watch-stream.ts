@@ -49,7 +49,7 @@ const BEFORE_END_MS = 2000;
 
 /**
  * Streams a watch until the client disconnects, its time is over, it is too far behind, or `stop` is called. Errors
- * before the first byte are thrown; a compacted version is an ERROR event in an answer with status 200, as upstream.
+ * before the first byte are thrown; a compacted version is an ERROR event in a response with status 200, as upstream.
  * Returns `stop`, which sends its error to the client if it gets one.
  */
 export function streamWatch(

@@ -10,7 +10,8 @@ const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];
 /** Users choose the names of webhooks, so the number of series needs a limit. */
 const MAX_SERIES = 2000;
 /**
- * The status code of a refusal, derived from the webhook's answer. Sources: webhookerrors.ToStatusErr, ObserveWebhook.
+ * The status code of a refusal, derived from the webhook's response. Sources: webhookerrors.ToStatusErr,
+ * ObserveWebhook.
  */
 const rejectionCode = (code = 0): number => Math.min(Math.max(code, 400), 600);
 /** The code for a webhook that does not answer. Source: callHook. */

@@ -43,7 +43,7 @@ async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): P
   return plain ? encode(Buffer.from(rewritePage(plain.toString("latin1"), linkAt(origin)), "latin1")) : page;
 }
 
-/** The rewritten body of an answer for which `canRewrite` is true. */
+/** The rewritten body of a response for which `canRewrite` is true. */
 export async function* rewriteBody(body: Readable, encoding: string, origin: ProxyOrigin): AsyncGenerator<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

@@ -1,4 +1,4 @@
-/** Passes the answer of a proxied server to the client. */
+/** Passes the response of a proxied server to the client. */
 import type { IncomingMessage } from "node:http";
 import { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";

@@ -60,7 +60,7 @@ const serializeResponseHead = ({ statusCode, statusMessage }: IncomingMessage, r
   return Buffer.from(`HTTP/1.1 ${statusCode} ${statusMessage}\r\n${lines.join("")}\r\n`, "latin1");
 };
 
-/** Removes the headers about the body's form: the body ends with the connection. */
+/** Removes the framing headers, because the body ends when the connection closes. */
 function withoutFraming(raw: readonly string[]): string[] {
   const headers = parseRawHeaders(raw);
   removeHopByHop(headers);

@@ -76,7 +76,7 @@ export class ReplicaChannel {
     try {
       const value = await response;
       const { buffer, byteLength } = value.body;
-      // the buffer of a long answer is transferred, not copied
+      // the buffer of a long response is transferred, not copied
       this.#port.postMessage(
         { id: 0, value } satisfies ReplicaResult,
         buffer.byteLength === byteLength ? [buffer as ArrayBuffer] : [],

@@ -58,7 +58,7 @@ function endOf(text: Buffer, start: number): number {
   return end;
 }
 
-/** The same for an object that is not text yet. */
+/** Whether a parsed object has too many values to be handled on the main thread. */
 export function hasManyValues(value: unknown): boolean {
   let remaining = MAX_INLINE_VALUES;
   const visit = (node: unknown): void => {

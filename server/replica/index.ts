@@ -94,7 +94,7 @@ export class ReplicaPool implements PipelineReplicas {
     await Promise.all([...this.#threads].map((thread) => thread.end()));
   }
 
-  /** Ends when the client disconnects, because some requests would take very long, on a real server too. */
+  /** Terminates the thread at the request's deadline, because some requests would run for a very long time. */
   async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
     const { until, timeoutError: over } = getRequestDeadline(query);
     const thread = await this.#acquire();

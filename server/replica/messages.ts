@@ -27,7 +27,7 @@ export interface ReplicaSettings {
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
   readonly controllers?: boolean;
-  /** Absent: the cluster makes no tokens. */
+  /** If absent, the cluster makes no tokens. */
   readonly tokens?: Pick<TokenIssuer, "audiences">;
 }
 
@@ -68,7 +68,7 @@ export interface ReplicaChange {
 export interface ReplicaWrite {
   /** With the revisions that were read; 0: there was no object. */
   readonly keys: readonly (readonly [key: string, revision: number])[];
-  /** With the marks of the lists that were read. */
+  /** With the fingerprints of the lists that were read. */
   readonly prefixes: readonly (readonly [prefix: string, mark: string])[];
   /** The last change is the write itself, the earlier ones belong to it. */
   readonly changes: readonly [...ReplicaChange[], ReplicaChange];
@@ -79,7 +79,7 @@ export interface ReplicaOrigin {
   revisions(): { readonly revision: number; readonly compacted: number };
   /** `known`: the revision that the thread has already. */
   get(key: string, known?: number): SerializedEntry | "known" | undefined;
-  /** `known`: the mark of the list that the thread has already. */
+  /** `known`: the fingerprint of the list that the thread has already. */
   list(prefix: string, known?: string): readonly SerializedEntry[] | "known";
   page(
     prefix: string,
@@ -111,7 +111,7 @@ export interface ReplicaCall {
   readonly isNow?: boolean;
 }
 
-/** Also the thread's answer to a request. */
+/** Also the thread's response to a request. */
 export interface ReplicaResult {
   readonly id: number;
   readonly value?: unknown;
@@ -159,7 +159,7 @@ export interface ReplicaResponse {
 
 /** The parts of an error in a message. */
 interface ReplicaError {
-  /** Its class, if callers need it. */
+  /** The index of its class in `ERROR_CLASSES`. */
   readonly known: number;
   readonly message: string;
   readonly stack?: string;

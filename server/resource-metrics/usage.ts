@@ -1,8 +1,7 @@
 /**
- * Computes what metrics-server knows about pods and nodes. It asks each kubelet at intervals, and needs two answers to
- * compute CPU usage. Here no kubelet is asked: the times of its questions follow from the clock, so metrics cost
- * nothing until a client reads them. Pure.
- * Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
+ * Computes the pod and node metrics that metrics-server would report. It scrapes each kubelet at intervals, and needs
+ * two samples for CPU usage. Here the scrape times are derived from the clock, so metrics cost nothing until they are
+ * read. Source: kubernetes-sigs/metrics-server pkg/storage/{pod,node,types}.go.
  */
 import type { ResourceList } from "../../api/kinds/resource-list.js";
 import type { ContainerStatus, Node, Pod } from "../../api/kinds/schema/api/core.v1.js";
@@ -21,8 +20,7 @@ export interface MetricsUsage {
 /** The usage, as the kubelets would report it. */
 export interface UsageSource {
   /**
-   * Milliseconds between two questions to the kubelets, metrics-server's --metric-resolution; 0: metrics always have
-   * the current usage.
+   * The scrape interval in milliseconds, like metrics-server's --metric-resolution. With 0, metrics are always current.
    */
   readonly every: number;
   /** The usage of running containers, by name. */
@@ -32,8 +30,8 @@ export interface UsageSource {
 }
 
 /**
- * A container whose first answer comes this early after its start has no metrics until the second:
- * freshContainerMinMetricsResolution, relative to a resolution of 15 s.
+ * A container that is younger than this fraction of the interval has no metrics yet. Source:
+ * freshContainerMinMetricsResolution (10 s of 15 s).
  */
 const FRESH = 10 / 15;
 
@@ -74,10 +72,7 @@ function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> 
   );
 }
 
-/**
- * The PodMetrics of a pod; undefined while they are not available. A single container that has just started is enough
- * for that.
- */
+/** The PodMetrics of a pod. Undefined if no container runs, or if any has only just started. */
 export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);

@@ -9,7 +9,7 @@ export interface WireClock {
   clearTimeout(timer: unknown): void;
 }
 
-/** The functions that an answer needs, for all servers. */
+/** The subset of FastifyReply that streams use, so that a plain Node server can provide it too. */
 export interface StreamReply {
   readonly raw: ServerResponse;
   /** From now on the caller handles the connection. */

@@ -1,4 +1,4 @@
-/** The most data that Go puts in one message or frame of a stream: the buffer size of io.Copy. */
+/** The maximum data that Go puts in one message or frame of a stream: the buffer size of io.Copy. */
 export const COPY_BUFFER_BYTES = 32 * 1024;
 
 /** Splits data into chunks of at most `size` bytes, without copying. Empty data is one empty chunk. */

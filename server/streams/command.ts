@@ -101,9 +101,9 @@ function checkUpgrade({ request }: PodCall): void {
 
 /** What the client's streams are connected to. */
 interface SessionStart {
-  /** Empty for what runs already. */
+  /** Empty for attach. */
   readonly command: readonly string[];
-  /** What errors begin with. */
+  /** The prefix of error messages. */
   readonly failure: string;
   start(streams: CommandStreams, terminal: TerminalSizes | undefined): Promise<ContainerSession>;
 }

@@ -16,7 +16,7 @@ export function toLogError(error: unknown, pod: string): ApiError {
   });
 }
 
-/** Refuses with the kubelet's own text, which the API server passes on unchanged when the request was an upgrade. */
+/** Rejects with the kubelet's own text, which the API server passes on unchanged when the request was an upgrade. */
 export function sendKubeletError({ reply }: StreamCall, code: number, text: string): void {
   reply.code(code).header("content-type", "text/plain; charset=utf-8").send(text);
 }

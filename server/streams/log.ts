@@ -1,5 +1,5 @@
 /**
- * The log of a container, as the body of an answer or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest
+ * The log of a container, as the body of a response or in messages of a WebSocket. Sources: pkg/registry/core/pod/rest
  * LogREST, responsewriters.StreamObject.
  */
 import { badRequest } from "../errors.js";

@@ -1,6 +1,6 @@
 import type { TerminalSize } from "./pods.js";
 
-/** Longer text than any size, so it is invalid. */
+/** No valid resize message is this long. */
 const MAX_MESSAGE_LENGTH = 1024;
 const MAX_DIMENSION = 65_535;
 

@@ -28,15 +28,15 @@ export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./error
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
 
 /**
- * Finds the server behind a service. Throws an error with upstream's text when there is none, and a SimulatedService
- * when its pods cannot answer; `connect` rejects with the same errors.
+ * Finds the server behind a service. Throws an error with upstream's message when there is none, and a
+ * SimulatedServiceError when its pods cannot answer; `connect` rejects with the same errors.
  */
 export type FindService = (namespace: string, name: string, port: number) => ServiceAddress;
 
 export interface WebhookClient {
   /**
-   * Sends JSON and resolves with the text of a successful answer. Rejects with a WebhookError: a SimulatedService when
-   * the pods cannot answer.
+   * Sends JSON and resolves with the text of a successful answer. Rejects with a WebhookError: a SimulatedServiceError
+   * when the pods cannot answer.
    */
   post(to: WebhookAddress, body: string, timeoutSeconds: number): Promise<string>;
   close(): void;
@@ -89,7 +89,7 @@ interface WebhookTransports {
   readonly findProxy: FindProxy;
 }
 
-/** A question, until there is an answer: it follows redirects, and waits where the webhook asks for it. */
+/** A webhook request that follows redirects and honours Retry-After. */
 class RetryingWebhookRequest {
   /** The last URL, for errors. */
   lastUrl: string;
@@ -104,7 +104,7 @@ class RetryingWebhookRequest {
     this.lastUrl = formatUrl(first);
   }
 
-  /** `serviceAddress` is the server to connect to instead of the first host. */
+  /** `serviceAddress` is dialed instead of the first URL's host. */
   async send(serviceAddress: ServiceAddress | undefined): Promise<string> {
     for (let retries = 0; ; retries++) {
       const response = await this.follow(serviceAddress);

@@ -15,7 +15,7 @@ export interface ConnectionPeer {
   readonly trust?: WebhookTrust;
   /** The proxy for the connection. */
   readonly proxy?: URL;
-  /** Makes the connection, if it does not use a socket of the machine, or goes through a proxy. */
+  /** Creates the connection, if it does not use a socket of the machine, or goes through a proxy. */
   connect?(): Promise<Duplex>;
 }
 
@@ -27,7 +27,7 @@ const MAX_IDLE = 25;
 const peerOf = (options: ClientRequestArgs | undefined): ConnectionPeer =>
   (options as unknown as { readonly peer: ConnectionPeer }).peer;
 
-/** Makes the connections for `request({ agent, peer })`. Errors already have Go's text. */
+/** Creates the connections for `request({ agent, peer })`. Errors already have Go's message. */
 export class WebhookAgent extends Agent {
   constructor() {
     super({ keepAlive: true, timeout: IDLE_MS, maxFreeSockets: MAX_IDLE });
@@ -49,7 +49,7 @@ export class WebhookAgent extends Agent {
   }
 }
 
-/** An error that already has Go's text. */
+/** An error that already has Go's message. */
 export class GoDialError extends Error {}
 
 /** The error on a machine that may not connect to others. */
@@ -97,10 +97,7 @@ export async function dial(
   });
 }
 
-/**
- * Judges the certificate itself, since Go's judgement has another order and says more. `done` is told what is wrong, if
- * anything.
- */
+/** Verifies the certificate itself, to get Go's order of checks and its messages. `done` receives the error, if any. */
 function handshake(
   to: ConnectionOptions,
   name: string,

@@ -40,7 +40,7 @@ export function createWebhookConverter(
       );
     } catch (error) {
       if (!(error instanceof WebhookError || error instanceof ConversionReviewError)) throw error;
-      // only the webhook can convert to the other version, so the request cannot continue without an answer
+      // only the webhook can convert to the other version, so the request cannot continue without a response
       const reason = error instanceof SimulatedServiceError ? error.warning : error.message;
       throw new ConversionReviewError(
         `conversion webhook for ${kindText(object.apiVersion ?? "", object.kind ?? "")} failed: ${reason}`,

@@ -1,4 +1,4 @@
-/** Why a webhook gave no answer. */
+/** Why a webhook gave no response. */
 export class WebhookError extends Error {
   override name = "WebhookError";
 }
@@ -11,7 +11,7 @@ export class WebhookConfigError extends WebhookError {
 }
 
 /**
- * The pods of the webhook's service are simulated, so they cannot answer. Admission continues without the answer, and
+ * The pods of the webhook's service are simulated, so they cannot answer. Admission continues without the response, and
  * sends the client `warning`, which is the same for all webhooks of a service. With strict webhooks this error does not
  * occur.
  */

@@ -1,5 +1,5 @@
 /**
- * One HTTP request and its answer. Sources: Go's net/http Client and Transport; client-go rest/request.go
+ * One HTTP request and its response. Sources: Go's net/http Client and Transport; client-go rest/request.go
  * transformResponse.
  */
 import { type ClientRequest, type IncomingHttpHeaders, type IncomingMessage, request } from "node:http";
@@ -27,8 +27,8 @@ export interface WebhookReply {
 }
 
 /**
- * The deadline for the answer, by `performance.now()`, and whether it is the HTTP client's own limit, for which Go has
- * other errors.
+ * The deadline for the response, by `performance.now()`, and whether it is the HTTP client's own limit, for which Go
+ * has other errors.
  */
 export interface Deadline {
   readonly at: number;
@@ -47,7 +47,7 @@ export const HEADERS = {
  */
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
-/** The error for an incomplete or too long answer. */
+/** The error for an incomplete or too long response. */
 const readBodyError = (reason: string): WebhookError =>
   new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${reason}`);
 
@@ -66,7 +66,7 @@ export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: b
   );
 }
 
-/** Rejects with an error with Go's text. If an idle connection was closed, the request is repeated. */
+/** Rejects with an error with Go's message. If an idle connection was closed, the request is repeated. */
 export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   const { method, host, path, body, peer, headers: more } = call;
   return new Promise((resolve, reject) => {
@@ -137,10 +137,10 @@ const BODY_ERRORS: Readonly<Record<string, string>> = {
 };
 const bodyErrorText = (code = ""): string => BODY_ERRORS[code] ?? "unexpected EOF";
 
-/** The length of an answer that is enough to find its error. */
+/** The length of a response that is enough to find its error. */
 const BEGINNING_BYTES = 16 * 1024;
 const BRACE = 0x7b;
-/** The maximum that is read in one turn, so that a long answer does not delay other clients. */
+/** The maximum that is read in one turn, so that a long response does not delay other clients. */
 const TURN_BYTES = 256 * 1024;
 const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
@@ -154,7 +154,7 @@ function start(bytes: Buffer): number {
 }
 
 /**
- * The text of an answer, without white space before it. For an answer that is too long, the beginning is enough if it
+ * The text of a response, without white space before it. For a response that is too long, the beginning is enough if it
  * is invalid anyway.
  */
 export async function read(response: Readable, headers: IncomingHttpHeaders, isSuccess: boolean): Promise<string> {

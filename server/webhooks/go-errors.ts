@@ -35,7 +35,7 @@ export const formatSocketAddresses = (socket: {
 const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 /**
- * The error of a request without an answer, without the prefix `Post "…": `. `host` is the name that was looked up,
+ * The error of a request without a response, without the prefix `Post "…": `. `host` is the name that was looked up,
  * `ends` are both ends of the connection.
  */
 export function goError(failure: NodeJS.ErrnoException, host: string, ends: string): string {
@@ -57,7 +57,7 @@ export function goError(failure: NodeJS.ErrnoException, host: string, ends: stri
 
 const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
 
-/** The maximum size of an answer's headers. Go accepts ten times as much, which would block Node for a second. */
+/** The maximum size of a response's headers. Go accepts ten times as much, which would block Node for a second. */
 export const MAX_HEADER_BYTES = 1024 * 1024;
 
 /** Go's names of TLS alerts, where OpenSSL's differ. */
@@ -70,7 +70,7 @@ const ALERTS: Readonly<Record<string, string>> = {
   ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR: "internal error",
 };
 
-/** The error in the first lines of an answer. */
+/** The error in the first lines of a response. */
 function malformed(text: string): string {
   const [first = "", ...headers] = text.split(/\r?\n/);
   const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(first) ?? [];

@@ -1,4 +1,4 @@
-/** Decodes the answers of webhooks. Source: the decoder of apiserver pkg/util/webhook ClientManager. */
+/** Decodes the responses of webhooks. Source: the decoder of apiserver pkg/util/webhook ClientManager. */
 
 import { expectedMessage } from "../../api/machinery/engine-errors.js";
 import { parseJson } from "../codec/json.js";
@@ -6,7 +6,7 @@ import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./client.js";
 
 /**
- * The value of an answer; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins
+ * The value of a response; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins
  * like JSON.
  */
 export async function parseWebhookResponse(text: string): Promise<unknown> {

@@ -21,8 +21,8 @@ export interface ServiceRouting {
   /** Programs behind services, by `NAME.NAMESPACE`, or `NAME.NAMESPACE:PORT` for one port. */
   readonly programs?: ReadonlyMap<string, ProgramAddress>;
   /**
-   * Whether simulated pods refuse connections like stopped ones. Default: no; then the caller gets a SimulatedService
-   * error.
+   * Whether simulated pods refuse connections like stopped ones. Default: no; then the caller gets a
+   * SimulatedServiceError.
    */
   readonly strict?: boolean;
   /**
@@ -59,7 +59,7 @@ interface ResolvedService {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Throws errors with upstream's texts. */
+/** Throws errors with upstream's messages. */
 export function resolveService(store: StoreView, namespace: string, name: string, port: number): ResolvedService {
   const entry = store.get(storageKey(service, namespace, name));
   if (!entry) throw new Error(`service ${quote(name)} not found`);

@@ -1,5 +1,5 @@
 /**
- * client-go's errors for answers without a 2xx code. Sources: client-go rest/request.go newUnstructuredResponseError,
+ * client-go's errors for responses without a 2xx code. Sources: client-go rest/request.go newUnstructuredResponseError,
  * Result.Error; errors.NewGenericServerResponse.
  */
 import { quote } from "../../api/machinery/field.js";
@@ -30,7 +30,7 @@ function statusMessage(body: string): string | undefined {
 }
 
 /**
- * The error for an answer with this code. `type` is its Content-Type. `about`: the requested resource, where client-go
+ * The error for a response with this code. `type` is its Content-Type. `about`: the requested resource, where client-go
  * knows it, such as `get pods.metrics.k8s.io`.
  */
 export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {

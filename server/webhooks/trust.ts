@@ -44,7 +44,7 @@ export class TrustCache {
 
   constructor(private readonly identity?: () => ClientIdentity | undefined) {}
 
-  /** Throws UnusableAddress. */
+  /** Throws WebhookConfigError. */
   of(caBundle = "", skipVerify = false): WebhookTrust {
     const cached = this.#cache.get(caBundle);
     if (cached?.skipVerify === skipVerify) return cached;

@@ -25,8 +25,8 @@ const missingRoleMessage = ({ missing, name }: MissingRole): string =>
 
 /**
  * Authorizes by roles and bindings. The rules of a user are cached until a role or a binding changes; the store reports
- * changes in the turn of the commit, so the next request sees them. The first question begins to read and watch.
- * Source: plugin/pkg/auth/authorizer/rbac.
+ * changes in the turn of the commit, so the next request sees them. The watch starts with the first request. Source:
+ * plugin/pkg/auth/authorizer/rbac.
  */
 export function rbacAuthorizer(store: Store): Authorizer {
   const cache = new Map<string, readonly ResolvedRule[]>();

@@ -108,8 +108,8 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 }
 
 /**
- * The user of a token whose signature is valid. Throws BadCredential when the token has expired, or when an object that
- * it is bound to does not exist any more. Source: validator.Validate.
+ * The user of a token whose signature is valid. Throws InvalidCredentialsError when the token has expired, or when an
+ * object that it is bound to does not exist any more. Source: validator.Validate.
  */
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);

@@ -57,7 +57,7 @@ export interface ServiceAccountTokens extends TokenIssuer {
   forPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
   /** The token of an account for this Secret. */
   forSecret(account: ApiObject, secret: ApiObject): string;
-  /** Undefined where the issuer cannot have them. `address`: the server's. */
+  /** Undefined if the issuer cannot have them. `address`: the server's. */
   documents(address: string): OpenIdDocuments | undefined;
 }
 

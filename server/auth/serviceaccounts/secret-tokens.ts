@@ -44,8 +44,8 @@ export interface SecretTokenOptions {
 }
 
 /**
- * The user of a token whose signature is valid. Throws BadCredential when its Secret or its account does not exist any
- * more, or has another token. Source: legacyValidator.Validate.
+ * The user of a token whose signature is valid. Throws InvalidCredentialsError when its Secret or its account does not
+ * exist any more, or has another token. Source: legacyValidator.Validate.
  */
 export function validateSecretToken(
   claims: SecretClaims,

@@ -50,7 +50,7 @@ interface SignedToken {
   owner(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
-/** The JSON object in a part of a token; undefined where there is none. */
+/** The JSON object in a part of a token; undefined if there is none. */
 function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefined {
   if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
   try {

@@ -11,7 +11,7 @@ import { unwrap } from "./envelope.js";
 
 /** An opened body. */
 interface ProtobufBody {
-  /** The type in the envelope, empty where it is missing. An invalid apiVersion counts as missing. */
+  /** The type in the envelope, empty if it is missing. An invalid apiVersion counts as missing. */
   readonly gvk: GroupVersionKind;
   /** Decodes the message into a canonical object of type `gvk`. Throws DecodeError. */
   decode(schema: KindSchema, gvk: GroupVersionKind): ApiObject;

@@ -8,7 +8,7 @@ const SHORT = 16;
 
 /**
  * The library's reader with a movable end. Nested messages use the same reader, because a new one for each of an
- * object's many small messages would cost more than reading it. Errors about lengths have Go's text.
+ * object's many small messages would cost more than reading it. Errors about lengths have Go's message.
  */
 export class ProtobufCursor extends BinaryReader {
   /** The end of the current message. */

@@ -18,7 +18,6 @@ export type FieldWrite = (writer: ProtobufSink, values: EncodedFields) => void;
 
 const writers = new Map<string, Write>();
 
-/** Stands for an object that is absent. */
 const EMPTY_STRUCT: EncodedFields = Object.freeze({});
 
 /** The writer for a struct's content. */

@@ -11,7 +11,7 @@ interface MemberWriter {
   readonly write: FieldWrite;
 }
 
-/** Where the last message of a stored object has a member, with its tag. */
+/** The byte range of a member, including its tag, in the last message that contained it. */
 interface WrittenMember {
   readonly field: MessageField;
   readonly message: Buffer;
@@ -19,7 +19,7 @@ interface WrittenMember {
   readonly end: number;
 }
 
-// messages are written whole, in one turn
+// shared, because encoding is synchronous
 const sink = new ProtobufSink();
 const writers = new Map<string, readonly MemberWriter[]>();
 const written = new WeakMap<object, WrittenMember>();

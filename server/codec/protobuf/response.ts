@@ -1,4 +1,4 @@
-/** Answers in protobuf: objects, lists and watch events. The message of each object is made once. */
+/** Responses in protobuf: objects, lists and watch events. The message of each object is made once. */
 import { apiVersionOf, type Kind } from "../../../api/kinds/kind.js";
 import { gvkType, hasProtobuf, structFact } from "../../../api/kinds/schema/index.js";
 import type { KindSchema } from "../../../api/kinds/schema/schema.js";
@@ -62,7 +62,7 @@ export function measureProtobuf(
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
   wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 
-/** Makes the message of an entry in advance, so that a list can be built quickly. */
+/** Creates the message of an entry in advance, so that a list can be built quickly. */
 export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
   void entryMessage(entry, kind, decodeEntry);
 

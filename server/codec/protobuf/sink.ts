@@ -74,7 +74,7 @@ export class ProtobufSink {
       return this;
     }
     const bytes = length < 0x4000 ? 2 : length < 0x20_0000 ? 3 : length < 0x1000_0000 ? 4 : 5;
-    // before the position moves back: the bytes after it are lost when the buffer grows
+    // reserve before moving the position back, because growing copies only the bytes before it
     this.#reserve(bytes - 1);
     const end = this.#pos;
     this.#pos = start;

@@ -10,7 +10,7 @@ const TAGS = "tag:yaml.org,2002:";
 /** Reads about one node, and returns the next state. */
 type YamlParserState = (this: YamlParser) => YamlParserState;
 
-/** Where a node stands. A list may be indented as its key is. */
+/** The context of a node. In "beside key", a sequence may have the same indentation as its key. */
 type NodeContext = "flow" | "block" | "beside key";
 
 export class YamlParser {
@@ -162,7 +162,7 @@ export class YamlParser {
     return prefix + token.rest;
   }
 
-  /** A node unless one of these tokens says that there is none; then it goes on with `then`. */
+  /** Parses a node, or adds an empty one if the token is in `none`. Continues in state `then`. */
   private nodeUnless(
     none: readonly YamlTokenKind[],
     token: YamlToken,
@@ -245,7 +245,7 @@ export class YamlParser {
   private pairKey(): YamlParserState {
     const token = this.scanner.peek();
     if (![":", ",", "]"].includes(token.type)) return this.nodeUnless([], token, token.line, this.pairValue, "flow");
-    // the token goes with the key that is not there
+    // as in libyaml, an empty key consumes the token
     this.scanner.skip();
     this.nodes.add("plain", token.line, "");
     return this.pairValue;

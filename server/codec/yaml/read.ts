@@ -9,13 +9,13 @@ import { YamlValues } from "./values.js";
 /** A YAML document as JSON, with sorted keys, as after Go's conversion to JSON. */
 export interface YamlJson {
   readonly value: unknown;
-  /** Findings of strict decoding: `line 6: key "a" already set in map`. */
+  /** Strict decoding errors: `line 6: key "a" already set in map`. */
   readonly duplicates: readonly string[];
   /** The line, counted from 0, of text that follows the document and was ignored. */
   readonly trailingLine?: number;
 }
 
-/** The value of the first document, and the findings of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
+/** The value of the first document, and the errors of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
 export function readYaml({ text, error: fault }: YamlSource): YamlJson {
   const parser = new YamlParser(new YamlScanner(text, fault));
   try {

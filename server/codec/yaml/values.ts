@@ -41,7 +41,7 @@ const MAX_ALIASED = 16 * 1024 * 1024;
 export class YamlValues {
   value: unknown = null;
   done = false;
-  /** Findings of strict decoding: `line 6: key "a" already set in map`. */
+  /** Strict decoding errors: `line 6: key "a" already set in map`. */
   readonly duplicates: string[] = [];
 
   private readonly open: YamlCollection[] = [];

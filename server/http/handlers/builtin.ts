@@ -19,7 +19,7 @@ export const BUILT_IN_ROUTING: KindRouting = {
   scale,
   pathFor: (path) => path,
   collectionVerb: (method) => COLLECTION_VERBS[method],
-  // lists in an empty namespace are about all of them, and an object that is created there does not pass validation
+  // with an empty namespace, a list covers all namespaces and a create fails validation
   checkNamespace({ kind, path }) {
     if (kind.namespaced && path.inNamespace && path.namespace === "") throw badRequest("Namespace parameter required.");
   },

@@ -14,7 +14,6 @@ import { Warnings } from "../warnings.js";
 import type { StreamClock } from "../watch-stream.js";
 import type { KindRouting } from "./routing.js";
 
-/** What the handlers need of the server they are part of. */
 export interface DispatchServices {
   readonly services: Services;
   readonly clock: StreamClock;
@@ -23,11 +22,11 @@ export interface DispatchServices {
   readonly pods?: StreamingRuntime;
   readonly faults?: RequestFaults;
   readonly metrics?: Pick<RequestMetrics, "watching">;
-  /** The fault that hits the watch which is asked for. */
+  /** The fault that hits this watch request. */
   readonly hit?: ChosenHit;
-  /** Whether a component of the process asks: see RequestContext. */
+  /** See `RequestContext.trusted`. */
   readonly trusted?: boolean;
-  /** Goes on with a watch on a state that has stopped. */
+  /** Resumes a watch that a `stale` fault has paused. */
   resume?(): void;
 }
 
@@ -49,7 +48,7 @@ export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
   DELETE: "delete",
 };
 
-/** What upstream has no table converter for: reviews, what is posted below an object, and a few views. */
+/** Whether upstream has no table converter for the resource: reviews, connect subresources and a few views. */
 const isTableless = ({ verbs, views, connect }: Kind, subresource: string): boolean =>
   subresource
     ? views?.some(({ name, tableless }) => name === subresource && tableless) === true ||
@@ -91,7 +90,7 @@ export class ResourceCall implements ResourceRequest {
     this.request.audit?.annotate("k8s.io/deprecated", "true");
   }
 
-  /** Negotiates the form of the answer. Throws 406. */
+  /** Negotiates the form of the response. Throws 406. */
   negotiate(): ResponseOptions {
     const accepted = negotiate(this.request.headers.accept, {
       routed: this.routing.hasRouter,
@@ -120,7 +119,7 @@ export class ResourceCall implements ResourceRequest {
     };
   }
 
-  /** Sends an answer of the pipeline. Most are there at once. */
+  /** Sends the pipeline's response, synchronously if it is already available. */
   send(response: VerbResponse | Promise<VerbResponse>, rendering: ResponseOptions, kind = this.kind): Promise<void> {
     const send = (resolved: VerbResponse): Promise<void> => sendResponse(this.reply, resolved, kind, rendering);
     return response instanceof Promise ? response.then(send) : send(response);

@@ -1,4 +1,4 @@
-/** Requests on subresources that are no view of their object: `pods/exec`, `pods/binding`, `services/proxy`. */
+/** Requests on subresources that are not views of their object: `pods/exec`, `pods/binding`, `services/proxy`. */
 import type { Kind } from "../../../api/kinds/kind.js";
 import { loadOnce } from "../../codec/lazy.js";
 import { badRequest, notImplemented } from "../../errors.js";
@@ -21,7 +21,7 @@ const proxy = loadOnce(() => import("../../proxy/index.js"));
 
 type KindConnection = NonNullable<Kind["connect"]>[number];
 
-/** Source: handlers.ConnectResource; handlers.CreateNamedResource for what is posted. */
+/** Source: handlers.ConnectResource; handlers.CreateNamedResource for subresources with a request body. */
 export async function connectObject(call: ResourceCall): Promise<void> {
   const { kind, method, path, query, request, server, target } = call;
   const connect = kind.connect?.find(({ name }) => name === path.subresource);
@@ -46,7 +46,7 @@ export async function connectObject(call: ResourceCall): Promise<void> {
   return createSubresource(call, connect, verb);
 }
 
-/** Answers false if the subresource is not about what runs in the pod. */
+/** Serves log, exec, attach and portforward. Returns false for other subresources. */
 async function servePodSubresource(call: ResourceCall, pods: StreamingRuntime): Promise<boolean> {
   const { subresource } = call.path;
   if (subresource === "log") negotiate(call.request.headers.accept, { tables: false, plain: true });

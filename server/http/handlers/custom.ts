@@ -42,7 +42,7 @@ export const CUSTOM_ROUTING: KindRouting = {
   },
   methodError: ({ kind, method }) => actionNotSupported(resourceName(kind), VERB_BY_METHOD[method] ?? ""),
   subresourceError: ({ kind, path }) => notFound(resourceName(kind), path.name),
-  // upstream wants to say what was expected, and asks a scheme that does not know it (rest.go transformDecodeError)
+  // upstream fails to name the expected kind, because its scheme lacks Scale (rest.go transformDecodeError)
   scaleError: (error) =>
     isBadRequest(error)
       ? badRequest('no kind is registered for the type v1.Scale in scheme "pkg/runtime/scheme.go:111"')

@@ -15,13 +15,13 @@ export interface KindRouting {
   readonly hasRouter: boolean;
   /** The kind whose columns a Scale has in a Table. */
   readonly scale: Kind;
-  /** The path, as far as the handlers look at it. */
+  /** Drops the parts of the path that the handlers ignore. */
   pathFor(path: ResourcePath, method: string): ResourcePath;
   /** The verb of a request that names no object. */
   collectionVerb(method: string): Verb | undefined;
   /** Throws if the namespace is missing in the path of an object. */
   checkNamespace(call: ResourceCall): void;
-  /** Throws if the kind takes no such patch. */
+  /** Throws if the kind does not support the patch type. */
   checkPatch(type: PatchType, path: ResourcePath): void;
   /** The error for a method that the path does not have. */
   methodError(call: ResourceCall): ApiError;

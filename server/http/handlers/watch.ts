@@ -9,7 +9,7 @@ import { bodyOutput, makePausable, webSocketOutput } from "../watch-output.js";
 import { streamWatch } from "../watch-stream.js";
 import type { ResourceCall } from "./call.js";
 
-/** Opens a watch, as the body of the answer or over WebSocket. Source: handlers.serveWatchHandler. */
+/** Opens a watch, as the body of the response or over WebSocket. Source: handlers.serveWatchHandler. */
 export async function watchCollection(
   call: ResourceCall,
   { accepted, includeObject }: ResponseOptions,

@@ -152,7 +152,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
   return out;
 }
 
-/** Puts the definitions of a custom kind and its list among the others. */
+/** Adds the definitions of a custom kind and its list to `schemas`. */
 export function defineCustom(
   kind: Kind,
   { name, structural }: CustomSchema,
@@ -169,7 +169,7 @@ export function defineCustom(
   });
   const reference = (name: string, description: string): OpenApiDocument =>
     version === 2 ? { description, ...schemas.ref(name) } : { description, allOf: [schemas.ref(name)] };
-  // any built-in kind has the two texts
+  // all built-in kinds have the same descriptions for these two fields
   const typeMeta = (): OpenApiDocument =>
     Object.fromEntries(
       ["apiVersion", "kind"].map((f) => [f, { ...described(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" }]),
@@ -190,7 +190,7 @@ export function defineCustom(
   });
 
   const schema = structural?.props as OpenApiDocument | undefined;
-  // without a schema there are no properties at all: kubectl takes those that are named for all there may be
+  // publish no properties for an open schema, or kubectl would reject all unlisted fields
   const open = schema === undefined || (version === 2 && schema[PRESERVE] === true);
   const published = open ? { type: "object" } : publish(schema, version, embedded);
   if (!open)
@@ -227,15 +227,15 @@ const KEYWORDS = new Set(
 );
 const KEYWORD_ORDER = new Map([...KEYWORDS].map((keyword, i) => [keyword, String(i).padStart(2, "0")]));
 
-/** The entries of a map as Go writes them; extensions stand behind the keywords. */
+/** Sorts the keys of a map, as Go writes them. */
 const sortKeys = (map: OpenApiDocument, sortKey = (key: string): string => key): OpenApiDocument =>
   Object.fromEntries(Object.entries(map).sort(([a], [b]) => (sortKey(a) < sortKey(b) ? -1 : 1)));
 const inOrder = (schema: OpenApiDocument): OpenApiDocument => sortKeys(schema, (key) => KEYWORD_ORDER.get(key) ?? key);
 const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"]);
 
 /**
- * A schema as a document has it: for v2 without what v2 and kubectl cannot read. Source: apiextensions
- * pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
+ * Converts a structural schema for publishing. For v2, it drops what OpenAPI 2 or kubectl does not support. Source:
+ * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
  */
 function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
   const out: OpenApiDocument = {};

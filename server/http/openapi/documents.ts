@@ -45,7 +45,7 @@ interface DocumentOptions {
   readonly release?: Release;
 }
 
-/** What the definitions are made of, besides the facts. */
+/** The inputs for definitions, besides the schema facts. */
 interface DocumentSources {
   readonly text: Descriptions;
   readonly release: Release;

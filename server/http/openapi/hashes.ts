@@ -1,6 +1,6 @@
 /**
- * The SHA-512 of each v3 document of kube-apiserver 1.36.3: clients keep documents by it, and ask for the list of all
- * of them first. To write them all takes as long as a start. Source: its /openapi/v3.
+ * The SHA-512 of each v3 document of kube-apiserver 1.36.3. Clients fetch the index with all hashes first, and
+ * rendering every document for it would take as long as startup. Source: its /openapi/v3.
  */
 export const HASHES: Readonly<Record<string, string>> = {
   ".well-known/openid-configuration":

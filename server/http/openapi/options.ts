@@ -1,7 +1,7 @@
 import { fieldsOf } from "../../../api/kinds/schema/index.js";
 import type { Param } from "./model.js";
 
-/** The description of a query parameter; undefined where there is none. */
+/** The description of a query parameter; undefined if there is none. */
 export type ParamText = (options: string, name: string) => string | undefined;
 
 /**

@@ -5,7 +5,7 @@ import { CODES, type OpenApiMethod, type OpenApiOperation, type Param, type Payl
 import { metaParams, objectParams, type ParamText, pathParam, prettyParam } from "./options.js";
 
 /**
- * The media types of answers, and those of watch events. Source: negotiation.MediaTypesForSerializer with the default
+ * The media types of responses, and those of watch events. Source: negotiation.MediaTypesForSerializer with the default
  * serializers.
  */
 export const MEDIA_TYPES: readonly string[] = [
@@ -273,7 +273,7 @@ function subresourceRoutes(ctx: RouteContext, within: readonly Param[], itemPath
   }
 }
 
-/** A pod's log is read like an object, but the answer is text. */
+/** A pod's log is read like an object, but the response is text. */
 function logRoute(ctx: RouteContext, target: RoutePath): void {
   const options = objectParams("io.k8s.api.core.v1.PodLogOptions", ctx.text);
   add(ctx, target, "get", {

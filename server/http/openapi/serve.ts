@@ -25,8 +25,8 @@ const V2_FORMATS = [JSON_FORMAT, protobufFormat("v2")];
 const V3_FORMATS = [JSON_FORMAT, protobufFormat("v3")];
 
 /**
- * The first form that a clause of the Accept header fits, best clause first. Source: kube-openapi pkg/handler and
- * pkg/handler3, which both use goautoneg.
+ * The format that best matches the Accept header. Source: kube-openapi pkg/handler and pkg/handler3, which both use
+ * goautoneg.
  */
 function negotiateFormat(accept: string | undefined, formats: readonly OpenApiFormat[]): OpenApiFormat | undefined {
   const clauses = parseAccept(accept || "*/*");
@@ -59,12 +59,11 @@ export async function serveV2(
   sendContent(reply, format.contentType, document.lastModified, body, document.hash);
 }
 
-/** How long documents are written at a stretch, in milliseconds: there may be hundreds, and others ask too. */
+/** Rendering yields to other requests after this long, because there may be hundreds of documents. */
 const TIME_SLICE_MS = 20;
 
 /**
- * `/openapi/v3`: where each document is, also those of other servers. Its content type is what Go's http.ServeContent
- * makes of text that starts with a brace.
+ * Serves `/openapi/v3`, the index of all documents, including those of aggregated APIs. It is text/plain, as upstream.
  */
 export async function serveIndex(
   documents: OpenApiDocuments,
@@ -123,7 +122,7 @@ function empty(reply: FastifyReply, code: number): void {
   reply.code(code).header("content-length", "0").send();
 }
 
-/** What Go's http.ServeContent adds: the date, 304 for what the client has, one range of bytes. */
+/** Imitates Go's http.ServeContent: Last-Modified, conditional requests and a single byte range. */
 function sendContent(reply: FastifyReply, type: string, modified: Date, body: Buffer, hash?: string): void {
   const { request } = reply;
   reply.header("last-modified", modified.toUTCString()).header("accept-ranges", "bytes");

@@ -27,7 +27,7 @@ export interface SpdyHandler {
 }
 
 const MAX_STREAMS = 10_000;
-/** The maximum size of answers that the client has not read. */
+/** The maximum size of responses that the client has not read. */
 const MAX_UNREAD_BYTES = 16 * 1024 * 1024;
 /** The time for the client to close a finished connection. */
 const LINGER_MS = 10_000;
@@ -124,7 +124,7 @@ export class SpdyConnection implements SpdyTransport {
         break;
       }
       case "ping":
-        // the client's pings have odd IDs, its answers even ones
+        // the client's pings have odd IDs, its responses even ones
         if (frame.id % 2 === 1) this.sendControl(pingFrame(frame.id));
         break;
       case "goaway":

@@ -25,7 +25,7 @@ interface FrameHandler {
   data(id: number, bytes: Buffer, isLast: boolean): void;
 }
 
-/** Splits the bytes of a connection into frames. Throws ProtocolError. */
+/** Splits the bytes of a connection into frames. Throws SpdyError. */
 export class FrameReader {
   private rest: Buffer = Buffer.alloc(0);
   /** The data frame that is not complete yet. */

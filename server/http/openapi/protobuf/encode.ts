@@ -3,9 +3,12 @@ import type { OpenApiDocument } from "../model.js";
 import { OpenApiWriter } from "./wire.js";
 
 /**
- * How a JSON value becomes a field: scalars; `any`, a message with the value as YAML; another message by name; a list
- * of any of them, one field per item; `pick`, a message of which the value decides the one field that is set;
- * `nothing`, left out.
+ * How a JSON value is encoded, if it is not a scalar:
+ * - `any`: a message with the value as YAML
+ * - `message`: the named message
+ * - `list`: a repeated field
+ * - `pick`: a oneof, whose field depends on the value
+ * - `nothing`: omitted
  */
 export type FieldType =
   | "string"
@@ -19,8 +22,8 @@ export type FieldType =
   | { readonly pick: (value: unknown) => { readonly field: number; readonly type: FieldType } };
 
 /**
- * A message of gnostic's: JSON keys to numbers and types. `extensions` takes the keys that start with "x-", `rest` all
- * others (messages that stand for a map; each entry is a message of name = 1, value = 2).
+ * Maps JSON keys to the field numbers and types of a gnostic message. `extensions` takes the "x-" keys. In messages
+ * that represent a map, `rest` takes all other keys, as entries with name=1 and value=2.
  */
 export interface MessageType {
   readonly fields: Readonly<Record<string, readonly [number, FieldType]>>;
@@ -30,7 +33,7 @@ export interface MessageType {
 
 export type Messages = Readonly<Record<string, MessageType>>;
 
-/** Encodes a document as one of the messages. Keys that the message does not know are an error of ours: it throws. */
+/** Encodes a document as the named message. Throws on an unknown key, which is a bug in mockube. */
 export function encode(messages: Messages, name: string, value: unknown): Buffer {
   const writer = new OpenApiWriter();
   message(messages, writer, name, value);
@@ -78,7 +81,7 @@ function write(messages: Messages, writer: OpenApiWriter, field: number, type: F
 
 const AMBIGUOUS = /^(y|n|yes|no|on|off|true|false|null|~)$/i;
 
-/** A value as block-style YAML with a newline at its end, as the gnostic compiler keeps what it has no message for. */
+/** A value as block-style YAML with a trailing newline, which is how gnostic stores untyped values. */
 export function yaml(value: unknown, indent: string): string {
   if (Array.isArray(value)) {
     if (value.length === 0) return `${indent}[]\n`;
