@@ -13,7 +13,7 @@ import { readJson, readResponse, type SendRequest } from "./requests.js";
 export interface ReflectorOptions {
   readonly server: ApiConnection;
   readonly send: SendRequest;
-  readonly request: ListRequest & Required<Pick<ListRequest, "keep">>;
+  readonly request: ListRequest & Required<Pick<ListRequest, "transform">>;
   readonly informer: RemoteInformer;
   /** Gets new and changed objects before the informer shows them. They wait for the promise. */
   prepare(objects: readonly ApiObject[]): Promise<unknown> | undefined;

@@ -12,7 +12,7 @@ export type RequestAudit = Pick<
   | "logResponseObject"
   | "started"
   | "ended"
-  | "wants"
+  | "level"
 >;
 
 /** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */

@@ -24,7 +24,7 @@ const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
  */
 export function openApiHandler(
   kinds: KindCatalogue,
-  aggregator?: Pick<Aggregator, "described" | "serve">,
+  aggregator?: Pick<Aggregator, "openApiDocuments" | "serve">,
 ): NonResourceHandler {
   let cached: { readonly kinds: readonly Kind[]; readonly documents: OpenApiDocuments } | undefined;
   let merged: MergedOpenApi | undefined;

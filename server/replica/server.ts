@@ -15,7 +15,7 @@ export interface ReplicaServer {
 }
 
 export function createReplicaServer(
-  channel: Pick<ReplicaChannel, "now" | "ask" | "tell">,
+  channel: Pick<ReplicaChannel, "callSync" | "call" | "notify">,
   { tokens, ...settings }: ReplicaSettings,
 ): ReplicaServer {
   const store = new RemoteStore(channel);

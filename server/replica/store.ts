@@ -33,7 +33,7 @@ export class RemoteStore implements Store {
   readonly #watchers = new Map<number, WatchOptions["onEvents"]>();
   #last = 0;
 
-  constructor(private readonly channel: Pick<ReplicaChannel, "now" | "ask" | "tell">) {}
+  constructor(private readonly channel: Pick<ReplicaChannel, "callSync" | "call" | "notify">) {}
 
   get revision(): number {
     return this.channel.callSync("revisions").revision;

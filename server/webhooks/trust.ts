@@ -59,7 +59,7 @@ export class TrustCache {
         allowPartialTrustChain: true,
       }),
       bundle: (certificates ?? []).map((pem) => new X509Certificate(pem)),
-      isOpen: skipVerify,
+      skipVerify,
     };
     if (this.#cache.size >= MAX_CACHED) this.#cache.clear();
     this.#cache.set(caBundle, trust);

@@ -66,7 +66,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
       action: "list",
       verb: "list",
       description: objects,
-      answer: list,
+      response: list,
       codes: [200],
     } as const;
     if (kind.namespaced)
@@ -100,7 +100,7 @@ export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {
     const path = `${collection}/{name}${sub && `/${sub}`}`;
     const noun = namespaced + kind.kind + sub.charAt(0).toUpperCase() + sub.slice(1);
     const of = `${sub ? `${sub} of ` : ""}the specified ${kind.kind}`;
-    const about = { path, noun, answer: response };
+    const about = { path, noun, response };
     const updating = [...metaParams("UpdateOptions", text), ...named];
     const patching = [...metaParams("PatchOptions", text), ...named];
     add({

@@ -25,7 +25,7 @@ function reader() {
         for (const event of events) unread += event.length;
         sent = whenSent;
       },
-      get behind() {
+      get bufferedBytes() {
         return unread;
       },
       end() {},
