@@ -81,12 +81,12 @@ export function manualClock(start: number): ManualClock {
     heap[0] = last;
     for (let i = 0; ; ) {
       const left = 2 * i + 1;
-      let least = i;
-      if (left < heap.length && before(heap[left], heap[least])) least = left;
-      if (left + 1 < heap.length && before(heap[left + 1], heap[least])) least = left + 1;
-      if (least === i) return;
-      [heap[i], heap[least]] = [heap[least], heap[i]];
-      i = least;
+      let smallest = i;
+      if (left < heap.length && before(heap[left], heap[smallest])) smallest = left;
+      if (left + 1 < heap.length && before(heap[left + 1], heap[smallest])) smallest = left + 1;
+      if (smallest === i) return;
+      [heap[i], heap[smallest]] = [heap[smallest], heap[i]];
+      i = smallest;
     }
   };
   const peek = (): ManualTimer | undefined => {

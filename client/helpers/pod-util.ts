@@ -70,14 +70,14 @@ export function podReadyTime(pod: Pod): number | undefined {
 /** Milliseconds until the next Ready pod becomes available; undefined when none will with time alone. */
 export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: number, now: number): number | undefined {
   if (minReadySeconds <= 0) return undefined;
-  let least: number | undefined;
+  let shortest: number | undefined;
   for (const pod of pods) {
     const since = podReadyTime(pod);
     if (since === undefined) continue;
     const wait = since + minReadySeconds * 1000 - now;
-    if (wait > 0 && (least === undefined || wait < least)) least = wait;
+    if (wait > 0 && (shortest === undefined || wait < shortest)) shortest = wait;
   }
-  return least;
+  return shortest;
 }
 
 /** The highest restart count of a container, for regular containers and sidecars. */

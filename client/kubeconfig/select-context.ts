@@ -17,14 +17,14 @@ export interface KubeconfigSelection {
 /** The chosen context, or the current one by default. Throws KubeconfigError. */
 export function selectContext(
   { contexts, clusters, users, current }: MergedKubeconfig,
-  wanted?: string,
+  requestedName?: string,
 ): KubeconfigSelection {
-  const name = wanted || current;
+  const name = requestedName || current;
   if (!name && contexts.size + clusters.size + users.size === 0) throw invalid(["no configuration has been provided"]);
   if (!name) throw new KubeconfigError("no current context; choose one with `kubectl config use-context`");
   const context = contexts.get(name);
   if (!context)
-    throw wanted
+    throw requestedName
       ? new KubeconfigError(`context "${name}" does not exist`)
       : invalid([`context was not found for specified context: ${name}`]);
   const cluster = clusters.get(context.cluster);

@@ -45,7 +45,7 @@ export async function connect(
     namespace: access.namespace ?? "default",
     access,
     ask: (method, route, body, type = "application/json", accept = "application/json") =>
-      ask(send, access, { method, route, body, type, accept }),
+      requestJson(send, access, { method, route, body, type, accept }),
     lines: (route) => lines(send, route),
   };
 }
@@ -78,7 +78,7 @@ interface JsonRequest {
   readonly accept: string;
 }
 
-async function ask(
+async function requestJson(
   send: Send,
   { url }: ServerAccess,
   { method, route, body, type, accept }: JsonRequest,

@@ -68,7 +68,7 @@ interface AuthenticatorConfig {
   /** Whether a request without credentials is anonymous instead of refused. Default: true. */
   readonly anonymous?: boolean;
   /** Gets the reason of a refusal, which the response does not contain. */
-  onFailure?(why: string): void;
+  onFailure?(reason: string): void;
 }
 
 /**

@@ -189,13 +189,13 @@ class Emitter {
 
   private string(text: string, position: YamlPosition): void {
     const chars = [...text];
-    const wanted: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
-    this.scalar(chars, wanted, position);
+    const preferredStyle: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
+    this.scalar(chars, preferredStyle, position);
   }
 
-  private scalar(chars: readonly string[], wanted: Style, { indent, key = false }: YamlPosition): void {
+  private scalar(chars: readonly string[], preferredStyle: Style, { indent, key = false }: YamlPosition): void {
     const can = analyze(chars);
-    let style = key && can.multiline ? "double" : wanted;
+    let style = key && can.multiline ? "double" : preferredStyle;
     if (style === "plain" && (!can.plain || (chars.length === 0 && key))) style = "single";
     if (style === "single" && !can.single) style = "double";
     if (style === "literal" && (!can.block || key)) style = "double";

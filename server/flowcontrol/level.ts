@@ -253,8 +253,8 @@ export class PriorityLevel {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
     const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);
     const first = this.dealt++ % hand.length;
-    const dealt = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index]);
-    return dealt.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));
+    const candidates = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index]);
+    return candidates.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));
   }
 
   /** Updates the common progress of all busy queues. */

@@ -21,8 +21,8 @@ export interface FlowRule extends PolicyRulesWithSubjects {
 
 /** Validation ensures that a wildcard is the only item. */
 const isAny = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
-const has = (list: readonly string[] | null | undefined, wanted: string): boolean =>
-  isAny(list) || list?.includes(wanted) === true;
+const has = (list: readonly string[] | null | undefined, value: string): boolean =>
+  isAny(list) || list?.includes(value) === true;
 
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({

@@ -47,17 +47,17 @@ export function allocate(
   exempt: SeatBounds & Pick<SeatDemand, "peak">,
 ): number[] {
   const total = levels.reduce((sum, { nominal }) => sum + nominal, exempt.nominal);
-  const wanted = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
+  const demands = levels.map(({ nominal, least, peak }) => Math.max(least, Math.min(nominal, peak)));
   const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);
   const minimums = levels.map(({ least }) => least);
-  const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(minimums), sumOf(wanted)];
+  const [rest, least, most] = [total - Math.max(exempt.least, exempt.peak), sumOf(minimums), sumOf(demands)];
   if (rest <= least) return minimums;
   if (rest <= most)
     return levels.map(
-      (level, i) => level.least + Math.round(((wanted[i] - level.least) * (rest - least)) / (most - least)),
+      (level, i) => level.least + Math.round(((demands[i] - level.least) * (rest - least)) / (most - least)),
     );
   const bounded = levels.map((level, i) => {
-    const lower = wanted[i];
+    const lower = demands[i];
     return { lower, upper: level.most, target: Math.max(lower, level.smoothed, 0.001) };
   });
   return fairShares(total, bounded).map(Math.round);

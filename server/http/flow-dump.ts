@@ -101,8 +101,8 @@ export async function serveFlowControlDump(
       levels.flatMap((level) => requestRows(level, withDetails)),
     ],
   };
-  const wanted = parts.length === 3 ? rows[parts[2]] : undefined;
-  if (!wanted) return plainNotFound(reply);
-  const [head, found] = wanted();
+  const dump = parts.length === 3 ? rows[parts[2]] : undefined;
+  if (!dump) return plainNotFound(reply);
+  const [head, found] = dump();
   reply.header("content-type", "text/plain; charset=utf-8").send(formatTable([head.split(" "), ...found]));
 }

@@ -64,6 +64,6 @@ export const toPartialObjectMetadata = (kind: Kind, { metadata }: ApiObject, ver
 });
 
 function without({ annotations, ...metadata }: ObjectMeta, hidden: readonly string[]): ObjectMeta {
-  const shown = Object.entries(annotations ?? {}).filter(([key]) => !hidden.includes(key));
-  return shown.length > 0 ? { ...metadata, annotations: Object.fromEntries(shown) } : metadata;
+  const visible = Object.entries(annotations ?? {}).filter(([key]) => !hidden.includes(key));
+  return visible.length > 0 ? { ...metadata, annotations: Object.fromEntries(visible) } : metadata;
 }

@@ -57,10 +57,10 @@ export class Warnings {
 
   private write(text: string): void {
     const runes = [...text];
-    const shown = this.truncating && runes.length > TRUNCATE_ITEM ? runes.slice(0, TRUNCATE_ITEM) : runes;
-    const header = formatWarningHeader(shown.join(""));
+    const truncated = this.truncating && runes.length > TRUNCATE_ITEM ? runes.slice(0, TRUNCATE_ITEM) : runes;
+    const header = formatWarningHeader(truncated.join(""));
     if (header === undefined) return;
-    this.written += shown.length;
+    this.written += truncated.length;
     const before = this.reply.getHeader("warning");
     this.reply.header("warning", before === undefined ? header : [before, header].flat());
   }

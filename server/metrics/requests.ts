@@ -104,9 +104,9 @@ export class RequestMetrics {
 
   /** Counts the events that a watch sends. */
   watching(kind: Kind): (events: number) => void {
-    const of = this.of(kind);
+    const resourceSeries = this.of(kind);
     return (events) => {
-      of.watchEvents += events;
+      resourceSeries.watchEvents += events;
     };
   }
 
@@ -131,16 +131,16 @@ export class RequestMetrics {
     if (cached) return cached;
     const { group, version, resource } = kind;
     const key = `${group}/${version}/${resource}`;
-    let of = this.resources.get(key);
-    if (!of) {
+    let resourceSeries = this.resources.get(key);
+    if (!resourceSeries) {
       if (this.resources.size >= MAX_RESOURCES)
         for (const [name, { path }] of this.resources)
           if (!this.kinds.find(path.group, path.version, path.resource)) this.resources.delete(name);
-      of = { path: { group, version, resource }, series: [], watchEvents: 0 };
-      this.resources.set(key, of);
+      resourceSeries = { path: { group, version, resource }, series: [], watchEvents: 0 };
+      this.resources.set(key, resourceSeries);
     }
-    this.byKind.set(kind, of);
-    return of;
+    this.byKind.set(kind, resourceSeries);
+    return resourceSeries;
   }
 
   private seriesOf(request: FastifyRequest, path: ResourcePath, query: URLSearchParams): RequestSeries | undefined {
@@ -177,9 +177,9 @@ export class RequestMetrics {
   families(): readonly MetricFamily[] {
     const resources = [...this.resources.values()];
     const all = resources.flatMap(({ series }) => series);
-    const histograms = (of: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
+    const histograms = (resourceSeries: (series: RequestSeries) => Histogram | undefined): MetricFamily["samples"] =>
       all.flatMap((series) => {
-        const value = of(series);
+        const value = resourceSeries(series);
         return value ? [{ labels: series.labels, value }] : [];
       });
     const durations = all.map(({ labels, dryRun, durations: value }) => ({

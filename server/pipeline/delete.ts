@@ -194,9 +194,9 @@ export function checkPreconditions(
   { preconditions }: DeleteParameters,
 ): void {
   if (!preconditions) return;
-  const check = (what: string, wanted: string | undefined, reason: string, is = ""): void => {
-    if (wanted === undefined || wanted === is) return;
-    const text = `the ${what} in the precondition (${wanted}) does not match the ${what} in record (${is}). The object might have been ${reason}`;
+  const check = (what: string, expected: string | undefined, reason: string, actual = ""): void => {
+    if (expected === undefined || expected === actual) return;
+    const text = `the ${what} in the precondition (${expected}) does not match the ${what} in record (${actual}). The object might have been ${reason}`;
     throw conflict({ group, resource: kind }, metadata.name ?? "", text);
   };
   check("UID", preconditions.uid, "deleted and then recreated", metadata.uid);

@@ -134,14 +134,14 @@ function decide(
 function uidPrecondition(
   target: RequestTarget,
   dryRun: boolean,
-  wanted: string,
+  expectedUid: string,
   current: ApiObject | undefined,
 ): Error {
   const key = storageKey(target.kind, target.namespace, target.name);
   return conflict(
     resourceName(target.kind),
     target.name,
-    `StorageError: invalid object, Code: 4, Key: ${dryRun ? key.replace(/^\/registry/, "") : key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${wanted}, UID in object meta: ${current?.metadata.uid ?? ""}`,
+    `StorageError: invalid object, Code: 4, Key: ${dryRun ? key.replace(/^\/registry/, "") : key}, ResourceVersion: 0, AdditionalErrorMsg: Precondition failed: UID in precondition: ${expectedUid}, UID in object meta: ${current?.metadata.uid ?? ""}`,
   );
 }
 

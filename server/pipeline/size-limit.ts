@@ -15,7 +15,7 @@ import { encodeAt } from "./objects.js";
 const MAX_REQUEST = 1.5 * 1024 * 1024;
 const MAX_MESSAGE = 2 * 1024 * 1024;
 /** JSON below this size is always within the limit in protobuf, so it need not be measured. */
-const MEASURED_FROM = 1024 * 1024;
+const MEASURE_THRESHOLD = 1024 * 1024;
 
 /**
  * Above this size most objects are too large even without their managedFields, which is checked first, because
@@ -27,7 +27,7 @@ const encoder = loadOnce(() => import("../codec/protobuf/response.js"));
 let measure: typeof import("../codec/protobuf/response.js").measureProtobuf | undefined;
 
 /** Only requests with a long body wait for the code that measures objects, so it does not slow down the start. */
-export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURED_FROM / 4;
+export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURE_THRESHOLD / 4;
 
 export async function loadSizeMeasurer(): Promise<void> {
   measure ??= (await encoder()).measureProtobuf;
@@ -63,7 +63,7 @@ function checkObjectSize(
   json: number,
   previous: number,
 ): ApiError | undefined {
-  if (json < MEASURED_FROM) return undefined;
+  if (json < MEASURE_THRESHOLD) return undefined;
   const stored = { ...object, metadata: { ...object.metadata, resourceVersion: undefined } };
   // Go's JSON ends with a newline
   const bytes = kind.storedJson
@@ -91,7 +91,7 @@ export function encodeWithinLimit(
 ): EncodedValue {
   const full = encodeAt(object, revision, kind.schema);
   // a character has at most three bytes
-  if (full.bytes.length * 3 < MEASURED_FROM) return full;
+  if (full.bytes.length * 3 < MEASURE_THRESHOLD) return full;
   const size = Buffer.byteLength(full.bytes);
   const bare = { ...object, metadata: { ...object.metadata, managedFields: undefined } };
   if (size > FAR_TOO_LARGE) {

@@ -9,8 +9,8 @@ import { invalid } from "../errors.js";
  */
 export function checkTypeMeta(kind: Kind, object: ApiObject): void {
   if (kind.schema.builtIn) return;
-  const must = (field: "kind" | "apiVersion", wanted: string): FieldError[] =>
-    object[field] === wanted ? [] : [invalidField(field, object[field] ?? "", `must be ${wanted}`)];
+  const must = (field: "kind" | "apiVersion", expected: string): FieldError[] =>
+    object[field] === expected ? [] : [invalidField(field, object[field] ?? "", `must be ${expected}`)];
   const errors = [...must("kind", kind.kind), ...must("apiVersion", apiVersionOf(kind))];
   const [group = ""] = (object.apiVersion ?? "").split("/");
   if (errors.length > 0) throw invalid({ group, kind: object.kind ?? "" }, object.metadata?.name ?? "", errors);

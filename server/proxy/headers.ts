@@ -86,10 +86,11 @@ export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHea
 }
 
 /** These come first, the others are sorted by name. Source: net/http Request.write. */
-const FIRST = ["Host", "User-Agent", "Content-Length", "Transfer-Encoding"];
+const LEADING_HEADERS = ["Host", "User-Agent", "Content-Length", "Transfer-Encoding"];
 
 export const sortHeaders = (headers: ProxyHeaders): [string, string[]][] => {
-  const rank = (name: string): number => (FIRST.includes(name) ? FIRST.indexOf(name) : FIRST.length);
+  const rank = (name: string): number =>
+    LEADING_HEADERS.includes(name) ? LEADING_HEADERS.indexOf(name) : LEADING_HEADERS.length;
   return [...headers].sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1));
 };
 

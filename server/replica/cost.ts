@@ -6,7 +6,7 @@ import type { KeyValue } from "../../storage/store.js";
 const MAX_INLINE_VALUES = 4000;
 const MAX_INLINE_BYTES = 512 * 1024;
 /** Stored objects below this size are not counted: most are smaller, and cannot have too many values. */
-const COUNTED_FROM = 16 * 1024;
+const COUNT_THRESHOLD = 16 * 1024;
 const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 
 const cache = new WeakMap<KeyValue, boolean>();
@@ -19,7 +19,7 @@ export function isExpensiveWrite({ method, body }: FastifyRequest, getStored: ()
 
 /** Whether a change of this object would delay other requests noticeably. */
 export function isLarge(entry: KeyValue | undefined): boolean {
-  if (!entry || entrySize(entry) < COUNTED_FROM) return false;
+  if (!entry || entrySize(entry) < COUNT_THRESHOLD) return false;
   let large = cache.get(entry);
   if (large === undefined) {
     large = isLargeText(entry.bytes);

@@ -96,12 +96,12 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Terminates the thread at the request's deadline, because some requests would run for a very long time. */
   async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
-    const { until, timeoutError: over } = getRequestDeadline(query);
+    const { until, timeoutError: timeoutError } = getRequestDeadline(query);
     const thread = await this.#acquire();
     let timer: NodeJS.Timeout | undefined;
     const timedOut = new Promise<never>((_, reject) => {
       timer = setTimeout(() => {
-        reject(over());
+        reject(timeoutError());
         void thread.end();
       }, until - performance.now());
     });

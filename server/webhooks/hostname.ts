@@ -18,13 +18,17 @@ export function verifyHostname(host: string, alternatives = "", commonName = "")
   const of = (type: string): string[] =>
     names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
   const isAddress = isIP(host) !== 0;
-  const known = of(isAddress ? "IP Address:" : "DNS:");
-  const wanted = isAddress ? canonical(host) : host.toLowerCase().replace(/\.$/, "");
-  if (known.some((name) => (isAddress ? canonical(name) === wanted : covers(name.toLowerCase(), wanted))))
+  const validNames = of(isAddress ? "IP Address:" : "DNS:");
+  const normalizedHost = isAddress ? canonical(host) : host.toLowerCase().replace(/\.$/, "");
+  if (
+    validNames.some((name) =>
+      isAddress ? canonical(name) === normalizedHost : covers(name.toLowerCase(), normalizedHost),
+    )
+  )
     return undefined;
-  if (names.length === 0 && covers(commonName.toLowerCase(), wanted))
+  if (names.length === 0 && covers(commonName.toLowerCase(), normalizedHost))
     return "x509: certificate relies on legacy Common Name field, use SANs instead";
-  if (known.length > 0) return `x509: certificate is valid for ${known.join(", ")}, not ${host}`;
+  if (validNames.length > 0) return `x509: certificate is valid for ${validNames.join(", ")}, not ${host}`;
   return isAddress
     ? `x509: cannot validate certificate for ${host} because it doesn't contain any IP SANs`
     : `x509: certificate is not valid for any names, but wanted to match ${host}`;

@@ -4,7 +4,7 @@ import { DecodeError } from "../errors.js";
 export const eof = (): DecodeError => new DecodeError("unexpected EOF");
 
 /** Above this length, a native call is faster than a loop over the bytes. */
-const SHORT = 16;
+const MAX_SHORT_STRING = 16;
 
 /**
  * The library's reader with a movable end. Nested messages use the same reader, because a new one for each of an
@@ -59,7 +59,7 @@ export class ProtobufCursor extends BinaryReader {
     const end = start + length;
     this.pos = end;
     const { data } = this;
-    if (length > SHORT) return data.toString("utf8", start, end);
+    if (length > MAX_SHORT_STRING) return data.toString("utf8", start, end);
     let text = "";
     for (let i = start; i < end; i++) {
       const byte = data[i];

@@ -4,7 +4,7 @@ const INITIAL_SIZE = 16 * 1024;
 /** A buffer that has grown beyond this size is not kept for the next message. */
 const MAX_RETAINED_SIZE = 256 * 1024;
 /** Above this length, a native call is faster than a loop over the characters. */
-const SHORT = 40;
+const MAX_SHORT_STRING = 40;
 const WORD = 0x1_0000_0000;
 
 /**
@@ -86,7 +86,7 @@ export class ProtobufSink {
 
   string(text: string): this {
     const { length } = text;
-    if (length <= SHORT) {
+    if (length <= MAX_SHORT_STRING) {
       this.#reserve(1 + length);
       const data = this.#data;
       let at = this.#pos;

@@ -16,8 +16,8 @@ export interface YamlJson {
 }
 
 /** The value of the first document, and the errors of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
-export function readYaml({ text, error: fault }: YamlSource): YamlJson {
-  const parser = new YamlParser(new YamlScanner(text, fault));
+export function readYaml({ text, error: encodingError }: YamlSource): YamlJson {
+  const parser = new YamlParser(new YamlScanner(text, encodingError));
   try {
     while (!parser.done) parser.step();
   } catch (error) {

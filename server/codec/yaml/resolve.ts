@@ -7,7 +7,7 @@ import { FLOAT, INFINITE, isTimestamp, wholeNumber, wordValue } from "../yaml-sc
 
 export type YamlScalar = string | number | boolean | null | NumberText;
 
-const SHORT = "tag:yaml.org,2002:";
+const TAG_PREFIX = "tag:yaml.org,2002:";
 
 /**
  * First characters of unquoted scalars that may not be strings: a digit, a sign, a dot, or a letter of `yes`, `no`,
@@ -63,13 +63,13 @@ export const isFloat = (text: string): boolean => {
 
 /** The value of a scalar with a tag. Unknown tags make it a string. */
 export function resolveTagged(tag: string, text: string): YamlScalar {
-  const wanted = tag.startsWith(SHORT) ? tag.slice(SHORT.length) : "";
-  if (wanted === "binary") return binary(text);
-  if (!["null", "bool", "int", "float", "timestamp"].includes(wanted)) return text;
+  const tagType = tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : "";
+  if (tagType === "binary") return binary(text);
+  if (!["null", "bool", "int", "float", "timestamp"].includes(tagType)) return text;
   const value = resolvePlain(text);
   const kind = kindOf(text, value);
-  if (kind === wanted || (wanted === "float" && kind === "int")) return value;
-  throw new DecodeError(`yaml: cannot decode !!${kind} \`${text}\` as a !!${wanted}`);
+  if (kind === tagType || (tagType === "float" && kind === "int")) return value;
+  throw new DecodeError(`yaml: cannot decode !!${kind} \`${text}\` as a !!${tagType}`);
 }
 
 function binary(text: string): string {

@@ -5,7 +5,7 @@ import type { AdmissionPlugin } from "./types.js";
 
 const NOT_READY = "node.kubernetes.io/not-ready";
 const UNREACHABLE = "node.kubernetes.io/unreachable";
-const SECONDS = 300;
+const TOLERATION_SECONDS = 300;
 
 /** Source: plugin/pkg/admission/defaulttolerationseconds. */
 export const defaultTolerationSeconds: AdmissionPlugin = {
@@ -21,7 +21,12 @@ export const defaultTolerationSeconds: AdmissionPlugin = {
     if (missing.length === 0) return;
     object.spec.tolerations = [
       ...tolerations,
-      ...missing.map((key) => ({ key, operator: "Exists", effect: "NoExecute", tolerationSeconds: SECONDS })),
+      ...missing.map((key) => ({
+        key,
+        operator: "Exists",
+        effect: "NoExecute",
+        tolerationSeconds: TOLERATION_SECONDS,
+      })),
     ];
   },
 };

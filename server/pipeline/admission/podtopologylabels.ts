@@ -6,12 +6,14 @@ import { lookupObject } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
-const COPIED = [ZONE, REGION];
+const TOPOLOGY_LABELS = [ZONE, REGION];
 
 /** The labels of a node that its pods carry. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
   const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
-  return Object.fromEntries(COPIED.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]]));
+  return Object.fromEntries(
+    TOPOLOGY_LABELS.filter((key) => labels[key] !== undefined).map((key) => [key, labels[key]]),
+  );
 }
 
 /**

@@ -45,7 +45,7 @@ export class RequestValues {
     return this.#old;
   }
 
-  /** `form` is the version of the resource that a rule matched. */
+  /** `matchedKind` is the version of the resource that a rule matched. */
   request(matchedKind: Kind): CelValue {
     const cached = this.#requests?.get(matchedKind);
     if (cached !== undefined) return cached;
@@ -85,7 +85,7 @@ class RequestScope {
   variables: CelValue = null;
   constructor(
     private readonly requestValues: RequestValues,
-    private readonly form: Kind,
+    private readonly matchedKind: Kind,
     private readonly findNamespace: () => SpecAndStatus | undefined,
     private readonly param: ApiObject | undefined,
   ) {}
@@ -96,7 +96,7 @@ class RequestScope {
     return this.requestValues.old;
   }
   get request(): CelValue {
-    return this.requestValues.request(this.form);
+    return this.requestValues.request(this.matchedKind);
   }
   get namespaceObject(): CelValue {
     const namespace = this.findNamespace();

@@ -88,8 +88,8 @@ export function partition(
   const named: PatchItem[] = [];
   const rest: PatchItem[] = [];
   if (mergeKey === "") {
-    const wanted = new Set(by);
-    for (const item of merged) (wanted.has(item) ? named : rest).push(item);
+    const values = new Set(by);
+    for (const item of merged) (values.has(item) ? named : rest).push(item);
     return [named, rest];
   }
   let keys: Set<unknown> | undefined;

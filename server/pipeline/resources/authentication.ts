@@ -17,9 +17,13 @@ const toApiUserInfo = ({ name, uid, groups, extra }: UserInfo) => ({
   ...(extra && Object.keys(extra).length ? { extra } : {}),
 });
 
-async function review({ authenticateToken }: ReadServices, token: string, wanted: readonly string[]): Promise<object> {
+async function review(
+  { authenticateToken }: ReadServices,
+  token: string,
+  requestedAudiences: readonly string[],
+): Promise<object> {
   try {
-    const { user, audiences } = await authenticateToken(token, wanted);
+    const { user, audiences } = await authenticateToken(token, requestedAudiences);
     return { authenticated: true, user: toApiUserInfo(user), audiences };
   } catch (error) {
     if (error instanceof InvalidCredentialsError) return { authenticated: false, error: error.message };

@@ -220,12 +220,14 @@ class ServiceAllocation {
     const isDefault = (object: ServiceCIDR): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
     const cidrs = lookupObjects(this.services, SERVICE_CIDRS);
     const ranges = addressRanges([...cidrs.filter(isDefault), ...cidrs.filter((object) => !isDefault(object))]);
-    const wanted = spec.clusterIPs?.[0] ?? "";
-    if (wanted) {
-      const reason = this.ctx.dryRun ? validateDryRunAddress(wanted, ranges) : this.allocationError(wanted, ranges);
+    const requested = spec.clusterIPs?.[0] ?? "";
+    if (requested) {
+      const reason = this.ctx.dryRun
+        ? validateDryRunAddress(requested, ranges)
+        : this.allocationError(requested, ranges);
       if (reason !== undefined)
-        throw this.invalidError("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${wanted}: ${reason}`);
-      spec.clusterIP = wanted;
+        throw this.invalidError("spec.clusterIPs", spec.clusterIPs, `failed to allocate IP ${requested}: ${reason}`);
+      spec.clusterIP = requested;
       return;
     }
     const address = this.ctx.dryRun
@@ -248,11 +250,12 @@ class ServiceAllocation {
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
   }
 
-  private allocationError(wanted: string, ranges: readonly AddressRange[]): string | undefined {
-    const n = addressNumber(wanted);
+  private allocationError(requested: string, ranges: readonly AddressRange[]): string | undefined {
+    const n = addressNumber(requested);
     if (n === undefined || !ranges.some((range) => range.ready && rangeContains(range, n))) return MISMATCHED;
     return (
-      this.validateAddressObject(wanted) ?? (this.allocatedPredicate()(addressName(wanted)) ? ALLOCATED : undefined)
+      this.validateAddressObject(requested) ??
+      (this.allocatedPredicate()(addressName(requested)) ? ALLOCATED : undefined)
     );
   }
 
@@ -298,9 +301,9 @@ class ServiceAllocation {
         if (!port.nodePort && !needsNodePort(spec)) continue;
         const shared = byPort.get(port.port);
         if (shared === undefined) {
-          const wanted = requested.get(port.port) ?? 0;
-          if (wanted) this.allocate(wanted, i);
-          port.nodePort = wanted || this.allocateAnyPort();
+          const requestedPort = requested.get(port.port) ?? 0;
+          if (requestedPort) this.allocate(requestedPort, i);
+          port.nodePort = requestedPort || this.allocateAnyPort();
           byPort.set(port.port, port.nodePort);
         } else if (!port.nodePort) port.nodePort = shared;
         else if (port.nodePort !== shared) this.allocate(port.nodePort, i);
@@ -331,11 +334,11 @@ class ServiceAllocation {
   }
 
   private healthCheckPort(): void {
-    const wanted = this.spec.healthCheckNodePort;
-    if (wanted) {
-      const reason = this.ports().allocate(wanted);
+    const requested = this.spec.healthCheckNodePort;
+    if (requested) {
+      const reason = this.ports().allocate(requested);
       if (reason !== undefined)
-        throw internalError(`failed to allocate requested HealthCheck NodePort ${wanted}: ${reason}`);
+        throw internalError(`failed to allocate requested HealthCheck NodePort ${requested}: ${reason}`);
       return;
     }
     const port = this.ports().next();
@@ -345,11 +348,11 @@ class ServiceAllocation {
 }
 
 /** A dry run checks one range only, and not whether the address is taken. */
-function validateDryRunAddress(wanted: string, ranges: readonly AddressRange[]): string | undefined {
-  const n = addressNumber(wanted);
+function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
+  const n = addressNumber(requested);
   const range = ranges.find((candidate) => n !== undefined && rangeContains(candidate, n)) ?? ranges[0];
   if (!range?.ready) return NOT_READY;
-  return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(wanted), range);
+  return n !== undefined && rangeContains(range, n) ? undefined : notInRange(addressName(requested), range);
 }
 
 /** The first requested node port for each Service port. */
