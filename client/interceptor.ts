@@ -15,17 +15,14 @@ export interface ClientCall {
   readonly name?: string;
   readonly subresource?: string;
   readonly body?: unknown;
-  /**
-   * The object that was written, once `run` has resolved, for writes whose object is made in the commit. Undefined if
-   * nothing changed, and an HTTP client would have sent no write.
-   */
+  /** For `modify`: the object that was written, once `run` has resolved. Undefined if nothing changed. */
   written?(): unknown;
 }
 
 /** Creates the call, with additional options if it is a write. */
 export type CallRunner<R> = (extraOptions?: WriteOptions) => Promise<R>;
 
-/** A function around each call. Whether it is active is checked at each call. */
+/** Wraps each call, unless `isIdle` is true at that time. */
 export interface ClientInterceptor {
   readonly isIdle: boolean;
   intercept<R>(scope: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;

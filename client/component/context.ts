@@ -7,7 +7,7 @@ import { Heartbeats } from "./heartbeats.js";
 import { createJournal, type DecisionJournal } from "./journal.js";
 import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.js";
 
-/** The context of all controllers. All that write Events share one sequence of names. */
+/** Creates the context that all controllers share, including one sequence of Event names. */
 export function createControllerContext(deps: {
   readonly client: Client;
   readonly informers: Informers;

@@ -16,14 +16,14 @@ export interface NamedObject {
   readonly name: string;
 }
 
-/** Something that is not done yet, or not completely. Read as: `about` `state`: `because`; `rule`. */
+/** Why something has not happened yet. It is shown as "`about` `state`: `because`; `rule`". */
 export interface DecisionStatement {
   readonly about: NamedObject;
   /** The object whose controller makes the statement, if it is not the one that was queried. */
   readonly of?: NamedObject;
-  /** `is not created` */
+  /** For example, `is not created`. */
   readonly state: Phrase;
-  /** `web-0 is not Ready` */
+  /** For example, `web-0 is not Ready`. */
   readonly because: Phrase;
   /**
    * `because` is about a part of the object: it reads `its container nginx is …`, or `web-0's container nginx is …`
@@ -36,9 +36,9 @@ export interface DecisionStatement {
   readonly waitsFor?: readonly NamedObject[];
   /** What would unblock it. */
   readonly unblocks?: Phrase;
-  /** The next automatic step, and when (milliseconds): `next try`. */
+  /** The next automatic step, such as `next try`, and its time in milliseconds. */
   readonly next?: { readonly what: Phrase; readonly at: number };
-  /** Since when (milliseconds), where the component knows this better than the journal. */
+  /** When this began, in milliseconds. Default: when the journal first saw it. */
   readonly since?: number;
 }
 

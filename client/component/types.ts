@@ -85,16 +85,13 @@ export interface ActivityTracker {
   /** Resolves in the next turn in which nothing is queued or running. */
   idle(): Promise<void>;
   /**
-   * Calls back when all remaining work is deferred, or after this many milliseconds of real time. Deferred work holds
-   * one count from before this call until it is done.
+   * Calls `run` when only deferred work remains, or after `withinMs` of real time. The caller must call `begin` before,
+   * and `end` when the work is done.
    */
   defer(run: () => void, withinMs: number): void;
 }
 
-/**
- * The next step after a reconcile: none, or another reconcile of the key after this time. `periodic`: as `repeats` of a
- * Clock's timers.
- */
+/** Returned by a reconcile to requeue its key after a delay. `periodic` is passed to `Clock.setTimeout`. */
 export type ReconcileResult =
   | { readonly requeueAfterMs: number; readonly periodic?: RecurringTimerKind }
   | undefined
@@ -119,11 +116,11 @@ export interface QueueOptions {
   /** How many keys run at a time; 1 by default. */
   readonly workers?: number;
   /**
-   * Milliseconds for which the queue waits for other work; absent: none. For summaries of many objects, where one
-   * reconcile can serve a hundred changes.
+   * Delays reconciles until the cluster is otherwise idle, by at most this long. For controllers where one reconcile
+   * covers many changes.
    */
   readonly batchDelayMs?: number;
-  /** Which keys may wait that long; all by default. A key that may not wait starts the waiting ones too. */
+  /** Which keys `batchDelayMs` applies to; all by default. An urgent key also releases the delayed ones. */
   canDelay?(key: string): boolean;
   /**
    * The number of pods that a reconcile of the key reads. Keys with hundreds are delayed, so that one reconcile covers

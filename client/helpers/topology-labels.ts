@@ -13,7 +13,7 @@ const DRIVER_ZONE_LABELS = [
   "topology.cinder.csi.openstack.org/zone",
 ];
 
-/** The scheduler asks once for each pair of node and volume. */
+/** Cached, because the scheduler needs this for each pair of node and volume. */
 const cache = new WeakMap<NodeLabelSet, NodeLabelSet>();
 
 /** Adds the node's zone under each driver's label that the node does not have. */

@@ -29,7 +29,7 @@ export interface ServerAccess {
   readonly as?: ImpersonationConfig;
   /** The name in the server's certificate, if it is not the host of the URL. */
   readonly servername?: string;
-  /** The proxy; false: none. If absent: the proxy of the environment. */
+  /** The proxy URL, or false for none. Default: from the environment. */
   readonly proxy?: string | false;
   /** The namespace of the context. */
   readonly namespace?: string;

@@ -211,7 +211,7 @@ class RemoteResourceClient implements ResourceClient {
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
-    // the informers learn of it by their watch: the response does not tell whether the object is gone
+    // informers wait for the watch event, because the response does not say whether the object is gone
     await this.request({ method: "DELETE", namespace, name: validateResourceName(name), body, options });
   }
 

@@ -1,9 +1,6 @@
 import type { IncomingMessage } from "node:http";
 
-/**
- * A connection to an API server, with a user's credentials. `createTransport` in client/remote/transport.ts makes one
- * from a kubeconfig.
- */
+/** A connection to an API server, with a user's credentials. `createTransport` creates one from a kubeconfig. */
 export interface ApiConnection {
   /**
    * Resolves when a response begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for

@@ -135,8 +135,7 @@ export function createTransport(
       };
       const abort = (): void => fail(signal?.reason);
       const timeOut = (): void => {
-        // what has silenced this connection has probably silenced the idle ones too. Source: cmd/kubelet/app/server.go,
-        // OnHeartbeatFailure
+        // the idle connections are probably dead too. Source: cmd/kubelet/app/server.go, OnHeartbeatFailure
         agent.closeIdle();
         fail(new Error(`${access.url} does not answer`));
       };

@@ -52,7 +52,7 @@ export function createWorkQueue(
   /** With `batchDelayMs`: the waiting keys that must not be delayed. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
-  /** What starts the next work: the end of this turn, a quiet moment, or both. */
+  /** Whether processing is scheduled for the end of this turn, for the next idle moment, or both. */
   const scheduled = { soon: false, quiet: false };
   let stopped = false;
 

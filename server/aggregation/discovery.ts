@@ -33,7 +33,7 @@ interface AggregatedGroup {
 
 const EMPTY = { group: "", version: "", kind: "" };
 const kindOf = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
-/** Some client versions fail when the field is absent. */
+/** Adds an empty responseKind, because some clients fail without the field. */
 const withKind = <T extends Subresource>(resource: T): T => ({
   ...resource,
   responseKind: resource.responseKind ?? EMPTY,

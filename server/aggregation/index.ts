@@ -45,7 +45,7 @@ interface AggregatorOptions {
   readonly store: StoreView;
   readonly routing?: ServiceRouting;
   readonly identity?: (() => Identity | undefined) | undefined;
-  /** The APIService of an API that this server provides itself, instead of an aggregated server in simulated pods. */
+  /** The APIService of an API that this server serves itself, such as metrics.k8s.io. */
   readonly own?: string;
 }
 
@@ -167,7 +167,7 @@ export class Aggregator {
       }
       if (failure === undefined) break;
     }
-    // its resources may have changed
+    // discard the caches, because the server's resources may have changed
     this.discoveryCache.delete(name);
     this.documents.delete(name);
     if (failure === undefined) await this.discovered(group, version, true);

@@ -1,7 +1,7 @@
 import { LEVELS } from "./policy.js";
 import { AuditRecorder, type AuditRequest, type AuditSink } from "./recorder.js";
 
-/** The functions with which a request reports to the audit log. */
+/** The interface through which a request reports to the audit log. */
 export type RequestAudit = Pick<
   AuditRecorder,
   | "authenticated"

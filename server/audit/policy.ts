@@ -1,7 +1,7 @@
 import type { Event, GroupResources, Policy, PolicyRule } from "../../api/kinds/schema/api/audit.v1.js";
 import { type AuthorizationAttributes, isNonResourceRequest, type ResourceAttributes } from "../auth/authorizer.js";
 
-/** How much of a request is recorded, the least first. */
+/** The audit levels, from least to most detailed. */
 export const LEVELS = ["None", "Metadata", "Request", "RequestResponse"] as const;
 export type AuditLevel = (typeof LEVELS)[number];
 

@@ -30,8 +30,8 @@ const LONG_RUNNING_VERBS = new Set(["watch", "proxy"]);
 const LONG_RUNNING_SUBRESOURCES = new Set(["attach", "exec", "proxy", "log", "portforward"]);
 
 /**
- * The audit events of one request. Its stages follow from the request: it arrives, its response begins, its response
- * ends. Sources: apiserver pkg/endpoints/filters audit.go and authn_audit.go, pkg/audit request.go and context.go.
+ * Records the audit events of one request, at each of its stages. Sources: apiserver pkg/endpoints/filters audit.go and
+ * authn_audit.go, pkg/audit request.go and context.go.
  */
 export class AuditRecorder implements AuditRecord {
   private readonly received: number;

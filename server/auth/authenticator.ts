@@ -55,7 +55,7 @@ export type TokenAuthenticator = (
 /** Authenticates a whole request, for example by its client certificate. Fails like a TokenAuthenticator. */
 export type RequestAuthenticator = (request: AuthenticationRequest) => MaybePromise<UserInfo | undefined>;
 
-/** The API server itself, by the name of its issuer. */
+/** The API server's own audience, which is its issuer URL. */
 export const DEFAULT_AUDIENCES: readonly string[] = ["https://kubernetes.default.svc.cluster.local"];
 
 interface AuthenticatorConfig {

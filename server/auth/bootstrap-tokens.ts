@@ -9,7 +9,7 @@ import {
 import type { TokenAuthenticator } from "./authenticator.js";
 import type { ObjectFinder } from "./serviceaccounts/claims.js";
 
-/** The tokens are valid for these audiences: the API server's. */
+/** Bootstrap tokens are valid only for the API server's audiences. */
 export const bootstrapTokenAuthenticator =
   (find: ObjectFinder, apiAudiences: readonly string[], now: () => number): TokenAuthenticator =>
   (text, requestedAudiences) => {

@@ -22,7 +22,7 @@ interface CertificateFields {
   readonly extensions: readonly CertificateExtension[];
 }
 
-/** The parts of the authority that a certificate contains. */
+/** The CA's fields that appear in the certificates that it signs. */
 export interface Issuer {
   /** The subject in the authority's own certificate. */
   readonly name: Buffer;

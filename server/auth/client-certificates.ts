@@ -12,7 +12,7 @@ import { getPeerCertificates } from "../http/tls.js";
 import type { UserInfo } from "../pipeline/types.js";
 import { InvalidCredentialsError, type RequestAuthenticator } from "./authenticator.js";
 
-/** The authorities whose certificates are accepted. */
+/** The CAs that client certificates are verified against. */
 export interface ClientCaBundle {
   readonly certificates: readonly Certificate[];
   /** The same as PEM, for TLS. */
@@ -36,7 +36,7 @@ interface ClientCertificate {
   verification?: CertificateVerification;
 }
 
-/** A result that is valid for the same authorities and for a period of time. */
+/** A cached result, valid from `from` to `until` while the CA bundle is unchanged. */
 interface CertificateVerification {
   readonly user?: UserInfo;
   /** Why the certificate is invalid. */

@@ -19,7 +19,7 @@ interface CertificateTemplate {
   readonly issuer?: Issuer;
 }
 
-/** Clocks differ. Short certificates are extended by this time, long ones end earlier. */
+/** Certificates are backdated to allow for clock skew. As upstream, the expiry of long-lived ones moves back too. */
 const BACKDATE_MS = 5 * 60_000;
 const SHORT_SECONDS = 8 * 3600;
 

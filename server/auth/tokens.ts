@@ -10,7 +10,7 @@ export const ADMIN: UserInfo = { name: "admin", uid: "admin", groups: ["system:m
 
 const digest = (text: string): Buffer => createHash("sha256").update(text).digest();
 
-/** Authenticates the tokens of a static table. They are valid for these audiences: the API server's. */
+/** Authenticates static tokens, which are valid only for the API server's audiences. */
 export function staticTokenAuthenticator(
   tokens: ReadonlyMap<string, UserInfo>,
   apiAudiences: readonly string[],

@@ -1,7 +1,7 @@
 import { PRIVILEGED_GROUP } from "../auth/authorizer.js";
 import type { RequestContext } from "../pipeline/types.js";
 
-/** The server's own requests. */
+/** The context for the server's own bootstrap requests. */
 export const serverContext = (fieldManager: string): RequestContext => ({
   user: { name: "system:apiserver", groups: ["system:authenticated", PRIVILEGED_GROUP] },
   userAgent: "kube-apiserver",

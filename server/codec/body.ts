@@ -144,7 +144,7 @@ export async function decodeBody(
       decoded = source.decode(resolveSchema(gvk, expected), gvk);
       checkConvertible(gvk, expected);
     } else {
-      // no expected type fills in missing values
+      // a custom object must state its own kind and apiVersion
       const input = source.gvk(EMPTY_GVK);
       if (input.kind === "") throw missing("Kind");
       gvk = input;

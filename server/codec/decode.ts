@@ -52,7 +52,7 @@ export class JsonText {
       value = JSON.parse(text) as ExactJson;
       keys = countJsonKeys(text);
     } catch {
-      // Go has another message for this.
+      // `parseExactly` below throws Go's message
     }
     this.keys = keys;
     this.value = value === undefined || keys < 0 ? parseExactly(text) : value;
@@ -92,7 +92,7 @@ export function rawJson(text: string): unknown {
   try {
     value = JSON.parse(text);
   } catch {
-    // Go has another message for this
+    // throws Go's message
     value = toPlainJson(parseExactly(text));
   }
   return typeof value !== "object" || value === null || countJsonKeys(text) >= 0 ? value : new RawText(compact(text));

@@ -4,7 +4,7 @@ import { escaped, indented, goJson as stringify } from "../../api/machinery/go-j
 
 export { indented, stringify };
 
-/** The mark after stored text that JSON.parse would change: a space, which has no meaning for clients. */
+/** A trailing space marks stored text that JSON.parse would not read exactly. Clients ignore it. */
 const INEXACT = 0x20;
 
 /** The JSON text to store. */

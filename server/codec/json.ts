@@ -290,7 +290,7 @@ export function parseJson(text: string): unknown {
     const value: unknown = JSON.parse(text);
     if (!/\d{16}|\\u[dD]/.test(text) && !tooDeep(text)) return value;
   } catch {
-    // Go has another message for this
+    // `parseExactly` below throws Go's message
   }
   return toPlainJson(parseExactly(text));
 }

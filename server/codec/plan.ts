@@ -108,8 +108,8 @@ function compileSlot(field: FieldFact, struct: string): FieldSlot {
 }
 
 /**
- * Whether validation can tell the zero time from a missing one. A pointer to it is set. The validation of Events
- * compares times with `==`, for which a parsed zero time differs by its location.
+ * Whether validation distinguishes the zero time from a missing time. It does for pointer fields, and for Events, whose
+ * validation compares times with `==`.
  */
 const seesZeroTime = (struct: string, { type, pointer }: FieldFact): boolean =>
   type.k === "special" &&
@@ -404,7 +404,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
     }
   const out: Record<string, unknown> = {};
   if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) put(out, slots[i], read[i]);
-  // a volume has one of thirty sources: only fields that are present are visited, the lowest bit first
+  // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
       const i = 31 - Math.clz32(pendingBits & -pendingBits);

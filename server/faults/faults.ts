@@ -66,7 +66,7 @@ export class Faults<Target, Effect> {
     return this.entries.delete(id);
   }
 
-  /** The fault that hits. `only`: considers only the fault with this name. */
+  /** Returns the first fault that hits the target. With `only`, considers just the fault with that ID. */
   choose(target: Target, only?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
       if ((only === undefined || only === entry.id) && this.hit(entry, target)) {

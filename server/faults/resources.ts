@@ -1,7 +1,4 @@
-/**
- * Finds the resources that a selection means: kubectl's names, as the cluster knows them at the time of each request.
- * Pure.
- */
+/** Matches requests against resource names as kubectl accepts them, using the kinds served at request time. */
 import type { Kind } from "../../api/kinds/kind.js";
 import { didYouMean, nearest, slipOf } from "../../api/kinds/nearest.js";
 import { kindNamed } from "../../api/kinds/resource-name.js";

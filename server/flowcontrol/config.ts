@@ -93,9 +93,7 @@ function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[])
   return { schemas: sorted, levels, idle: computeSeats(levels, new Map()) };
 }
 
-/**
- * The result for each set of entries, by the first of them: forks have the same entries, and most never change them.
- */
+/** Cached by the first entry, so that forks with unchanged entries share the result. */
 const configCache = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
 
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {

@@ -4,7 +4,7 @@
  */
 import type { SeatDemand } from "./shares.js";
 
-/** The weight of the past for each period of ten seconds: it falls to a half in five minutes. */
+/** The weight of earlier demand in each ten-second period, which gives a half-life of five minutes. */
 const SMOOTHING_COEFFICIENT = 0.977;
 
 export class Demand implements SeatDemand {
@@ -31,7 +31,7 @@ export class Demand implements SeatDemand {
     this.most = Math.max(this.most, current);
   }
 
-  /** Ends a period; `periods`: how many it counts for. */
+  /** Ends an adjustment period. `periods` is the number that have elapsed since the last call. */
   endPeriod(now: number, periods: number): void {
     this.set(this.current, now);
     const elapsed = now - this.began;

@@ -30,7 +30,7 @@ export interface FlowRequest {
 }
 
 interface QueuedRequest extends FlowRequest {
-  /** The progress of the level's queues when the request arrived. */
+  /** The level's virtual time when the request arrived. */
   readonly arrived: number;
   admit(seat: FlowSeat): void;
 }
@@ -38,7 +38,7 @@ interface QueuedRequest extends FlowRequest {
 interface FlowQueue {
   readonly waiting: QueuedRequest[];
   readonly seated: Set<FlowSeat>;
-  /** When its next request would begin if all queues always had an equal share of the seats. */
+  /** The virtual time at which its next request starts. */
   next: number;
 }
 
@@ -257,7 +257,7 @@ export class PriorityLevel {
     return candidates.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));
   }
 
-  /** Updates the common progress of all busy queues. */
+  /** Advances the virtual time of fair queuing. */
   private advance(now: number): void {
     const active = this.queues.filter(({ waiting, seated }) => waiting.length + seated.size > 0);
     const wanted = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);

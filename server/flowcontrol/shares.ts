@@ -10,9 +10,9 @@ const SERVER_SEATS = 600;
 /** The configuration of a level, in seats. */
 export interface SeatBounds {
   readonly nominal: number;
-  /** The seats that it never lends. */
+  /** The lower limit: nominal minus lendable seats. */
   readonly least: number;
-  /** Its seats with all that it may borrow. */
+  /** The upper limit: nominal plus borrowable seats. */
   readonly most: number;
 }
 

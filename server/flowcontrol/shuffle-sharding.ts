@@ -12,7 +12,7 @@ export function dealHand(schema: string, flow: string, queues: number, size: num
     drawn.push(Number(rest % BigInt(left)));
     rest /= BigInt(left);
   }
-  // each was drawn from the remaining ones
+  // each index counts only the queues not yet drawn, so convert it to an absolute one
   return drawn.map((index, at) =>
     drawn.slice(0, at).reduceRight((card, before) => (card >= before ? card + 1 : card), index),
   );

@@ -9,7 +9,7 @@ import type { Socket } from "node:net";
 export const MAX_REQUEST_HEADER_BYTES = 1024 * 1024 + 4096;
 const RESET_AFTER_MS = 500;
 
-/** The responses of net/http to bytes that are no request, and to headers that are too long. */
+/** Responds to malformed requests and oversized headers as net/http does. */
 export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
   // each further piece of data causes this error again

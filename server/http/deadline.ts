@@ -6,7 +6,10 @@ import type { RequestDeadline } from "../pipeline/types.js";
 /** Source: handlers.requestTimeoutUpperBound. */
 const MAX_TIMEOUT_MS = 34_000;
 
-/** Such a response has no Content-Type. Source: apiserver pkg/server/filters/timeout.go. */
+/**
+ * Upstream's timeout filter sends this Status without kind and apiVersion. Source: apiserver
+ * pkg/server/filters/timeout.go.
+ */
 const TIMEOUT_STATUS = {
   metadata: {},
   status: "Failure",
@@ -16,7 +19,7 @@ const TIMEOUT_STATUS = {
   code: 504,
 } as unknown as Status;
 
-/** The parameter `timeout` is valid already; 0 means none. */
+/** Expects the `timeout` parameter to be validated already. 0 selects the default. */
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const input = query.get("timeout");
   const ms = (input && parseDuration(input)) || Number.POSITIVE_INFINITY;

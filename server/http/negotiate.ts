@@ -21,7 +21,7 @@ export interface NegotiatedMediaType {
 const MEDIA: readonly MediaType[] = ["application/json", "application/yaml", "application/vnd.kubernetes.protobuf"];
 const TRANSFORMS: ReadonlySet<string> = new Set(["Table", "PartialObjectMetadata", "PartialObjectMetadataList"]);
 
-/** The abilities of an endpoint. */
+/** The response formats that an endpoint supports. */
 interface EndpointRestrictions {
   /** Whether it can answer with a watch. */
   readonly watchable?: boolean;

@@ -44,7 +44,7 @@ export type NonResourceHandler = (request: NonResourceRequest) => Promise<void>;
 const JSON_ONLY = ["application/json"];
 const KEY_SET = ["application/jwk-set+json"];
 
-/** Paths without a router: with a slash at the end they are other paths. */
+/** Paths that do not accept a trailing slash. */
 const EXACT = new Set(["healthz", "livez", "readyz", "metrics", "statusz", "flagz", "index.html"]);
 
 export interface NonResourceOptions {

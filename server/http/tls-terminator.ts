@@ -26,7 +26,7 @@ import { configureConnections, handleClientError } from "./connection.js";
 import { type TlsOptions, tlsSettings, trackClientCertificates } from "./tls.js";
 import { routeUpgrades } from "./upgrade.js";
 
-/** The TLS context is made once, which takes longer than many tests. */
+/** Shares one TLS context, which is slow to create, between servers. */
 export interface TlsTerminator {
   /** Takes a new connection, does the TLS handshake, and passes it to this server. */
   accept(socket: Socket, server: Server): void;

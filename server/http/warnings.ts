@@ -2,7 +2,7 @@ import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { FastifyReply } from "fastify";
 
 /**
- * The limits in characters: above the total, each warning is cut to the second length. Source:
+ * If all warnings together exceed TRUNCATE_TOTAL characters, each is cut to TRUNCATE_ITEM. Source:
  * filters.WithWarningRecorder.
  */
 const TRUNCATE_TOTAL = 4096;

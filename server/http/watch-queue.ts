@@ -90,7 +90,7 @@ export class WatchQueue {
     this.#output.send(chunk, this.#isPaused ? this.#resumeLater : undefined);
   }
 
-  /** In a later turn, because the socket may have taken the data at once. */
+  /** Continues in a later turn, so that a fast client does not block other requests. */
   readonly #resumeLater = (): void => scheduleTask(() => this.begin());
 
   #take(): Buffer[] {

@@ -41,10 +41,7 @@ class LabelledValues<T> {
 
 const zero = (): number => 0;
 
-/**
- * Reading a clock takes longer than most plugins run: one of this many writes is measured, and its time counts for
- * those after it.
- */
+/** Reading the clock costs more than most plugins, so only every nth step is timed. The others reuse its durations. */
 const SAMPLE_INTERVAL = 32;
 
 /** The counts for one step of one operation. */

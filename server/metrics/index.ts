@@ -42,8 +42,8 @@ export class ServerMetrics {
 
   /** Wraps an authenticator, and counts the requests that it checks. */
   instrumentAuthenticator(authenticator: Authenticator): Authenticator {
-    // reading a clock takes longer than most requests need here: one of this many is measured, and its time counts for
-    // those after it
+    // reading the clock costs more than authentication, so only every nth request is timed; the others reuse its
+    // duration
     let [requestCount, seconds] = [0, 0];
     const record = (startTime: number | undefined, user: UserInfo | undefined): UserInfo | undefined => {
       const result: AuthenticationResult = user ? "success" : "failure";

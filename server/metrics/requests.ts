@@ -116,13 +116,13 @@ export class RequestMetrics {
     reply: FastifyReply,
     seconds: number,
   ): void {
-    // no headers are sent after a change of the protocol, or when the client has disconnected
+    // no headers are sent after a protocol upgrade, or if the client has disconnected
     const code = reply.raw.headersSent ? reply.raw.statusCode : 0;
     codes.set(code, (codes.get(code) ?? 0) + 1);
     durations.observe(seconds);
     sliDurations?.observe(seconds - (flowControl?.waitedMs ?? 0) / 1000);
     const size = reply.getHeader("content-length");
-    // a response that is generated while it is sent has no length
+    // a streamed response has no length
     if (size !== undefined) sizes?.observe(Number(size));
   }
 

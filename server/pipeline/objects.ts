@@ -37,7 +37,7 @@ function parseEntry(entry: KeyValue, kind: Kind): ApiObject {
   return kind.schema.builtIn ? object : (canonical(kind.schema, object) as ApiObject);
 }
 
-/** Informers read the entries of a large store in the order of their keys, where neighbours have much in common. */
+/** An incremental parser for each kind. Informers read a large store in key order, where neighbours are similar. */
 const parsers = new WeakMap<Kind, IncrementalJsonParser>();
 
 function parsedText({ isOnDisk }: KeyValue, content: Buffer | string, kind: Kind): unknown {
@@ -85,7 +85,7 @@ const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
  */
 const writeSchemas = new WeakMap<Buffer, KindSchema>();
 
-/** Replaces the converted entry of an older kind, which is not used after its definition has changed. */
+/** Caches a converted entry, replacing any for an earlier definition of the same version. */
 function cacheConverted(stored: KeyValue, converted: ParsedEntry): KeyValue {
   convertedEntries.set(stored, [
     ...(convertedEntries.get(stored) ?? []).filter(({ kind }) => kind.schema.name !== converted.kind.schema.name),
@@ -290,7 +290,7 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
 export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
-  // only names and the UID stand before it, and quotes in them are escaped
+  // the first match is the right one: only names and the UID precede it, and quotes in them are escaped
   const bytes = text.replace(
     `"resourceVersion":"${object.metadata.resourceVersion}"`,
     `"resourceVersion":"${revision}"`,

@@ -164,9 +164,9 @@ export function putScale(
 }
 
 /**
- * Upstream cannot convert the Scales of custom kinds, but has to when the replicas have no owner yet, or when an apply
- * changes them: then a write leaves them without owner, and an apply fails. Source: managedfields
- * skipNonAppliedManager, structuredMergeManager.Apply; observed with 1.36.3.
+ * Upstream fails to convert the Scale of a custom kind. A write to unowned replicas therefore leaves them unowned, and
+ * an apply fails if they are unowned or change. Source: managedfields skipNonAppliedManager,
+ * structuredMergeManager.Apply; observed with 1.36.3.
  */
 export const conversionErrorText = (which: "live" | "new", object = "/"): string =>
   `failed to convert ${which} object (${object}; autoscaling/v1, Kind=Scale) to proper version: request to convert CR to an invalid group/version: autoscaling/v1`;

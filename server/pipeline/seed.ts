@@ -23,7 +23,7 @@ export const seedMetadata = (services: Services, name: string, rest: Partial<Obj
   ...rest,
 });
 
-/** The entry of a field manager; `of` are its fields, as paths with spaces between the parts: `f:spec f:type`. */
+/** A managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. */
 export function seedManager(
   services: Services,
   manager: string,

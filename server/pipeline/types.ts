@@ -33,7 +33,7 @@ export interface ReadServices {
 
 /** Objects that are brought up to date only for clients that look at them. */
 export interface LazyObjects {
-  /** Before a client reads objects of this kind; `namespace`: "" for all. Undefined if they are up to date. */
+  /** Refreshes the objects before a read (`namespace` "" means all). Returns undefined if they are up to date. */
   read(kind: Kind, namespace: string): Promise<void> | undefined;
   /** A client watches them until the returned function is called. */
   watch(kind: Kind, namespace: string): (() => void) | undefined;
@@ -47,10 +47,7 @@ export interface Services extends ReadServices {
   readonly checkCapacity?: (key: string) => void;
   /** If absent, all writes are decided in this thread. */
   readonly replicas?: PipelineReplicas;
-  /**
-   * Runs a wait for a webhook or another server, within the limits of priority and fairness. If absent: without a
-   * limit.
-   */
+  /** Waits for a webhook or another server while holding a flow control seat. If absent, waits are not limited. */
   readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
 

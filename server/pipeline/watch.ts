@@ -27,8 +27,8 @@ export interface WatchParameters {
  */
 export interface WatchSink {
   /**
-   * The initial state is an iterable that makes its items on demand; later events come as arrays. `undefined` stands
-   * for an object that is not selected, because checking it takes time too.
+   * The initial state is a lazy iterable; later events are arrays. Unselected objects yield `undefined`, so that the
+   * consumer can pause between them.
    */
   items(items: Iterable<WatchItem | undefined>): void;
   /** The initial state, which is that of `revision`, is complete. Called only if the client requested it. */

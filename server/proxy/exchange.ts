@@ -49,7 +49,7 @@ interface ProxyRequest {
   /** The path and query. */
   readonly target: string;
   readonly headers: ProxyHeaders;
-  /** Whether the response may be compressed, whatever the client accepts. */
+  /** Whether the proxy requests gzip itself, and so must decompress the response. */
   readonly addsGzip?: boolean;
 }
 

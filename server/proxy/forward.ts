@@ -71,7 +71,7 @@ export async function forward(
 }
 
 function send({ request }: ProxyExchange, body: Readable | undefined, bufferedBody: unknown): void {
-  // for unusually written paths, the body was read before the proxy was recognized
+  // with an unusually encoded path, the body has already been read
   if (!body || Buffer.isBuffer(bufferedBody)) return void request.end(bufferedBody);
   body.on("error", () => request.destroy());
   body.pipe(request);

@@ -60,7 +60,7 @@ export function sendProxyResponse(
   });
   response.writeHead(status);
   response.flushHeaders();
-  // a client with an incomplete answer must notice that it is incomplete
+  // abort the connection, so that the client notices the truncated response
   body.on("error", stop);
   body.on("end", () => {
     const last = trailers();

@@ -36,7 +36,7 @@ export interface ReplicaSetup {
   readonly port: MessagePort;
   /** For results that the thread blocks for. */
   readonly now: MessagePort;
-  /** A shared number that says whether there is such a result. */
+  /** A shared flag that is set when a result is waiting on `now`. */
   readonly signal: Int32Array;
   readonly settings: ReplicaSettings;
 }
@@ -70,11 +70,11 @@ export interface ReplicaWrite {
   readonly keys: readonly (readonly [key: string, revision: number])[];
   /** With the fingerprints of the lists that were read. */
   readonly prefixes: readonly (readonly [prefix: string, mark: string])[];
-  /** The last change is the write itself, the earlier ones belong to it. */
+  /** The last change is the main write. The earlier ones commit atomically with it. */
   readonly changes: readonly [...ReplicaChange[], ReplicaChange];
 }
 
-/** The functions of the first server for the others. */
+/** The calls that a replica can make to the main server. */
 export interface ReplicaOrigin {
   revisions(): { readonly revision: number; readonly compacted: number };
   /** `known`: the revision that the thread has already. */

@@ -1,4 +1,4 @@
-/** The functions of the server with the store, for the API server in a thread. */
+/** Implements the main server's side of the calls from a replica thread. */
 import { storagePrefix } from "../../api/kinds/kind.js";
 import type { Draft, KeyValue, Store, StoreEvent, Watcher, WriteDecision } from "../../storage/store.js";
 import type { TokenIssuer } from "../auth/serviceaccounts/index.js";

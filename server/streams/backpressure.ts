@@ -11,8 +11,8 @@ interface PausableSource {
 const PING_MS = 5000;
 
 /**
- * Stops reading from a client while one of its readers has enough data, which limits the memory. A connection that is
- * not read does not report its end, so pings check meanwhile whether the client is still there.
+ * Pauses a connection while any of its streams has a full buffer. A paused connection does not report a disconnect, so
+ * it is pinged meanwhile.
  */
 export class Backpressure {
   private readonly full = new Set<object>();

@@ -18,8 +18,8 @@ export interface StreamClient {
 }
 
 /**
- * The time for which further input of the client is still accepted: it reports an error if the connection closes
- * earlier.
+ * How long input is still accepted after the command exits. The client reports an error if the connection closes
+ * sooner.
  */
 const LAST_INPUT_MS = 50;
 
@@ -35,7 +35,7 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
   });
 }
 
-/** `failure`: the beginning of the kubelet's error when there was no session. `terminal`: only with a terminal. */
+/** `failure` prefixes the error if the session cannot start. `terminal` is set only with a TTY. */
 export async function run(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,

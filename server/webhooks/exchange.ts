@@ -137,7 +137,7 @@ const BODY_ERRORS: Readonly<Record<string, string>> = {
 };
 const bodyErrorText = (code = ""): string => BODY_ERRORS[code] ?? "unexpected EOF";
 
-/** The length of a response that is enough to find its error. */
+/** How much of an oversized response is kept for the error message. */
 const BEGINNING_BYTES = 16 * 1024;
 const BRACE = 0x7b;
 /** The maximum that is read in one turn, so that a long response does not delay other clients. */

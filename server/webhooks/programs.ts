@@ -1,4 +1,4 @@
-/** Programs outside the cluster that services lead to. */
+/** Programs outside the cluster that serve as a Service's backend. */
 import { isIP } from "node:net";
 
 export interface ProgramAddress {

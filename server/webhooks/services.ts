@@ -73,9 +73,8 @@ export function resolveService(store: StoreView, namespace: string, name: string
 }
 
 /**
- * A cluster IP leads to programs in pods, and never out of the cluster's own network, where the address may belong to
- * another machine. Programs that a user has named come first. Without a ready pod, the error is that of any cluster. An
- * ExternalName leads to that name.
+ * Resolves a Service to a program that the user has configured, its ExternalName, or its pods, in that order. A cluster
+ * IP is never dialed on the real network, where it may belong to another machine.
  */
 export function createServiceResolver(
   store: StoreView,

@@ -10,7 +10,7 @@ import { verifyHostname } from "./hostname.js";
 
 /** The authorities in a caBundle, or the machine's. */
 export interface WebhookTrust {
-  /** Distinguishes it from others. */
+  /** Part of the connection pool's key. */
   readonly id: number;
   readonly context: SecureContext;
   readonly bundle: readonly X509Certificate[];

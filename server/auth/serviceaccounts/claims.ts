@@ -11,7 +11,7 @@ interface TokenReference {
   readonly uid?: string;
 }
 
-/** Times are seconds since the epoch. Members have the order of Go's maps. */
+/** Times are in seconds since the epoch. Keys are sorted, as Go writes them. */
 export interface TokenClaims {
   readonly aud: readonly string[];
   readonly exp?: number;
@@ -97,7 +97,7 @@ export type ObjectFinder = <R extends keyof TokenObjects>(
   name: string,
 ) => TokenObjects[R] | undefined;
 
-/** Clocks differ, and deleted objects have this time to end their work. Source: go-jose jwt.DefaultLeeway. */
+/** The seconds allowed for clock skew, and after the deletion of a bound object. Source: go-jose jwt.DefaultLeeway. */
 const LEEWAY = 60;
 
 function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {

@@ -42,7 +42,7 @@ interface TokenGrant {
 /** Makes tokens on request. */
 export interface TokenIssuer {
   readonly audiences: readonly string[];
-  /** A new token, and its name in the audit log. */
+  /** Issues a token. `credential` identifies it in the audit log. */
   grant(
     account: ApiObject,
     bound: BoundObjects,
@@ -57,7 +57,7 @@ export interface ServiceAccountTokens extends TokenIssuer {
   forPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
   /** The token of an account for this Secret. */
   forSecret(account: ApiObject, secret: ApiObject): string;
-  /** Undefined if the issuer cannot have them. `address`: the server's. */
+  /** The OpenID discovery documents for the server at `address`. Undefined unless the issuer is an https URL. */
   documents(address: string): OpenIdDocuments | undefined;
 }
 

@@ -8,7 +8,7 @@ import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 /** The issuer of these tokens, whatever the cluster's issuer is. */
 export const SECRET_ISSUER = "kubernetes/serviceaccount";
 
-/** Members have the order of Go's maps. */
+/** Keys are sorted, as Go writes them. */
 export interface SecretClaims {
   readonly iss?: string;
   readonly "kubernetes.io/serviceaccount/namespace"?: string;

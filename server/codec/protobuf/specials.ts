@@ -33,7 +33,7 @@ function raw(writer: ProtobufSink, value: unknown): void {
   writer.tag(1, WireType.LengthDelimited).bytes(text);
 }
 
-/** Most times in an object are the same. */
+/** The last parsed time is cached, because most times in an object are equal. */
 let last = { text: "", seconds: Number.NaN, nanos: 0 };
 
 /** The seconds and nanoseconds since 1970 of an RFC 3339 time in UTC; the seconds may be negative. */

@@ -88,7 +88,7 @@ class Reinvocation implements ReinvocationContext {
 
 /** Receives the timings and the outcome of each admission step. */
 interface ChainMetrics {
-  /** Whether this step is measured: then `times` gets the time, in milliseconds, after each plugin. */
+  /** Returns whether this step should be timed. If so, `endStep` gets a timestamp after each plugin. */
   beginStep(step: AdmissionStep, operation: string): boolean;
   /** `rejectedIndex` is the index of the plugin that rejected the request, if any. */
   endStep(

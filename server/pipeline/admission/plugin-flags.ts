@@ -68,7 +68,7 @@ const DEFAULT_OFF = [
 /** All plugins that can be named. */
 export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
-/** The plugins of `DEFAULT_OFF` that behave as upstream's. The first does nothing there, either. */
+/** The plugins of `DEFAULT_OFF` that mockube implements. AlwaysAdmit does nothing upstream either. */
 const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
 /** Plugins that can be enabled, but have no effect in mockube. */
 export const unimplementedPlugins = (names: readonly string[]): string[] =>

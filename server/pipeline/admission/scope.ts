@@ -14,7 +14,7 @@ import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 
-/** managedFields are the largest part of many objects, and nearly always need no conversion. */
+/** Skips converting managedFields when possible, because they are the largest part of many objects. */
 function objectValue(object: ApiObject | undefined): CelValue {
   if (!object) return null;
   const managers = object.metadata?.managedFields;
@@ -49,7 +49,7 @@ export class RequestValues {
   request(matchedKind: Kind): CelValue {
     const cached = this.#requests?.get(matchedKind);
     if (cached !== undefined) return cached;
-    // the objects are variables of their own
+    // `object` and `oldObject` are separate CEL variables
     const admissionRequest = createAdmissionRequest(this.webhookRequest, this.ctx, matchedKind, {
       ...this.versioned,
       object: undefined,

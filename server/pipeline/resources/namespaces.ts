@@ -30,7 +30,7 @@ function isFinalized(object: Namespace): boolean {
   return (object.spec?.finalizers?.length ?? 0) === 0;
 }
 
-/** For namespaces a missing option keeps a finalizer, and orphanDependents=false means foreground. */
+/** For namespaces, existing finalizers stay if no option is set, and orphanDependents=false means foreground. */
 function finalizersOf(current: Namespace, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)
     return deletionFinalizers({}, current.metadata, {

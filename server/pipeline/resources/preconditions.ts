@@ -2,7 +2,7 @@ import type { ApiObject } from "../../../api/kinds/object.js";
 import { conflict, type GroupResource } from "../../errors.js";
 import type { DeleteParameters } from "../delete.js";
 
-/** The same check as for other kinds, with the errors of registries that delete in two steps. */
+/** Checks delete preconditions, with the messages that Namespaces and CRDs use. */
 export function checkPreconditions(
   resource: GroupResource,
   { metadata }: ApiObject,

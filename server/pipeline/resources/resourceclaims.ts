@@ -42,7 +42,7 @@ function validateAdminAccess(
   ];
 }
 
-/** Upstream's path misses `exactly`, and a template's `spec`. */
+/** The path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
 function adminRequest(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
   const at = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
   return at < 0 ? undefined : `spec.devices.requests[${at}].adminAccess`;

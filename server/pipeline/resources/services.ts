@@ -85,7 +85,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
         if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
       for (const address of before) if (!after.includes(address)) release(kind, address, services);
     },
-    // the name may be taken again before the endpoints controller gets to it (storage.afterDelete)
+    // delete the Endpoints now, because the Service may be recreated before the controller notices
+    // (storage.afterDelete)
     async afterDelete({ metadata: { namespace = "", name = "" } }, ctx, services) {
       const kind = services.kinds.find("", "v1", "endpoints");
       if (!kind) return;

@@ -49,8 +49,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
   /** Runs before a deletion by name (not for collections), and may refuse it, whether or not the object exists. */
   beforeDelete?(target: RequestTarget): void;
   /**
-   * The stored object for a change, where upstream's storage contains fields that reads do not show. Returns a new
-   * object, or `current` itself.
+   * Adds fields that upstream stores but hides from reads, before an update. Returns a new object, or `current` itself.
    */
   restoreHiddenFields?(current: T): T;
   /** Runs before a new object is prepared and validated. May edit it. */

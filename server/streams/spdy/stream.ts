@@ -5,7 +5,7 @@ import type { SpdyHeaders } from "./headers.js";
 /** The functions of the connection that a stream needs. */
 export interface SpdyTransport {
   send(id: number, bytes: Uint8Array, isLast: boolean, done: (error?: Error | null) => void): void;
-  /** Called when its reader has enough data, and when it needs more. */
+  /** Called when the stream's buffer is full. `resumeFor` is called when it has room again. */
   pauseFor(stream: SpdyStream): void;
   resumeFor(stream: SpdyStream): void;
   forget(stream: SpdyStream, isReset: boolean): void;

@@ -134,7 +134,7 @@ class ValidatingPolicyDispatch {
     if (values) return values;
     try {
       const { attributes } = this.request;
-      // the object of a resource itself is in its final form by now
+      // the main resource's object is already canonical and needs no conversion
       const versioned =
         type === attributes.kind
           ? { type, object: attributes.object, old: attributes.old }

@@ -17,7 +17,7 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
-    // the response is cached for the next decision, but the copy may become the object of the request
+    // copy the cached result, because the request may go on to modify it
     return copyToEdit(convertInDecision(services, object, to));
   } catch (error) {
     throw error instanceof ApiError ? internalError(error.message) : error;
@@ -53,8 +53,8 @@ export class VersionedAccessor {
   #versioned: VersionedAttributes | undefined;
   #isChanged = false;
   /**
-   * Whether the first patch counts as a change even if it changes nothing: upstream's managedFields have the time of
-   * this write in nanoseconds, which conversion to JSON removes. Custom objects were converted before.
+   * Whether the first patch counts as a change even if it is a no-op. Upstream's managedFields hold this write's time
+   * in nanoseconds, which the JSON round trip truncates. Custom objects have made that round trip already.
    */
   hasExactTimes: boolean;
 

@@ -45,7 +45,7 @@ export interface ApplyContext extends WriteContext {
   /** The applied configuration as decoded, without defaults. */
   readonly patchObject: ApiObject;
   readonly force?: boolean;
-  /** The version of Kubernetes, which may not know all fields. If absent: the newest. */
+  /** The Kubernetes version, which may lack some fields. Default: the newest. */
   readonly release?: Release;
 }
 
@@ -137,7 +137,7 @@ function start(context: ApplyContext, type: MergeType, kind: string): ApplyState
 }
 
 /**
- * Whether there is a list of objects; other values are reported later, by the type. Source:
+ * Whether managedFields is a list of objects. Type checking reports other values later. Source:
  * Unstructured.GetManagedFields.
  */
 function hasManagedFields({ metadata }: ApiObject): boolean {

@@ -69,8 +69,8 @@ export function cachedFieldSet(
 const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
 
 /**
- * A manager's fields with those that it has taken. Similar objects mostly get the same change, and then share the
- * result and its encoded form.
+ * The union of a manager's fields and newly acquired ones. Similar objects mostly get the same change, and so share the
+ * result.
  */
 export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
   const cached = unionCache.get(owned);

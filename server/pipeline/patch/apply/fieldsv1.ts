@@ -92,7 +92,7 @@ function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | un
   return { members: members ?? EMPTY.members, children: children ?? EMPTY.children };
 }
 
-/** Item keys as received → in canonical form; limited like the parsed ones. */
+/** Maps item keys to their canonical form. */
 const canonicalKeys = new Map<string, string>();
 const MAX_KEYS = 4096;
 

@@ -179,8 +179,7 @@ export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unk
     case "list": {
       if (!Array.isArray(v)) return null;
       const list = type.list as ListType;
-      // upstream replaces atomic and empty values by null here; only a path to a field below them leads here, and they
-      // have no such field
+      // as upstream, atomic and empty values become null
       if (list.atomic || v.length === 0) return null;
       const out: unknown[] = [];
       for (const item of v) {
