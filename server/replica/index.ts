@@ -96,7 +96,7 @@ export class ReplicaPool implements PipelineReplicas {
 
   /** Terminates the thread at the request's deadline, because some requests would run for a very long time. */
   async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
-    const { until, timeoutError: timeoutError } = getRequestDeadline(query);
+    const { until, timeoutError } = getRequestDeadline(query);
     const thread = await this.#acquire();
     let timer: NodeJS.Timeout | undefined;
     const timedOut = new Promise<never>((_, reject) => {

@@ -64,7 +64,10 @@ export function createWebhookClient(
     async post(to, body, timeoutSeconds) {
       const trust = trusts.of(to.caBundle);
       const location = webhookUrl(to, timeoutSeconds);
-      const deadline = { at: performance.now() + timeoutSeconds * 1000, isClientTimeout: timeoutSeconds >= CLIENT_SECONDS };
+      const deadline = {
+        at: performance.now() + timeoutSeconds * 1000,
+        isClientTimeout: timeoutSeconds >= CLIENT_SECONDS,
+      };
       const { service } = to;
       const request = new RetryingWebhookRequest(transports, trust, location, body, deadline);
       try {
