@@ -19,7 +19,7 @@ export interface ClientCall {
   written?(): unknown;
 }
 
-/** Creates the call, with additional options if it is a write. */
+/** Runs the call, with additional options if it is a write. */
 export type CallRunner<R> = (extraOptions?: WriteOptions) => Promise<R>;
 
 /** Wraps each call, unless `isIdle` is true at that time. */

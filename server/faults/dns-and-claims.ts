@@ -30,8 +30,8 @@ const CLAIM_ERRORS = {
 export type ClaimOperation = keyof typeof CLAIM_ERRORS;
 
 /**
- * Creates the driver fail to provision, attach or resize a claim's volume. The claim gets an Event (for `attach`, its
- * pod does), and the operation is retried with backoff.
+ * Makes the driver fail to provision, attach or resize a claim's volume. The claim gets an Event (for `attach`, its pod
+ * does), and the operation is retried with backoff.
  */
 export interface ClaimFaultOptions extends HowOften, OnlyFault<"claim"> {
   /** The claims to match. A name may end with `*`, as in `data-db-*`. */

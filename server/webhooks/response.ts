@@ -6,7 +6,7 @@ import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./client.js";
 
 /**
- * The value of a response; an empty answer is an empty object. Upstream's decoder reads text as YAML unless it begins
+ * The value of a response; an empty one is an empty object. Upstream's decoder reads text as YAML unless it begins
  * like JSON.
  */
 export async function parseWebhookResponse(text: string): Promise<unknown> {
