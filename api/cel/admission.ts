@@ -87,26 +87,28 @@ export interface AdmissionVariables {
   readonly types?: { readonly object: string; readonly params: string; readonly provider: TypeProvider };
 }
 
-export function admissionEnvironment(has: AdmissionVariables): CelEnvironment {
-  const { variables, types } = has;
+export function admissionEnvironment(available: AdmissionVariables): CelEnvironment {
+  const { variables, types } = available;
   return new CelEnvironment({
     variables: {
       object: types?.object ?? "dyn",
       oldObject: types?.object ?? "dyn",
       namespaceObject: "kubernetes.Namespace",
       request: "kubernetes.AdmissionRequest",
-      ...(has.params ? { params: types?.params ?? "dyn" } : {}),
-      ...(has.authorizer ? { authorizer: "kubernetes.authorization.Authorizer" } : {}),
-      ...(has.authorizer && !types ? { "authorizer.requestResource": "kubernetes.authorization.ResourceCheck" } : {}),
+      ...(available.params ? { params: types?.params ?? "dyn" } : {}),
+      ...(available.authorizer ? { authorizer: "kubernetes.authorization.Authorizer" } : {}),
+      ...(available.authorizer && !types
+        ? { "authorizer.requestResource": "kubernetes.authorization.ResourceCheck" }
+        : {}),
       ...(variables ? { variables: "kubernetes.variables" } : {}),
     },
     types: REQUEST_TYPES,
     dynamicTypes: (name) =>
       name === "kubernetes.variables" && variables
         ? { field: (f) => variables.get(f) }
-        : has.patches
+        : available.patches
           ? patchType(name)
           : types?.provider(name),
-    patches: has.patches ?? false,
+    patches: available.patches ?? false,
   });
 }

@@ -57,10 +57,10 @@ export class Checker {
   readonly names = new Map<Expr, string>();
   readonly calls = new Map<Expr, Callee>();
   /** Nodes that have findings. */
-  private readonly faulty = new Set<Expr>();
+  private readonly failed = new Set<Expr>();
   private readonly unifier = new Unifier();
   private scopes: ReadonlyMap<string, CelType>[];
-  private fresh = 0;
+  private nextVariableId = 0;
 
   constructor(
     private readonly env: Declarations,
@@ -77,18 +77,18 @@ export class Checker {
 
   /** The type of a node after all type parameters are resolved. */
   typeOf(e: Expr): CelType {
-    return substitute(this.unifier.bindings, this.got(e), true);
+    return substitute(this.unifier.bindings, this.rawType(e), true);
   }
 
-  private got(e: Expr): CelType {
+  private rawType(e: Expr): CelType {
     return this.types.get(e) ?? ERROR;
   }
 
   private newVariable(): CelType {
-    return paramType(`_var${this.fresh++}`);
+    return paramType(`_var${this.nextVariableId++}`);
   }
 
-  private fits(a: readonly CelType[], b: readonly CelType[]): boolean {
+  private isAssignable(a: readonly CelType[], b: readonly CelType[]): boolean {
     return this.unifier.assign(a, b);
   }
 
@@ -125,10 +125,10 @@ export class Checker {
 
   private check(e: Expr): void {
     // Macros use a node twice: it is checked once, but its findings count twice.
-    const before = this.source.findings;
-    if (this.types.has(e) && (!this.faulty.has(e) || before > MAX_REPORTED)) return;
+    const before = this.source.errorCount;
+    if (this.types.has(e) && (!this.failed.has(e) || before > MAX_REPORTED)) return;
     this.types.set(e, this.typeFor(e));
-    if (this.source.findings > before) this.faulty.add(e);
+    if (this.source.errorCount > before) this.failed.add(e);
   }
 
   private typeFor(e: Expr): CelType {
@@ -169,11 +169,11 @@ export class Checker {
 
   private select(e: Expr, operand: Expr, field: string, optional: boolean): CelType {
     this.check(operand);
-    const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.got(operand), false));
+    const [target, wasOptional] = unwrapOptional(substitute(this.unifier.bindings, this.rawType(operand), false));
     let result = DYN;
     if (target.kind === "map") result = target.params[1];
     else if (target.kind === "struct") result = this.fieldType(e.at, target.name, field);
-    else if (target.kind === "param") this.fits([DYN], [target]);
+    else if (target.kind === "param") this.isAssignable([DYN], [target]);
     else if (!isDynOrError(target))
       this.source.report(e.at, `type '${formatType(target)}' does not support field selection`);
     return wasOptional || optional ? optionalType(result) : result;
@@ -206,25 +206,25 @@ export class Checker {
   ): CelType {
     const { at, args } = e;
     const nodes = target ? [target, ...args] : args;
-    const types = nodes.map((node) => this.got(node));
+    const types = nodes.map((node) => this.rawType(node));
     // These two are not looked up as functions.
     if (name === "_&&_" || name === "_||_") {
       const bad = args.filter((arg, i) => {
-        const wrong = !this.fits([types[i]], [BOOL]);
+        const wrong = !this.isAssignable([types[i]], [BOOL]);
         if (wrong) this.mismatch(arg.at, BOOL, types[i]);
         return wrong;
       });
       return bad.length > 0 ? ERROR : BOOL;
     }
     let result: CelType | undefined;
-    const fitting: Overload[] = [];
-    this.calls.set(e, { name: name.replace(/^\./, ""), overloads: fitting, member: target !== undefined });
+    const matching: Overload[] = [];
+    this.calls.set(e, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
     for (const overload of overloads) {
       if (overload.member !== (target !== undefined)) continue;
       const own = new Map(overload.params.map((p) => [p, this.newVariable()]));
-      const wanted = overload.args.map((arg) => substitute(own, arg, false));
-      if (!this.fits(types, wanted)) continue;
-      fitting.push(overload);
+      const expected = overload.args.map((arg) => substitute(own, arg, false));
+      if (!this.isAssignable(types, expected)) continue;
+      matching.push(overload);
       const type = substitute(this.unifier.bindings, substitute(own, overload.result, false), false);
       if (!result) result = type;
       else if (!isDyn(result) && !isExact(type, result)) result = DYN;
@@ -241,7 +241,7 @@ export class Checker {
   /** The common type of two values in a list or map. Another check reports mixed types in literals. */
   private join(previous: CelType | undefined, current: CelType): CelType {
     if (!previous) return current;
-    return this.fits([previous], [current]) ? mostGeneral(previous, current) : DYN;
+    return this.isAssignable([previous], [current]) ? mostGeneral(previous, current) : DYN;
   }
 
   /** The type that an optional element (`?x`) adds. */
@@ -255,7 +255,7 @@ export class Checker {
     let type: CelType | undefined;
     e.elements.forEach((element, i) => {
       this.check(element);
-      const own = this.got(element);
+      const own = this.rawType(element);
       type = this.join(type, e.optional.has(i) ? this.optionalValue(element, own) : own);
     });
     return listType(type ?? this.newVariable());
@@ -266,9 +266,9 @@ export class Checker {
     let values: CelType | undefined;
     for (const { key, value, optional } of e.entries) {
       this.check(key);
-      keys = this.join(keys, this.got(key));
+      keys = this.join(keys, this.rawType(key));
       this.check(value);
-      values = this.join(values, optional ? this.optionalValue(value, this.got(value)) : this.got(value));
+      values = this.join(values, optional ? this.optionalValue(value, this.rawType(value)) : this.rawType(value));
     }
     return mapType(keys ?? this.newVariable(), values ?? this.newVariable());
   }
@@ -283,49 +283,49 @@ export class Checker {
     else this.source.report(e.at, `'${named.params[0]?.name ?? "type"}' is not a message type`);
     for (const field of e.fields) {
       this.check(field.value);
-      const wanted = this.fieldType(field.at, type.kind === "struct" ? type.name : e.name, field.name);
-      const own = this.got(field.value);
+      const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : e.name, field.name);
+      const own = this.rawType(field.value);
       const actual = field.optional ? this.optionalValue(field.value, own) : own;
-      if (!this.fits([wanted], [actual]))
+      if (!this.isAssignable([expected], [actual]))
         this.source.report(
           field.at,
-          `expected type of field '${field.name}' is '${formatType(wanted)}' but provided type is '${formatType(actual)}'`,
+          `expected type of field '${field.name}' is '${formatType(expected)}' but provided type is '${formatType(actual)}'`,
         );
     }
     return type;
   }
 
   /** Types of the variables of a loop over `range`. */
-  private loopTypes(range: Expr, two: boolean): CelType[] {
-    const type = substitute(this.unifier.bindings, this.got(range), false);
+  private loopTypes(range: Expr, hasTwoVariables: boolean): CelType[] {
+    const type = substitute(this.unifier.bindings, this.rawType(range), false);
     const [first = DYN, second = DYN] = type.params;
     switch (type.kind) {
       case "list":
-        return two ? [INT, first] : [first];
+        return hasTwoVariables ? [INT, first] : [first];
       case "map":
-        return two ? [first, second] : [first];
+        return hasTwoVariables ? [first, second] : [first];
       case "dyn":
       case "error":
       case "param":
-        this.fits([DYN], [type]);
-        return two ? [DYN, DYN] : [DYN];
+        this.isAssignable([DYN], [type]);
+        return hasTwoVariables ? [DYN, DYN] : [DYN];
       default:
         this.source.report(
           range.at,
           `expression of type '${formatType(type)}' cannot be range of a comprehension (must be list, map, or dynamic)`,
         );
-        return two ? [ERROR, ERROR] : [ERROR];
+        return hasTwoVariables ? [ERROR, ERROR] : [ERROR];
     }
   }
 
   private assert(e: Expr, type: CelType): void {
-    if (!this.fits([type], [this.got(e)])) this.mismatch(e.at, type, this.got(e));
+    if (!this.isAssignable([type], [this.rawType(e)])) this.mismatch(e.at, type, this.rawType(e));
   }
 
   private loop(e: Comprehension): CelType {
     this.check(e.range);
     this.check(e.init);
-    const accu = this.got(e.init);
+    const accu = this.rawType(e.init);
     const [first, second] = this.loopTypes(e.range, e.iter2 !== undefined) as [CelType, CelType | undefined];
     const outer = this.scopes;
     const withAccu = [new Map([[e.accu, accu]]), ...outer];
@@ -339,6 +339,6 @@ export class Checker {
     this.scopes = withAccu;
     this.check(e.result);
     this.scopes = outer;
-    return substitute(this.unifier.bindings, this.got(e.result), false);
+    return substitute(this.unifier.bindings, this.rawType(e.result), false);
   }
 }

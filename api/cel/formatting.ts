@@ -5,7 +5,7 @@ import type { Checker } from "./checker.js";
 import type { CelSource } from "./source.js";
 import type { TypeKind } from "./types.js";
 
-const TEXTS: readonly TypeKind[] = [
+const STRINGABLE_KINDS: readonly TypeKind[] = [
   "list",
   "map",
   "int",
@@ -23,7 +23,7 @@ const TEXTS: readonly TypeKind[] = [
 export const CLAUSES: Readonly<Record<string, readonly [text: string, kinds: readonly TypeKind[]]>> = {
   s: [
     "string clause can only be used on strings, bools, bytes, ints, doubles, maps, lists, types, durations, and timestamps",
-    TEXTS,
+    STRINGABLE_KINDS,
   ],
   d: ["decimal clause can only be used on integers", ["int", "uint"]],
   f: ["fixed-point clause can only be used on doubles", ["double", "string"]],
@@ -34,7 +34,7 @@ export const CLAUSES: Readonly<Record<string, readonly [text: string, kinds: rea
   o: ["octal clause can only be used on integers", ["int", "uint"]],
 };
 
-class Problem extends Error {
+class FormatStringError extends Error {
   constructor(
     message: string,
     readonly at?: number,
@@ -44,14 +44,14 @@ class Problem extends Error {
 }
 
 /** The first part of an argument that a clause does not accept; `%s` also checks the parts of lists and maps. */
-function misfit(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Checker): Expr | undefined {
+function findUnsupported(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Checker): Expr | undefined {
   const { kind } = checker.typeOf(e);
   if (kind !== "dyn" && !kinds.includes(kind)) return e;
   if (!deep) return undefined;
   const parts =
     e.kind === "list" ? e.elements : e.kind === "map" ? e.entries.flatMap((entry) => [entry.key, entry.value]) : [];
   for (const part of parts) {
-    const bad = misfit(part, kinds, true, checker);
+    const bad = findUnsupported(part, kinds, true, checker);
     if (bad) return bad;
   }
   return undefined;
@@ -59,7 +59,8 @@ function misfit(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Che
 
 /** Reads a clause after its percent sign; returns its length. */
 function clause(text: string, arg: Expr, checker: Checker): number {
-  const failed = (why: string): Problem => new Problem(`could not parse formatting clause: ${why}`);
+  const failed = (reason: string): FormatStringError =>
+    new FormatStringError(`could not parse formatting clause: ${reason}`);
   let i = 0;
   if (text[0] === ".") {
     const digits = /^[0-9]*/.exec(text.slice(1))?.[0] ?? "";
@@ -75,21 +76,22 @@ function clause(text: string, arg: Expr, checker: Checker): number {
   const letter = text[i];
   const known = Object.hasOwn(CLAUSES, letter) ? CLAUSES[letter] : undefined;
   if (!known) throw failed(`unrecognized formatting clause "${letter}"`);
-  const bad = misfit(arg, known[1], letter === "s", checker);
-  if (bad) throw new Problem(`error during formatting: ${known[0]}, was given ${checker.typeOf(bad).name}`, bad.at);
+  const bad = findUnsupported(arg, known[1], letter === "s", checker);
+  if (bad)
+    throw new FormatStringError(`error during formatting: ${known[0]}, was given ${checker.typeOf(bad).name}`, bad.at);
   return i + 1;
 }
 
 /** The number of arguments that the text needs. */
-function requested(text: string, args: readonly Expr[], checker: Checker): number {
+function countArguments(text: string, args: readonly Expr[], checker: Checker): number {
   let count = 0;
   for (let i = 0; i < text.length; ) {
     if (text[i] !== "%") i++;
     else if (text[i + 1] === "%") i += 2;
     else {
-      if (i + 1 >= text.length) throw new Problem("unexpected end of string");
+      if (i + 1 >= text.length) throw new FormatStringError("unexpected end of string");
       const arg = args[count];
-      if (!arg) throw new Problem(`index ${count} out of range`);
+      if (!arg) throw new FormatStringError(`index ${count} out of range`);
       count++;
       i += 1 + clause(text.slice(i + 1), arg, checker);
     }
@@ -104,14 +106,18 @@ export function validateFormat(e: Expr, checker: Checker, source: CelSource): vo
   if (list?.kind !== "list") return;
   try {
     // Upstream reads bytes, not characters.
-    const count = requested(Buffer.from(String(e.target.value), "utf8").toString("latin1"), list.elements, checker);
+    const count = countArguments(
+      Buffer.from(String(e.target.value), "utf8").toString("latin1"),
+      list.elements,
+      checker,
+    );
     if (list.elements.length > count)
       source.report(
         e.at,
         `too many arguments supplied to string.format (expected ${count}, got ${list.elements.length})`,
       );
-  } catch (problem) {
-    if (!(problem instanceof Problem)) throw problem;
-    source.report(problem.at ?? e.at, problem.message);
+  } catch (error) {
+    if (!(error instanceof FormatStringError)) throw error;
+    source.report(error.at ?? e.at, error.message);
   }
 }

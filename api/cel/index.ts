@@ -4,12 +4,12 @@
  * pkg/cel/environment (base.go, for new expressions of 1.36), pkg/admission/plugin/cel/compile.go.
  */
 import type { Expr } from "./ast.js";
+import { AstCache } from "./ast-cache.js";
 import { Checker, type Declarations, type TypeProvider } from "./checker.js";
 import { parseType } from "./declarations.js";
 import { BIND_MACRO, MACROS, type MacroSet } from "./macros.js";
 import { parse } from "./parser.js";
 import { CelSource } from "./source.js";
-import { Trees } from "./trees.js";
 import { type CelType, typeText } from "./types.js";
 import { validateLiterals } from "./validators.js";
 
@@ -46,15 +46,15 @@ type Compiled = CheckedExpression | { readonly error: string };
 /** The parser's settings: Kubernetes' macros, with or without `cel.bind`. */
 interface CelSyntax {
   readonly macros: MacroSet;
-  readonly trees: Trees;
+  readonly trees: AstCache;
 }
-const PLAIN: CelSyntax = { macros: MACROS, trees: new Trees() };
-const BINDING: CelSyntax = { macros: new Map([...MACROS, ...BIND_MACRO]), trees: new Trees() };
+const PLAIN: CelSyntax = { macros: MACROS, trees: new AstCache() };
+const BINDING: CelSyntax = { macros: new Map([...MACROS, ...BIND_MACRO]), trees: new AstCache() };
 
 /** The environment in which expressions are compiled. It is cheap to make. */
 export class CelEnvironment {
   private readonly declarations: Declarations;
-  private readonly reading: CelSyntax;
+  private readonly syntax: CelSyntax;
 
   constructor(options: EnvironmentOptions) {
     const known = new Map(
@@ -73,7 +73,7 @@ export class CelEnvironment {
       },
       patches: options.patches ?? false,
     };
-    this.reading = options.bind ? BINDING : PLAIN;
+    this.syntax = options.bind ? BINDING : PLAIN;
   }
 
   /** Compiles an expression, which may have any type. */
@@ -89,11 +89,11 @@ export class CelEnvironment {
 
   private compileText(expression: string): Compiled {
     const source = new CelSource(expression);
-    const { macros, trees } = this.reading;
+    const { macros, trees } = this.syntax;
     const known = trees.get(expression);
     const tree = known ?? parse(source, macros);
     if (source.failed) return { error: source.toString() };
-    if (!known) trees.keep(expression, tree);
+    if (!known) trees.set(expression, tree);
     const checker = new Checker(this.declarations, source);
     const type = checker.run(tree);
     if (!source.failed) validateLiterals(tree, checker, source);

@@ -20,7 +20,7 @@ export interface CelToken {
 }
 
 const SYMBOLS = ["==", "!=", "<=", ">=", "&&", "||", ..."<>[]{}().,-!?:+*/%"];
-const WORDS = new Set(["in", "true", "false", "null"]);
+const KEYWORDS = new Set(["in", "true", "false", "null"]);
 
 const NUMBER =
   /^(?:(0x[0-9a-fA-F]+[uU]|[0-9]+[uU])|([0-9]+\.[0-9]+(?:[eE][+-]?[0-9]+)?|[0-9]+[eE][+-]?[0-9]+|\.[0-9]+(?:[eE][+-]?[0-9]+)?)|(0x[0-9a-fA-F]+|[0-9]+))/;
@@ -37,7 +37,7 @@ const ESCAPES: readonly RegExp[] = [
  * The end of the string literal that begins at `start`; for an invalid literal ~(the position of the first wrong
  * character).
  */
-function endOfText(source: CelSource, start: number, raw: boolean): number {
+function endOfString(source: CelSource, start: number, raw: boolean): number {
   const { chars } = source;
   const quote = chars[start];
   const long = chars[start + 1] === quote && chars[start + 2] === quote;
@@ -65,10 +65,10 @@ function badEscape(rest: string, at: number): number {
   return at + hex.length;
 }
 
-function readText(source: CelSource, at: number): { end: number; bytes: boolean } | undefined {
+function readString(source: CelSource, at: number): { end: number; bytes: boolean } | undefined {
   const prefix = /^(?:[bB]?[rR]?)(?=["'])/.exec(source.slice(at, at + 3))?.[0];
   if (prefix === undefined) return undefined;
-  return { end: endOfText(source, at + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
+  return { end: endOfString(source, at + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
 }
 
 /** All tokens, including the end token. */
@@ -95,7 +95,7 @@ export function tokenize(source: CelSource): CelToken[] {
       while (i < chars.length && chars[i] !== "\n") i++;
       continue;
     }
-    const text = readText(source, i);
+    const text = readString(source, i);
     if (text && text.end > 0) {
       push(text.bytes ? "BYTES" : "STRING", text.end);
       continue;
@@ -106,7 +106,7 @@ export function tokenize(source: CelSource): CelToken[] {
       let end = i + word.length;
       while (end < chars.length && /[A-Za-z0-9_]/.test(chars[end])) end++;
       const whole = source.slice(i, end);
-      push(WORDS.has(whole) ? (whole as CelTokenKind) : "IDENTIFIER", end);
+      push(KEYWORDS.has(whole) ? (whole as CelTokenKind) : "IDENTIFIER", end);
       continue;
     }
     const number = NUMBER.exec(rest);

@@ -32,9 +32,9 @@ export function textValue(literal: string, bytes: boolean): { readonly value: st
   const parts = text.split(/(\\(?:[xX][0-9a-fA-F]{2}|u[0-9a-fA-F]{4}|U[0-9a-fA-F]{8}|[0-3][0-7]{2}|[\s\S]?))/u);
   const value = parts.map((part, i) => {
     if (i % 2 === 0) return encode(part);
-    const one = unescapeOne(part.slice(1), bytes);
-    if (typeof one === "string") return one;
-    error ??= one.error;
+    const unescaped = unescapeOne(part.slice(1), bytes);
+    if (typeof unescaped === "string") return unescaped;
+    error ??= unescaped.error;
     return "";
   });
   return error === undefined ? { value: value.join("") } : { error };

@@ -79,15 +79,15 @@ type QuantifierMacro = "all" | "exists" | "exists_one";
 
 function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly string[], predicate: Expr): Expr {
   if (kind === "exists_one") {
-    const one = (): Expr => b.literal("int", 1n);
-    const step = b.call("_?_:_", predicate, b.call("_+_", b.accu(), one()), b.accu());
+    const literalOne = (): Expr => b.literal("int", 1n);
+    const step = b.call("_?_:_", predicate, b.call("_+_", b.accu(), literalOne()), b.accu());
     return b.loop({
       range,
       vars,
       init: b.literal("int", 0n),
       condition: b.literal("bool", true),
       step,
-      result: b.call("_==_", b.accu(), one()),
+      result: b.call("_==_", b.accu(), literalOne()),
     });
   }
   const all = kind === "all";
@@ -108,8 +108,8 @@ function collect(
 }
 
 /** The single loop variable, or the error. */
-function variable(e: Expr, complaint: string): string | { readonly at: number; readonly error: string } {
-  if (e.kind !== "ident") return { at: e.at, error: complaint };
+function variable(e: Expr, message: string): string | { readonly at: number; readonly error: string } {
+  if (e.kind !== "ident") return { at: e.at, error: message };
   return RESERVED_ACCUS.has(e.name)
     ? { at: e.at, error: "iteration variable overwrites accumulator variable" }
     : e.name;

@@ -6,7 +6,7 @@ import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";
 import type { MacroSet } from "./macros.js";
 import {
-  type ArgumentPlaces,
+  type ArgumentStates,
   END,
   EXPR,
   FIELD,
@@ -16,14 +16,14 @@ import {
   PRIMARY,
   PrimaryParser,
 } from "./primary.js";
-import { type Next, next } from "./recovery.js";
+import { next, type TokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
 const RELATIONS = ["<", "<=", ">=", ">", "==", "!=", "in"] as const;
 const AFTER_RELATION = next(...RELATIONS, "epsilon");
 const AFTER_CALC = next("*", "/", "%", "+", "-", "epsilon");
 const AFTER_MEMBER = next(".", "[", "epsilon");
-const OF_METHOD: ArgumentPlaces = { sync: 115, close: 117, after: AFTER_MEMBER };
+const OF_METHOD: ArgumentStates = { sync: 115, close: 117, after: AFTER_MEMBER };
 const AFTER_CONDITION = next("?", "epsilon");
 const AFTER_TERM = { "||": next("||", "epsilon"), "&&": next("&&", "epsilon") } as const;
 const PART = next(".", "[");
@@ -31,8 +31,8 @@ const PRECEDENCE: Partial<Record<CelTokenKind, number>> = { "*": 3, "/": 3, "%":
 
 class CelParser extends PrimaryParser {
   start(): Expr {
-    let out: Expr = this.nothing();
-    const whole = this.attempt(() => {
+    let out: Expr = this.errorNode();
+    const completed = this.attempt(() => {
       this.rule(
         "start",
         0,
@@ -44,12 +44,12 @@ class CelParser extends PrimaryParser {
         () => undefined,
       );
     });
-    if (whole) for (const [at, message] of this.findings) this.source.report(at, message);
+    if (completed) for (const [at, message] of this.errors) this.source.report(at, message);
     return out;
   }
 
-  protected expr(place: number, follow: Next): Expr {
-    this.enter("expr", place, follow);
+  protected expr(state: number, follow: TokenSet): Expr {
+    this.enter("expr", state, follow);
     try {
       const condition = this.logical("||", 37, AFTER_CONDITION);
       this.sync(43, AFTER_CONDITION);
@@ -60,16 +60,16 @@ class CelParser extends PrimaryParser {
       return this.call(op.at, "_?_:_", [condition, yes, this.expr(41, END)]);
     } catch (e) {
       this.skip(e);
-      return this.nothing();
+      return this.errorNode();
     } finally {
       this.leave();
     }
   }
 
   /** conditionalOr and conditionalAnd: a chain of terms, as a balanced tree. */
-  private logical(op: "||" | "&&", place: number, follow: Next): Expr {
+  private logical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
     const or = op === "||";
-    this.enter(op, place, follow);
+    this.enter(op, state, follow);
     try {
       const more = AFTER_TERM[op];
       const term = (at: number): Expr => (or ? this.logical("&&", at, more) : this.relation(at, 0, more));
@@ -84,7 +84,7 @@ class CelParser extends PrimaryParser {
       return this.balanced(`_${op}_`, terms, ops, 0, ops.length - 1);
     } catch (e) {
       this.skip(e);
-      return this.nothing();
+      return this.errorNode();
     } finally {
       this.leave();
     }
@@ -101,8 +101,8 @@ class CelParser extends PrimaryParser {
     return this.call(op.at, OPERATORS[op.type], [left, right]);
   }
 
-  private relation(place: number, precedence: number, follow: Next): Expr {
-    this.enter("relation", place, follow);
+  private relation(state: number, precedence: number, follow: TokenSet): Expr {
+    this.enter("relation", state, follow);
     try {
       let left = this.calc(62, 0, AFTER_RELATION);
       this.sync(69, AFTER_RELATION);
@@ -114,27 +114,31 @@ class CelParser extends PrimaryParser {
       return left;
     } catch (e) {
       this.skip(e);
-      return this.nothing();
+      return this.errorNode();
     } finally {
       this.leave();
     }
   }
 
-  private calc(place: number, precedence: number, follow: Next): Expr {
-    this.enter("calc", place, follow);
+  private calc(state: number, precedence: number, follow: TokenSet): Expr {
+    this.enter("calc", state, follow);
     try {
       let left = this.unary(73, AFTER_CALC);
       this.sync(83, AFTER_CALC);
       for (;;) {
-        const own = PRECEDENCE[this.peek()];
-        if (own === undefined || own < precedence) return left;
+        const operatorPrecedence = PRECEDENCE[this.peek()];
+        if (operatorPrecedence === undefined || operatorPrecedence < precedence) return left;
         const op = this.take();
-        left = this.binary(op, left, this.calc(own === 3 ? 77 : 80, own === 3 ? 4 : 3, AFTER_CALC));
+        left = this.binary(
+          op,
+          left,
+          this.calc(operatorPrecedence === 3 ? 77 : 80, operatorPrecedence === 3 ? 4 : 3, AFTER_CALC),
+        );
         this.sync(85, AFTER_CALC);
       }
     } catch (e) {
       this.skip(e);
-      return this.nothing();
+      return this.errorNode();
     } finally {
       this.leave();
     }
@@ -148,8 +152,8 @@ class CelParser extends PrimaryParser {
     return false;
   }
 
-  private unary(place: number, follow: Next): Expr {
-    this.enter("unary", place, follow);
+  private unary(state: number, follow: TokenSet): Expr {
+    this.enter("unary", state, follow);
     try {
       this.sync(99, EXPR);
       if (this.peek() === "!") {
@@ -178,15 +182,15 @@ class CelParser extends PrimaryParser {
       return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
     } catch (e) {
       this.skip(e);
-      return this.nothing();
+      return this.errorNode();
     } finally {
       this.leave();
     }
   }
 
-  private member(place: number, follow: Next): Expr {
+  private member(state: number, follow: TokenSet): Expr {
     let out: Expr | undefined;
-    this.enter("member", place, follow);
+    this.enter("member", state, follow);
     try {
       out = this.primary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
@@ -206,7 +210,7 @@ class CelParser extends PrimaryParser {
       return out;
     } catch (e) {
       this.skip(e);
-      return out ?? this.nothing();
+      return out ?? this.errorNode();
     } finally {
       this.leave();
     }
@@ -218,7 +222,7 @@ class CelParser extends PrimaryParser {
     const optional = this.peek() === "?" && this.match(106, "?", FIELD);
     const at = this.token().at;
     const field = this.field(109, AFTER_MEMBER);
-    if (field === undefined) this.complain(at, "unsupported ident kind");
+    if (field === undefined) this.reportError(at, "unsupported ident kind");
     if (!optional) return { kind: "select", at: op.at, operand, field: field ?? "", testOnly: false };
     const name: Expr = { kind: "literal", at, type: "string", value: field ?? "" };
     return { kind: "call", at: op.at, name: "_?._", args: [operand, name] };

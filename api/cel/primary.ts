@@ -5,7 +5,7 @@ import type { Expr, FieldEntry, MapEntry } from "./ast.js";
 import { type CelToken, type CelTokenKind, tokenize } from "./lexer.js";
 import { integer, textValue } from "./literals.js";
 import { expandMacro, type MacroSet } from "./macros.js";
-import { type Next, next, Recovery } from "./recovery.js";
+import { next, Recovery, type TokenSet } from "./recovery.js";
 import type { CelSource } from "./source.js";
 
 const LITERAL = next("-", "NUM_INT", "NUM_UINT", "NUM_FLOAT", "STRING", "BYTES", "true", "false", "null");
@@ -24,12 +24,12 @@ const OPENS_CALL = next("(");
  * Where in the grammar arguments stand: the places of their first token and of the closing bracket, and what may
  * follow.
  */
-export interface ArgumentPlaces {
+export interface ArgumentStates {
   readonly sync: number;
   readonly close: number;
-  readonly after: Next;
+  readonly after: TokenSet;
 }
-const OF_FUNCTION: ArgumentPlaces = { sync: 141, close: 143, after: END };
+const OF_FUNCTION: ArgumentStates = { sync: 141, close: 143, after: END };
 
 /** Names that are none, though the grammar takes them. */
 const RESERVED = new Set(
@@ -42,7 +42,7 @@ export const isNumber = (type: CelTokenKind): boolean => type === "NUM_INT" || t
 
 export abstract class PrimaryParser extends Recovery {
   /** The findings on parsed parts; they are not reported when the parser gives up. */
-  protected readonly findings: [number, string][] = [];
+  protected readonly errors: [number, string][] = [];
 
   constructor(
     source: CelSource,
@@ -51,23 +51,23 @@ export abstract class PrimaryParser extends Recovery {
     super(source, tokenize(source));
   }
 
-  protected nothing = (): Expr => ({ kind: "error", at: this.token().at });
+  protected errorNode = (): Expr => ({ kind: "error", at: this.token().at });
 
-  protected complain(at: number, message: string): Expr {
-    this.findings.push([at, message]);
+  protected reportError(at: number, message: string): Expr {
+    this.errors.push([at, message]);
     return { kind: "error", at };
   }
 
   protected call(at: number, name: string, args: readonly Expr[], target?: Expr): Expr {
     const expanded = expandMacro(this.macros, { at, name, target, args });
     if (expanded === undefined) return { kind: "call", at, name, ...(target ? { target } : {}), args };
-    return "error" in expanded ? this.complain(expanded.at, expanded.error) : expanded;
+    return "error" in expanded ? this.reportError(expanded.at, expanded.error) : expanded;
   }
 
-  protected abstract expr(place: number, follow: Next): Expr;
+  protected abstract expr(state: number, follow: TokenSet): Expr;
 
   /** Arguments and the closing bracket; a call that is not closed is one all the same. */
-  protected arguments(open: CelToken, name: string, { sync, close, after }: ArgumentPlaces, target?: Expr): Expr {
+  protected arguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
     this.sync(sync, next(EXPR, ")"));
     const args: Expr[] = [];
     if (EXPR.has(this.peek())) {
@@ -91,17 +91,17 @@ export abstract class PrimaryParser extends Recovery {
   }
   private lastCall: Expr = { kind: "error", at: 0 };
 
-  protected field(place: number, follow: Next): string | undefined {
+  protected field(state: number, follow: TokenSet): string | undefined {
     return this.rule<string | undefined>(
       "escapeIdent",
-      place,
+      state,
       follow,
       () => {
         this.sync(235, FIELD);
         if (this.peek() === "IDENTIFIER") return this.match(233, "IDENTIFIER", END).text;
         if (this.peek() !== "ESC_IDENTIFIER") throw this.noViable(1);
         const token = this.match(234, "ESC_IDENTIFIER", END);
-        this.complain(token.at, "unsupported syntax: '`'");
+        this.reportError(token.at, "unsupported syntax: '`'");
         return "";
       },
       () => undefined,
@@ -118,12 +118,12 @@ export abstract class PrimaryParser extends Recovery {
     return this.peek(i) === "{" ? "message" : "ident";
   }
 
-  protected primary(place: number, follow: Next): Expr {
-    let begun: Expr | undefined;
+  protected primary(state: number, follow: TokenSet): Expr {
+    let partial: Expr | undefined;
     const begin = (e: Expr): void => {
-      begun = e;
+      partial = e;
     };
-    this.enter("primary", place, follow);
+    this.enter("primary", state, follow);
     try {
       this.sync(184, PRIMARY);
       const type = this.peek();
@@ -147,14 +147,14 @@ export abstract class PrimaryParser extends Recovery {
       const text = (dot ? "." : "") + name.text;
       const reserved = RESERVED.has(name.text) ? `reserved identifier: ${name.text}` : undefined;
       if (choice === "ident")
-        return reserved ? this.complain(at, reserved) : { kind: "ident", at: name.at, name: text };
+        return reserved ? this.reportError(at, reserved) : { kind: "ident", at: name.at, name: text };
       const open = this.match(139, "(", next(EXPR, ")"));
       if (!reserved) return this.arguments(open, text, OF_FUNCTION);
-      this.complain(at, reserved);
+      this.reportError(at, reserved);
       return this.arguments(open, "", OF_FUNCTION);
     } catch (e) {
       this.skip(e);
-      return begun ?? this.nothing();
+      return partial ?? this.errorNode();
     } finally {
       this.leave();
     }
@@ -166,8 +166,8 @@ export abstract class PrimaryParser extends Recovery {
     this.sync(150, next(OPT_EXPR, ",", "]"));
     const elements: Expr[] = [];
     const optional = new Set<number>();
-    const element = (place: number): void => {
-      const [e, isOptional] = this.optExpr(place, MORE);
+    const element = (state: number): void => {
+      const [e, isOptional] = this.optExpr(state, MORE);
       if (isOptional) optional.add(elements.length);
       elements.push(e);
     };
@@ -192,24 +192,24 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   /** An optional trailing comma, and the closing bracket. */
-  private close(sync: number, comma: number, place: number, bracket: "]" | "}"): void {
+  private close(sync: number, comma: number, state: number, bracket: "]" | "}"): void {
     this.sync(sync, next(",", bracket));
     if (this.peek() === ",") this.match(comma, ",", next(bracket));
-    this.match(place, bracket, END);
+    this.match(state, bracket, END);
   }
 
-  private optExpr(place: number, follow: Next): [Expr, boolean] {
+  private optExpr(state: number, follow: TokenSet): [Expr, boolean] {
     let optional = false;
     const e = this.rule(
       "optExpr",
-      place,
+      state,
       follow,
       () => {
         this.sync(238, OPT_EXPR);
         if (this.peek() === "?") optional = this.match(237, "?", EXPR) !== undefined;
         return this.expr(240, END);
       },
-      this.nothing,
+      this.errorNode,
     );
     return [e, optional];
   }
@@ -219,10 +219,10 @@ export abstract class PrimaryParser extends Recovery {
     begin({ kind: "map", at: open.at, entries: [] });
     this.sync(158, next(OPT_EXPR, ",", "}"));
     const entries: MapEntry[] = [];
-    const entry = (place: number): void => {
-      const [key, optional] = this.optExpr(place, next(":"));
-      this.match(place + 1, ":", EXPR);
-      entries.push({ key, value: this.expr(place + 2, MORE), optional });
+    const entry = (state: number): void => {
+      const [key, optional] = this.optExpr(state, next(":"));
+      this.match(state + 1, ":", EXPR);
+      entries.push({ key, value: this.expr(state + 2, MORE), optional });
     };
     if (OPT_EXPR.has(this.peek()))
       this.rule(
@@ -260,11 +260,11 @@ export abstract class PrimaryParser extends Recovery {
     this.sync(177, next(OPT_FIELD, ",", "}"));
     const fields: FieldEntry[] = [];
     const start = this.token().at;
-    const field = (place: number): void => {
+    const field = (state: number): void => {
       let optional = false;
       const key = this.rule<string | undefined>(
         "optField",
-        place,
+        state,
         next(":"),
         () => {
           this.sync(216, OPT_FIELD);
@@ -273,9 +273,9 @@ export abstract class PrimaryParser extends Recovery {
         },
         () => undefined,
       );
-      const colon = this.match(place + 1, ":", EXPR);
-      const value = this.expr(place + 2, MORE);
-      if (key === undefined) this.complain(start, "unsupported ident kind");
+      const colon = this.match(state + 1, ":", EXPR);
+      const value = this.expr(state + 2, MORE);
+      if (key === undefined) this.reportError(start, "unsupported ident kind");
       fields.push({ at: colon.at, name: key ?? "", value, optional });
     };
     if (OPT_FIELD.has(this.peek()))
@@ -298,10 +298,10 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "struct", at: open.at, name, fields };
   }
 
-  private literal(place: number): Expr {
+  private literal(state: number): Expr {
     return this.rule(
       "literal",
-      place,
+      state,
       END,
       () => {
         this.sync(256, LITERAL);
@@ -312,7 +312,7 @@ export abstract class PrimaryParser extends Recovery {
         const { type, text } = this.take();
         return this.value(at, type, text, negative);
       },
-      this.nothing,
+      this.errorNode,
     );
   }
 
@@ -324,20 +324,20 @@ export abstract class PrimaryParser extends Recovery {
         const name = unsigned ? "uint" : "int";
         const value = integer(unsigned ? text.slice(0, -1) : text, negative, unsigned);
         return value === undefined
-          ? this.complain(at, `invalid ${name} literal`)
+          ? this.reportError(at, `invalid ${name} literal`)
           : { kind: "literal", at, type: name, value };
       }
       case "NUM_FLOAT": {
         const value = negative ? -Number(text) : Number(text);
         return Number.isFinite(value)
           ? { kind: "literal", at, type: "double", value }
-          : this.complain(at, "invalid double literal");
+          : this.reportError(at, "invalid double literal");
       }
       case "STRING":
       case "BYTES": {
         const bytes = type === "BYTES";
         const result = textValue(bytes ? text.slice(1) : text, bytes);
-        if ("error" in result) return this.complain(at, result.error);
+        if ("error" in result) return this.reportError(at, result.error);
         return { kind: "literal", at, type: bytes ? "bytes" : "string", value: result.value };
       }
       case "null":

@@ -7,16 +7,16 @@ import { type CelToken, type CelTokenKind, TOKENS } from "./lexer.js";
 import type { CelSource } from "./source.js";
 
 /** The tokens that may come next in a state of the grammar; "epsilon" when the rule may end there. */
-export type Next = ReadonlySet<CelTokenKind | "epsilon">;
-type GrammarSymbol = CelTokenKind | "epsilon" | Next;
+export type TokenSet = ReadonlySet<CelTokenKind | "epsilon">;
+type GrammarSymbol = CelTokenKind | "epsilon" | TokenSet;
 const union = (...of: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
   new Set(of.flatMap((x) => (typeof x === "string" ? [x] : [...x])));
 
 /** The sets of all states, by their members: the grammar has a limited number. */
-const sets = new Map<string, Next>();
-const setNames = new Map<Next, string>();
+const sets = new Map<string, TokenSet>();
+const setNames = new Map<TokenSet, string>();
 
-export function next(...of: readonly GrammarSymbol[]): Next {
+export function next(...of: readonly GrammarSymbol[]): TokenSet {
   let name = "";
   for (const part of of) name += ` ${typeof part === "string" ? part : setNames.get(part)}`;
   let set = sets.get(name);
@@ -31,10 +31,10 @@ export function next(...of: readonly GrammarSymbol[]): Next {
 /** The states in which ANTLR looks ahead. The two kinds recover in different ways. */
 type LookaheadPoint = "block" | "loopBack";
 
-const RULE_DEPTH = 250;
-const RECOVERIES = 30;
-const LOOKAHEAD = 256;
-const SYNTAX_ERRORS = 100;
+const MAX_RULE_DEPTH = 250;
+const MAX_RECOVERIES = 30;
+const MAX_LOOKAHEAD = 256;
+const MAX_SYNTAX_ERRORS = 100;
 
 /** No alternative of a rule fits: the parser leaves the rule, and its caller continues after the skipped tokens. */
 class Mismatch extends Error {
@@ -46,13 +46,13 @@ class Mismatch extends Error {
   }
 }
 /** The parser gives up. */
-class GiveUp extends Error {}
+class ParseAborted extends Error {}
 
 const order = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));
 const display = (type: CelTokenKind): string => (type === "EOF" ? "<EOF>" : /^[A-Z]/.test(type) ? type : `'${type}'`);
 const quoted = (text: string): string =>
   `'${text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}'`;
-const shown = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
+const displayToken = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
 
 function verbose(set: ReadonlySet<CelTokenKind>): string {
   const names = [...set].sort((a, b) => order(a) - order(b)).map(display);
@@ -61,14 +61,14 @@ function verbose(set: ReadonlySet<CelTokenKind>): string {
 
 export class Recovery {
   private index = 0;
-  private readonly follows: Next[] = [];
+  private readonly follows: TokenSet[] = [];
   private readonly callers: [name: string, place: number][] = [];
   private readonly depths = new Map<string, number>();
   /** The state of the grammar, by a number of mockube's own; only its identity matters. */
-  protected place = 0;
+  protected state = 0;
   private recovering = false;
   private lastErrorIndex = -1;
-  private readonly lastErrorPlaces = new Set<number>();
+  private readonly lastErrorStates = new Set<number>();
   private recoveries = 0;
   private syntaxErrors = 0;
 
@@ -83,7 +83,7 @@ export class Recovery {
       read();
       return true;
     } catch (e) {
-      if (e instanceof GiveUp) return false;
+      if (e instanceof ParseAborted) return false;
       throw e;
     }
   }
@@ -101,20 +101,20 @@ export class Recovery {
   }
 
   /** Enters a rule, after which the caller may continue with `follow`; every `enter` needs a `leave`. */
-  protected enter(name: string, place: number, follow: Next): void {
+  protected enter(name: string, state: number, follow: TokenSet): void {
     const depth = (this.depths.get(name) ?? 0) + 1;
     this.depths.set(name, depth);
-    this.place = place;
+    this.state = state;
     this.follows.push(follow);
-    this.callers.push([name, place]);
-    if (depth > RULE_DEPTH) this.giveUp(`expression recursion limit exceeded: ${RULE_DEPTH}`);
+    this.callers.push([name, state]);
+    if (depth > MAX_RULE_DEPTH) this.abort(`expression recursion limit exceeded: ${MAX_RULE_DEPTH}`);
   }
 
   protected leave(): void {
-    const [name, place] = this.callers.pop() as [string, number];
+    const [name, state] = this.callers.pop() as [string, number];
     this.depths.set(name, (this.depths.get(name) ?? 1) - 1);
     this.follows.pop();
-    this.place = place;
+    this.state = state;
   }
 
   /** Handles an error in a rule: after a Mismatch it skips tokens and continues. */
@@ -131,8 +131,8 @@ export class Recovery {
    * Parses a rule. `broken` is its value when no alternative fits. Deeply nested rules do the same without this
    * function, to save stack.
    */
-  protected rule<T>(name: string, place: number, follow: Next, read: () => T, broken: () => T): T {
-    this.enter(name, place, follow);
+  protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, broken: () => T): T {
+    this.enter(name, state, follow);
     try {
       return read();
     } catch (e) {
@@ -143,9 +143,9 @@ export class Recovery {
     }
   }
 
-  private giveUp(text: string): never {
+  private abort(text: string): never {
     this.source.report(undefined, text);
-    throw new GiveUp(text);
+    throw new ParseAborted(text);
   }
 
   private syntaxError(token: CelToken, text: string): void {
@@ -154,15 +154,15 @@ export class Recovery {
       /^no viable alternative at input '.(true|false|null)'/,
       "mismatched input '$1' expecting IDENTIFIER",
     );
-    if (++this.syntaxErrors > SYNTAX_ERRORS) {
-      this.source.report(token.at, `Syntax error: More than ${SYNTAX_ERRORS} syntax errors`);
-      throw new GiveUp(text);
+    if (++this.syntaxErrors > MAX_SYNTAX_ERRORS) {
+      this.source.report(token.at, `Syntax error: More than ${MAX_SYNTAX_ERRORS} syntax errors`);
+      throw new ParseAborted(text);
     }
     this.source.report(token.at, `Syntax error: ${reserved}`);
   }
 
   /** The tokens that may come next, including those after the rules that may end here. */
-  private expected(local: Next): Set<CelTokenKind> {
+  private expected(local: TokenSet): Set<CelTokenKind> {
     const out = new Set(local);
     for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--)
       for (const type of this.follows[i]) out.add(type);
@@ -177,54 +177,54 @@ export class Recovery {
 
   private skipTo(set: ReadonlySet<CelTokenKind>): void {
     for (let skipped = 0; this.peek() !== "EOF" && !set.has(this.peek()); skipped++) {
-      if (skipped >= LOOKAHEAD) this.giveUp(`error recovery token lookahead limit exceeded: ${LOOKAHEAD}`);
+      if (skipped >= MAX_LOOKAHEAD) this.abort(`error recovery token lookahead limit exceeded: ${MAX_LOOKAHEAD}`);
       this.consume();
     }
   }
 
   private countRecovery(): void {
-    if (this.recoveries++ < RECOVERIES) return;
-    const text = `error recovery attempt limit exceeded: ${RECOVERIES}`;
+    if (this.recoveries++ < MAX_RECOVERIES) return;
+    const text = `error recovery attempt limit exceeded: ${MAX_RECOVERIES}`;
     this.syntaxError(this.token(), text);
-    throw new GiveUp(text);
+    throw new ParseAborted(text);
   }
 
   private recover(): void {
     this.countRecovery();
     // An error at the same state and token again: one token must be skipped, or recovery would never end.
-    if (this.lastErrorIndex === this.index && this.lastErrorPlaces.has(this.place)) this.consume();
+    if (this.lastErrorIndex === this.index && this.lastErrorStates.has(this.state)) this.consume();
     this.lastErrorIndex = this.index;
-    this.lastErrorPlaces.add(this.place);
+    this.lastErrorStates.add(this.state);
     this.skipTo(this.recoverySet());
   }
 
-  private fits(): void {
+  private reportMatch(): void {
     this.recovering = false;
     this.lastErrorIndex = -1;
-    this.lastErrorPlaces.clear();
+    this.lastErrorStates.clear();
   }
 
-  private unwanted(local: Next): void {
+  private reportUnwantedToken(local: TokenSet): void {
     if (this.recovering) return;
     this.recovering = true;
     this.syntaxError(
       this.token(),
-      `extraneous input ${shown(this.token())} expecting ${verbose(this.expected(local))}`,
+      `extraneous input ${displayToken(this.token())} expecting ${verbose(this.expected(local))}`,
     );
   }
 
-  private dropOne(local: Next): boolean {
+  private singleTokenDeletion(local: TokenSet): boolean {
     if (!this.expected(local).has(this.peek(2))) return false;
-    this.unwanted(local);
+    this.reportUnwantedToken(local);
     this.consume();
-    this.fits();
+    this.reportMatch();
     return true;
   }
 
-  protected mismatch(local: Next): Mismatch {
+  protected mismatch(local: TokenSet): Mismatch {
     return new Mismatch(
       this.token(),
-      `mismatched input ${shown(this.token())} expecting ${verbose(this.expected(local))}`,
+      `mismatched input ${displayToken(this.token())} expecting ${verbose(this.expected(local))}`,
     );
   }
 
@@ -232,35 +232,37 @@ export class Recovery {
   protected noViable(n: number): Mismatch {
     const last = this.token(n);
     const input =
-      this.peek() === "EOF" ? "<EOF>" : this.source.kept(this.token().at, last.at + Array.from(last.text).length);
+      this.peek() === "EOF"
+        ? "<EOF>"
+        : this.source.sliceWithoutDropped(this.token().at, last.at + Array.from(last.text).length);
     return new Mismatch(last, `no viable alternative at input ${quoted(input)}`);
   }
 
   /** Checks that the next token fits at a choice or a loop. */
-  protected sync(place: number, local: Next, kind: LookaheadPoint = "block"): void {
-    this.place = place;
+  protected sync(state: number, local: TokenSet, kind: LookaheadPoint = "block"): void {
+    this.state = state;
     if (this.recovering || local.has("epsilon") || local.has(this.peek())) return;
     if (kind === "loopBack") {
-      this.unwanted(local);
+      this.reportUnwantedToken(local);
       this.skipTo(new Set([...this.expected(local), ...this.recoverySet()]));
-    } else if (!this.dropOne(local)) throw this.mismatch(local);
+    } else if (!this.singleTokenDeletion(local)) throw this.mismatch(local);
   }
 
   /**
    * Takes a token of one type. `after` has the tokens that may follow: if one of them comes instead, the missing token
    * is added.
    */
-  protected match(place: number, type: CelTokenKind, after: Next): CelToken {
-    this.place = place;
+  protected match(state: number, type: CelTokenKind, after: TokenSet): CelToken {
+    this.state = state;
     const token = this.token();
     if (token.type === type) {
-      this.fits();
+      this.reportMatch();
       this.consume();
       return token;
     }
     this.countRecovery();
     const local = next(type);
-    if (this.dropOne(local)) {
+    if (this.singleTokenDeletion(local)) {
       const found = this.token();
       this.consume();
       return found;
@@ -268,7 +270,7 @@ export class Recovery {
     if (!this.expected(after).has(this.peek())) throw this.mismatch(local);
     if (!this.recovering) {
       this.recovering = true;
-      this.syntaxError(token, `missing ${verbose(this.expected(local))} at ${shown(token)}`);
+      this.syntaxError(token, `missing ${verbose(this.expected(local))} at ${displayToken(token)}`);
     }
     const before = this.tokens[this.index - 1];
     return { type, text: `<missing ${display(type)}>`, at: token.type === "EOF" && before ? before.at : token.at };
@@ -277,7 +279,7 @@ export class Recovery {
   /** Takes the next token, whatever its type. */
   protected take(): CelToken {
     const token = this.token();
-    this.fits();
+    this.reportMatch();
     this.consume();
     return token;
   }

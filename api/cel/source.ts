@@ -41,7 +41,7 @@ export class CelSource {
   }
 
   /** The text between two offsets, without the ranges that the lexer dropped. */
-  kept(start: number, end: number): string {
+  sliceWithoutDropped(start: number, end: number): string {
     const isDropped = (i: number): boolean => this.dropped.some(([from, to]) => i >= from && i < to);
     return this.chars.filter((_, i) => i >= start && i < end && !isDropped(i)).join("");
   }
@@ -64,7 +64,7 @@ export class CelSource {
   }
 
   /** The number of findings. */
-  get findings(): number {
+  get errorCount(): number {
     return this.count;
   }
 

@@ -95,7 +95,7 @@ export class Unifier {
   /** Whether each type in `a` can be assigned to the one in `b`; binds parameters for this. */
   assign(a: readonly CelType[], b: readonly CelType[]): boolean {
     this.undo.length = 0;
-    if (a.length === b.length && a.every((t, i) => fits(this, t, b[i]))) return true;
+    if (a.length === b.length && a.every((t, i) => isAssignable(this, t, b[i]))) return true;
     for (const [name, type] of this.undo.reverse()) {
       if (type) this.bindings.set(name, type);
       else this.bindings.delete(name);
@@ -149,7 +149,7 @@ function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound
   const bound = bindings.get(b.name);
   if (bound) {
     if (isExact(a, bound)) return [true, true];
-    if (!fits(unifier, a, bound)) return [false, true];
+    if (!isAssignable(unifier, a, bound)) return [false, true];
     const general = mostGeneral(a, bound);
     if (isAbsent(bindings, b, general)) unifier.bind(b.name, general);
     return [true, true];
@@ -162,7 +162,7 @@ function bindTo(unifier: Unifier, a: CelType, b: CelType): [fits: boolean, bound
 const isNullable = (t: CelType): boolean =>
   ["opaque", "struct", "any", "duration", "timestamp", "null"].includes(t.kind);
 
-function fits(unifier: Unifier, a: CelType, b: CelType): boolean {
+function isAssignable(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (b.kind === "param") {
     const [ok, bound] = bindTo(unifier, a, b);
     if (ok || bound) return ok;
@@ -174,5 +174,5 @@ function fits(unifier: Unifier, a: CelType, b: CelType): boolean {
   if (a.kind !== b.kind) return false;
   if (a.kind === "type") return true;
   if (a.name !== b.name || a.params.length !== b.params.length) return false;
-  return a.params.every((p, i) => fits(unifier, p, b.params[i]));
+  return a.params.every((p, i) => isAssignable(unifier, p, b.params[i]));
 }

@@ -19,14 +19,14 @@ type ExprVisit = readonly [e: Expr, formatted: boolean];
 function nodes(root: Expr): ExprVisit[] {
   const out: ExprVisit[] = [];
   const seen = new Set<Expr>();
-  const open: ExprVisit[] = [[root, false]];
-  for (let next = open.pop(); next; next = open.pop()) {
+  const stack: ExprVisit[] = [[root, false]];
+  for (let next = stack.pop(); next; next = stack.pop()) {
     const [e, formatted] = next;
     if (seen.has(e)) continue;
     seen.add(e);
     out.push(next);
     const below = formatted || (e.kind === "call" && e.name === "format");
-    for (const child of [...children(e)].reverse()) open.push([child, below]);
+    for (const child of [...children(e)].reverse()) stack.push([child, below]);
   }
   return out;
 }
@@ -65,8 +65,8 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
     const types = e.elements.map((element, i) =>
       e.optional.has(i) ? unwrapOptional(checker.typeOf(element))[0] : checker.typeOf(element),
     );
-    const odd = types.findIndex((t) => !isEquivalent(types[0], t));
-    if (odd > 0) mismatch(e.elements[odd], types[0], types[odd]);
+    const mismatchIndex = types.findIndex((t) => !isEquivalent(types[0], t));
+    if (mismatchIndex > 0) mismatch(e.elements[mismatchIndex], types[0], types[mismatchIndex]);
   }
   for (const [e] of strict) {
     const [first, ...rest] = e.kind === "map" ? e.entries : [];

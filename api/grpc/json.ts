@@ -29,22 +29,22 @@ interface GrpcCaller {
 /** Returns the answer of a method, or several for a streaming one. */
 export type JsonMethod = (fields: GrpcFields, caller: GrpcCaller) => Promise<GrpcJson | AsyncIterable<GrpcJson>>;
 
-type GrpcRefusal = Pick<StatusObject, "code" | "details">;
+type GrpcErrorStatus = Pick<StatusObject, "code" | "details">;
 
-const isStream = (answer: GrpcJson | AsyncIterable<GrpcJson>): answer is AsyncIterable<GrpcJson> =>
-  typeof answer === "object" && answer !== null && Symbol.asyncIterator in answer;
+const isStream = (response: GrpcJson | AsyncIterable<GrpcJson>): response is AsyncIterable<GrpcJson> =>
+  typeof response === "object" && response !== null && Symbol.asyncIterator in response;
 
 function callerOf(
   call: Pick<ServerUnaryCall<Message, Message>, "metadata" | "getPeer" | "getDeadline" | "on" | "cancelled">,
 ): GrpcCaller {
-  const left = new AbortController();
-  if (call.cancelled) left.abort();
-  call.on("cancelled", () => left.abort());
+  const controller = new AbortController();
+  if (call.cancelled) controller.abort();
+  call.on("cancelled", () => controller.abort());
   return {
     headers: call.metadata.getMap(),
     address: call.getPeer().replace(/:\d+$/, ""),
     deadline: Number(call.getDeadline()),
-    gone: left.signal,
+    gone: controller.signal,
   };
 }
 
@@ -52,32 +52,32 @@ function callerOf(
 export function inJson(
   descriptor: DescService,
   methods: Readonly<Record<string, JsonMethod>>,
-  refused: (error: unknown) => GrpcRefusal,
+  toStatus: (error: unknown) => GrpcErrorStatus,
 ): GrpcService {
   const handlers = descriptor.methods.map(
     ({ name, localName, input, output, methodKind }): [string, UntypedHandleCall] => {
       const run = methods[name];
-      const ask = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) =>
+      const invoke = (call: Parameters<typeof callerOf>[0] & { readonly request: Message }) =>
         run(toJson(input, call.request) as GrpcFields, callerOf(call));
       const message = (json: GrpcJson): Message => fromJson(output, json, { ignoreUnknownFields: true });
       const unary: handleUnaryCall<Message, Message> = (call, callback) =>
-        void ask(call)
-          .then((answer) => message(answer as GrpcJson))
+        void invoke(call)
+          .then((response) => message(response as GrpcJson))
           .then(
-            (answer) => callback(null, answer),
-            (error: unknown) => callback(refused(error)),
+            (response) => callback(null, response),
+            (error: unknown) => callback(toStatus(error)),
           );
       const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
         try {
-          const answers = await ask(call);
+          const responses = await invoke(call);
           // tells the client that the call has begun
           call.sendMetadata(new Metadata());
-          if (isStream(answers))
-            for await (const answer of answers) if (!call.write(message(answer))) await once(call, "drain");
+          if (isStream(responses))
+            for await (const response of responses) if (!call.write(message(response))) await once(call, "drain");
           call.end();
         } catch (error) {
           // a client that has ended the call gets no error
-          if (!call.cancelled) call.emit("error", refused(error));
+          if (!call.cancelled) call.emit("error", toStatus(error));
         }
       };
       return [localName, methodKind === "server_streaming" ? streaming : unary];

@@ -27,16 +27,16 @@ const symbolsInFile = (file: FileDescriptorProto): string[] => [
   ...file.messageType.flatMap((message) => symbolsInMessage(file.package, message)),
   ...file.enumType.map(({ name }) => `${file.package}.${name}`),
   ...file.service.flatMap(({ name, method }) =>
-    [name, ...method.map((one) => `${name}.${one.name}`)].map((one) => `${file.package}.${one}`),
+    [name, ...method.map((member) => `${name}.${member.name}`)].map((member) => `${file.package}.${member}`),
   ),
 ];
 
 function symbolsInMessage(outer: string, { name, field, enumType, nestedType }: DescriptorProto): string[] {
-  const own = `${outer}.${name}`;
+  const fullName = `${outer}.${name}`;
   return [
-    own,
-    ...[...field, ...enumType].map((one) => `${own}.${one.name}`),
-    ...nestedType.flatMap((one) => symbolsInMessage(own, one)),
+    fullName,
+    ...[...field, ...enumType].map((member) => `${fullName}.${member.name}`),
+    ...nestedType.flatMap((nested) => symbolsInMessage(fullName, nested)),
   ];
 }
 

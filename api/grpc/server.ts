@@ -41,10 +41,10 @@ function serverOf({ services, serving }: GrpcOptions): Server {
 
 function credentialsOf({ tls }: GrpcOptions): ServerCredentials {
   if (!tls) return ServerCredentials.createInsecure();
-  const own = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
+  const keyPairs = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
   return tls.callers === undefined
-    ? ServerCredentials.createSsl(null, own)
-    : ServerCredentials.createSsl(Buffer.from(tls.callers), own, true);
+    ? ServerCredentials.createSsl(null, keyPairs)
+    : ServerCredentials.createSsl(Buffer.from(tls.callers), keyPairs, true);
 }
 
 /** Listens at a port; 0: any free port. Errors: the operating system's for a port in use. */
@@ -54,9 +54,9 @@ export async function listenGrpc(
   const { host, port } = options;
   const server = serverOf(options);
   const bound = await new Promise<number>((resolve, reject) => {
-    server.bindAsync(`${isIPv6(host) ? `[${host}]` : host}:${port}`, credentialsOf(options), (error, taken) => {
+    server.bindAsync(`${isIPv6(host) ? `[${host}]` : host}:${port}`, credentialsOf(options), (error, boundPort) => {
       if (error) reject(error);
-      else resolve(taken);
+      else resolve(boundPort);
     });
   });
   return {

@@ -13,8 +13,8 @@ export interface KindChange {
   readonly removed: readonly Kind[];
 }
 
-const placeOf = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.resource}`;
-const typeOf = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.kind}`;
+const resourceKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.resource}`;
+const kindKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.kind}`;
 
 /**
  * The kinds that one cluster serves, which change while it runs. Code that keeps data about a kind must follow the
@@ -23,17 +23,17 @@ const typeOf = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.kin
  */
 export class KindCatalogue {
   /** The kinds that every cluster begins with: made once, and never changed. */
-  static #first: KindCatalogue | undefined;
+  static #initial: KindCatalogue | undefined;
   /**
    * Catalogues with the built-in kinds that clusters add at their start, shared by all clusters and forks that add the
    * same list.
    */
-  static readonly #more = new WeakMap<readonly Kind[], KindCatalogue>();
+  static readonly #extended = new WeakMap<readonly Kind[], KindCatalogue>();
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;
   /** The kind that was found last for each name of a resource. */
   readonly #recent = new Map<string, Kind>();
-  readonly #followers = new Set<(change: KindChange) => void>();
+  readonly #listeners = new Set<(change: KindChange) => void>();
   #lists: Lists | undefined;
   #groups: ServedGroups | undefined;
 
@@ -48,12 +48,12 @@ export class KindCatalogue {
       this.#add(kinds ?? KINDS.filter((kind) => serves(release, kind)));
       return;
     }
-    KindCatalogue.#first ??= new KindCatalogue(KINDS);
-    const first = KindCatalogue.#first;
-    this.#resources = new Map(first.#resources);
-    this.#types = new Map(first.#types);
-    this.#lists = first.#derived;
-    this.#groups = first.#known;
+    KindCatalogue.#initial ??= new KindCatalogue(KINDS);
+    const initial = KindCatalogue.#initial;
+    this.#resources = new Map(initial.#resources);
+    this.#types = new Map(initial.#types);
+    this.#lists = initial.#derived;
+    this.#groups = initial.#servedGroups;
   }
 
   /** All kinds in discovery's order, custom ones last. */
@@ -93,21 +93,21 @@ export class KindCatalogue {
   }
 
   hasGroup(group: string): boolean {
-    return this.#known.versions.has(group);
+    return this.#servedGroups.versions.has(group);
   }
 
   /** Whether the server has built-in kinds in the group. */
   hasOwn(group: string): boolean {
-    return this.#known.own.has(group);
+    return this.#servedGroups.builtIn.has(group);
   }
 
   hasVersion(group: string, version: string): boolean {
-    return this.#known.versions.get(group)?.has(version) === true;
+    return this.#servedGroups.versions.get(group)?.has(version) === true;
   }
 
   /** Whether the resource is served in several versions. */
   hasForms(kind: Kind): boolean {
-    return this.#derived.several.has(storedKind(kind));
+    return this.#derived.multiVersion.has(storedKind(kind));
   }
 
   /**
@@ -122,48 +122,49 @@ export class KindCatalogue {
   /** Removes and adds kinds in one step, and calls the followers. Throws when a name is taken already. */
   change({ added = [], removed = [] }: Partial<KindChange>): void {
     for (const kind of removed) {
-      if (this.#resources.get(placeOf(kind)) !== kind) throw new Error(`${placeOf(kind)} is not in the catalogue`);
-      this.#resources.delete(placeOf(kind));
-      this.#types.delete(typeOf(kind));
+      if (this.#resources.get(resourceKey(kind)) !== kind)
+        throw new Error(`${resourceKey(kind)} is not in the catalogue`);
+      this.#resources.delete(resourceKey(kind));
+      this.#types.delete(kindKey(kind));
       this.#recent.delete(kind.resource);
     }
-    const isUsual = this.#isFirst && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
+    const isShareable = this.#isInitial && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);
-    if (isUsual) {
+    if (isShareable) {
       const known = KindCatalogue.#with(added);
       this.#lists = known.#derived;
-      this.#groups = known.#known;
+      this.#groups = known.#servedGroups;
     }
-    for (const follower of [...this.#followers]) follower({ added, removed });
+    for (const listener of [...this.#listeners]) listener({ added, removed });
   }
 
   /** Calls back after each change; returns a function that ends this. */
-  follow(follower: (change: KindChange) => void): () => void {
-    this.#followers.add(follower);
-    return () => this.#followers.delete(follower);
+  follow(listener: (change: KindChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Whether the catalogue has not changed yet. */
-  get #isFirst(): boolean {
-    const first = KindCatalogue.#first;
-    return first !== undefined && this.#lists !== undefined && this.#lists === first.#lists;
+  get #isInitial(): boolean {
+    const initial = KindCatalogue.#initial;
+    return initial !== undefined && this.#lists !== undefined && this.#lists === initial.#lists;
   }
 
   static #with(added: readonly Kind[]): KindCatalogue {
-    let more = KindCatalogue.#more.get(added);
-    if (!more) {
-      more = new KindCatalogue([...KINDS, ...added]);
-      KindCatalogue.#more.set(added, more);
+    let extended = KindCatalogue.#extended.get(added);
+    if (!extended) {
+      extended = new KindCatalogue([...KINDS, ...added]);
+      KindCatalogue.#extended.set(added, extended);
     }
-    return more;
+    return extended;
   }
 
   #add(kinds: readonly Kind[]): void {
     for (const kind of kinds) {
-      if (this.#resources.has(placeOf(kind)) || this.#types.has(typeOf(kind)))
-        throw new Error(`${placeOf(kind)} is in the catalogue already`);
-      this.#resources.set(placeOf(kind), kind);
-      this.#types.set(typeOf(kind), kind);
+      if (this.#resources.has(resourceKey(kind)) || this.#types.has(kindKey(kind)))
+        throw new Error(`${resourceKey(kind)} is in the catalogue already`);
+      this.#resources.set(resourceKey(kind), kind);
+      this.#types.set(kindKey(kind), kind);
     }
     this.#lists = undefined;
     this.#groups = undefined;
@@ -175,7 +176,7 @@ export class KindCatalogue {
   }
 
   /** Every request needs these, so a change of the definitions must not sort them again. */
-  get #known(): ServedGroups {
+  get #servedGroups(): ServedGroups {
     this.#groups ??= groupsIn(this.#resources.values());
     return this.#groups;
   }
@@ -184,7 +185,7 @@ export class KindCatalogue {
 interface ServedGroups {
   readonly versions: ReadonlyMap<string, ReadonlySet<string>>;
   /** Groups with built-in kinds. */
-  readonly own: ReadonlySet<string>;
+  readonly builtIn: ReadonlySet<string>;
 }
 
 interface Lists {
@@ -192,21 +193,21 @@ interface Lists {
   readonly stored: readonly Kind[];
   readonly groups: readonly ApiGroup[];
   /** Stored kinds with more than one version. */
-  readonly several: ReadonlySet<Kind>;
+  readonly multiVersion: ReadonlySet<Kind>;
 }
 
 const byName = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 function groupsIn(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
-  const own = new Set<string>();
+  const builtIn = new Set<string>();
   for (const { group, version, schema } of kinds) {
     const known = versions.get(group);
     if (known) known.add(version);
     else versions.set(group, new Set([version]));
-    if (schema.builtIn) own.add(group);
+    if (schema.builtIn) builtIn.add(group);
   }
-  return { versions, own };
+  return { versions, builtIn };
 }
 
 function listsOf(kinds: readonly Kind[]): Lists {
@@ -219,6 +220,6 @@ function listsOf(kinds: readonly Kind[]): Lists {
   for (const kind of all) {
     if (!kind.storedAs || !stored.has(kind.storedAs.kind)) stored.set(storedKind(kind), kind);
   }
-  const several = new Set(all.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
-  return { all, stored: [...stored.values()], groups: groupsOf(groupsIn(all).versions), several };
+  const multiVersion = new Set(all.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
+  return { all, stored: [...stored.values()], groups: groupsOf(groupsIn(all).versions), multiVersion };
 }

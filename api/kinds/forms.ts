@@ -4,26 +4,26 @@ import type { ApiObject } from "./object.js";
 import { overwriteObject } from "./object.js";
 
 /** The parts that such a kind defines itself; all others come from the stored kind. */
-type KindForm = Pick<Kind, "group" | "version" | "schema"> &
+type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &
   Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
 
 /**
  * The kind for another served version. Upstream runs strategies, validation and printing on one internal version, which
  * has the shape of the stored one: so do these hooks, and findings name the fields of that shape.
  */
-export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
+export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;
-  const edited =
+  const viaStoredVersion =
     (edit: (object: ApiObject, old: ApiObject, ctx: PrepareContext) => void) =>
     (object: ApiObject, old: ApiObject, ctx: PrepareContext): void => {
-      const inside = toStored(object);
-      edit(inside, toStored(old), ctx);
-      overwriteObject(object, fromStored(inside));
+      const converted = toStored(object);
+      edit(converted, toStored(old), ctx);
+      overwriteObject(object, fromStored(converted));
     };
   const view = (v: ViewSubresource): ViewSubresource => ({
     name: v.name,
     verbs: v.verbs,
-    prepareForUpdate: edited((object, old, ctx) => v.prepareForUpdate(object, old, ctx)),
+    prepareForUpdate: viaStoredVersion((object, old, ctx) => v.prepareForUpdate(object, old, ctx)),
     validateUpdate: (object, old) => v.validateUpdate(toStored(object), toStored(old)),
     tableless: v.tableless,
     resetFields: v.resetFields,
@@ -47,11 +47,12 @@ export function servedForm(form: KindForm, storedAs: StoredAs): Kind {
     deprecated: undefined,
     conversionFault: undefined,
     hiddenAnnotations: undefined,
-    ...form,
+    ...overrides,
     storedAs,
     prepareForCreate:
-      prepareForCreate && ((object, ctx) => edited((inside) => prepareForCreate(inside, ctx))(object, object, ctx)),
-    prepareForUpdate: prepareForUpdate && edited(prepareForUpdate),
+      prepareForCreate &&
+      ((object, ctx) => viaStoredVersion((converted) => prepareForCreate(converted, ctx))(object, object, ctx)),
+    prepareForUpdate: prepareForUpdate && viaStoredVersion(prepareForUpdate),
     validate: validate && ((object) => validate(toStored(object))),
     validateUpdate: validateUpdate && ((object, old) => validateUpdate(toStored(object), toStored(old))),
     warnings: warnings && ((object, old) => warnings(toStored(object), old && toStored(old))),

@@ -106,11 +106,11 @@ export function sameJson(a: unknown, b: unknown): boolean {
 }
 
 /** Several findings as one text. Source: field.ErrorList ToAggregate. */
-export const aggregateFindings = (errors: readonly FieldError[]): string =>
+export const aggregateFieldErrors = (errors: readonly FieldError[]): string =>
   aggregate(errors.map(({ field, message }) => `${field}: ${message}`));
 
 /** Several errors as one text. Source: apimachinery pkg/util/errors aggregate. */
 export function aggregate(errors: readonly string[]): string {
-  const once = [...new Set(errors)];
-  return once.length === 1 ? once[0] : `[${once.join(", ")}]`;
+  const unique = [...new Set(errors)];
+  return unique.length === 1 ? unique[0] : `[${unique.join(", ")}]`;
 }

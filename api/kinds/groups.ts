@@ -25,7 +25,7 @@ export function compareVersions(a: string, b: string): number {
  * The server's own groups come first, by priority: the legacy group, then the one of APIServices. Other groups follow,
  * sorted by name.
  */
-function placeOf(group: string): number {
+function sortKey(group: string): number {
   const priority = group === "apiregistration.k8s.io" ? 17999 : (builtInPriority(group, "")?.group ?? 0);
   return priority > CUSTOM_PRIORITY.group ? -priority : 0;
 }
@@ -33,6 +33,6 @@ function placeOf(group: string): number {
 /** Groups in discovery's order, the legacy group (name "") first, with their versions. */
 export function groupsOf(versions: ReadonlyMap<string, Iterable<string>>): ApiGroup[] {
   return [...versions]
-    .sort(([a], [b]) => placeOf(a) - placeOf(b) || (a < b ? -1 : 1))
+    .sort(([a], [b]) => sortKey(a) - sortKey(b) || (a < b ? -1 : 1))
     .map(([name, all]) => ({ name, versions: [...all].sort(compareVersions) }));
 }

@@ -251,7 +251,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /**
    * Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it.
    */
-  validate?(object: T, found?: readonly FieldError[]): FieldError[];
+  validate?(object: T, metadataErrors?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
   validateUpdate?(object: T, old: T): FieldError[];
   /** Texts for Warning headers. `old` is set on updates. */

@@ -6,7 +6,7 @@ import { type FieldError, invalid, notSupported, quote } from "../machinery/fiel
 import { wholeNumber } from "../machinery/int64.js";
 import { contains } from "../machinery/lists.js";
 import { isQualifiedName, isValidLabelValue } from "../machinery/names.js";
-import { aggregateFindings } from "./go-fmt.js";
+import { aggregateFieldErrors } from "./go-fmt.js";
 import type { LabelSelector } from "./schema/api/meta.v1.js";
 
 type OptionalLabels = Readonly<Record<string, string>> | undefined;
@@ -116,10 +116,10 @@ function newRequirement(key: string, operator: SelectorOperator, values: readonl
       errs.push(invalid("values", values, "exact-match compatibility requires one single value"));
   } else errs.push(notSupported("operator", operator, [...BINARY, "exists", "!"]));
   for (const [i, v] of values.entries()) {
-    const found = isValidLabelValue(v);
-    if (found.length > 0) errs.push(invalid(`values[${i}][${key}]`, v, found.join("; ")));
+    const messages = isValidLabelValue(v);
+    if (messages.length > 0) errs.push(invalid(`values[${i}][${key}]`, v, messages.join("; ")));
   }
-  if (errs.length > 0) throw new SelectorError(aggregateFindings(errs));
+  if (errs.length > 0) throw new SelectorError(aggregateFieldErrors(errs));
   return { key, operator, values };
 }
 
@@ -191,7 +191,7 @@ class SelectorParser {
   parse(): LabelRequirement[] {
     const out: LabelRequirement[] = [];
     for (;;) {
-      const item = this.look();
+      const item = this.lookahead();
       if (item.token === "end") return out;
       if (item.token !== "identifier" && item.token !== "!")
         throw new SelectorError(`found '${item.literal}', expected: !, identifier, or 'end of string'`);
@@ -200,38 +200,38 @@ class SelectorParser {
       } catch (err) {
         throw err instanceof SelectorError ? new SelectorError(`unable to parse requirement: ${err.message}`) : err;
       }
-      const after = this.take();
+      const after = this.consume();
       if (after.token === "end") return out;
       if (after.token !== ",") throw new SelectorError(`found '${after.literal}', expected: ',' or 'end of string'`);
-      const next = this.look();
+      const next = this.lookahead();
       if (next.token !== "identifier" && next.token !== "!")
         throw new SelectorError(`found '${next.literal}', expected: identifier after ','`);
     }
   }
 
   /** "in" and "notin" are operators only after a key. */
-  private look(operators = false): ScannedItem {
+  private lookahead(operators = false): ScannedItem {
     const item = this.items[Math.min(this.position, this.items.length - 1)];
     return !operators && (item.token === "in" || item.token === "notin")
       ? { token: "identifier", literal: item.literal }
       : item;
   }
 
-  private take(operators = false): ScannedItem {
-    const item = this.look(operators);
+  private consume(operators = false): ScannedItem {
+    const item = this.lookahead(operators);
     this.position++;
     return item;
   }
 
   private requirement(): LabelRequirement {
-    let item = this.take();
+    let item = this.consume();
     const negated = item.token === "!";
-    if (negated) item = this.take();
+    if (negated) item = this.consume();
     if (item.token !== "identifier") throw new SelectorError(`found '${item.literal}', expected: identifier`);
     const key = item.literal;
     const bad = keyError("<nil>", key);
     if (bad) throw new SelectorError(`${bad.field}: ${bad.message}`);
-    const next = this.look().token;
+    const next = this.lookahead().token;
     if (negated) return newRequirement(key, "!", []);
     if (next === "end" || next === ",") return newRequirement(key, "exists", []);
     const operator = this.operator();
@@ -240,7 +240,7 @@ class SelectorParser {
   }
 
   private operator(): SelectorOperator {
-    const item = this.take(true);
+    const item = this.consume(true);
     switch (item.token) {
       case "in":
       case "notin":
@@ -258,32 +258,32 @@ class SelectorParser {
   }
 
   private values(): string[] {
-    const open = this.take();
+    const open = this.consume();
     if (open.token !== "(") throw new SelectorError(`found '${open.literal}' expected: '('`);
-    const first = this.look();
+    const first = this.lookahead();
     if (first.token === ")") {
-      this.take();
+      this.consume();
       return [""];
     }
     if (first.token !== "identifier" && first.token !== ",")
       throw new SelectorError(`found '${first.literal}', expected: ',', ')' or identifier`);
     const out = this.identifiers();
-    if (this.take().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
+    if (this.consume().token !== ")") throw new SelectorError(`found '${first.literal}', expected: ')'`);
     return out;
   }
 
   private identifiers(): string[] {
     const out: string[] = [];
     for (;;) {
-      const item = this.take();
+      const item = this.consume();
       if (item.token === "identifier") {
         out.push(item.literal);
-        const next = this.look();
+        const next = this.lookahead();
         if (next.token === ")") return out;
         if (next.token !== ",") throw new SelectorError(`found '${next.literal}', expected: ',' or ')'`);
       } else if (item.token === ",") {
         if (out.length === 0) out.push("");
-        const next = this.look();
+        const next = this.lookahead();
         if (next.token === ")" || next.token === ",") out.push("");
         if (next.token === ")") return out;
       } else throw new SelectorError(`found '${item.literal}', expected: ',', or identifier`);
@@ -291,9 +291,9 @@ class SelectorParser {
   }
 
   private exactValue(): string[] {
-    const next = this.look();
+    const next = this.lookahead();
     if (next.token === "end" || next.token === ",") return [""];
-    const item = this.take();
+    const item = this.consume();
     if (item.token !== "identifier") throw new SelectorError(`found '${item.literal}', expected: identifier`);
     return [item.literal];
   }

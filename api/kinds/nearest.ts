@@ -17,22 +17,22 @@ function distance(a: string, b: string): number {
 }
 
 /** Longer words are not compared: users do not mistype them. */
-const LONGEST = 64;
+const MAX_WORD_LENGTH = 64;
 
 /** The most similar word; undefined when none is similar. `most`: the maximum distance. */
 export function nearest(
   word: string,
   words: Iterable<string>,
-  most = Math.max(1, Math.floor(word.length / 3)),
+  maxDistance = Math.max(1, Math.floor(word.length / 3)),
 ): string | undefined {
-  if (word === "" || word.length > LONGEST) return undefined;
+  if (word === "" || word.length > MAX_WORD_LENGTH) return undefined;
   const meant = word.toLowerCase();
   let best: string | undefined;
-  let least = most + 1;
-  for (const one of words) {
-    if (Math.abs(one.length - word.length) >= least || one.length > LONGEST) continue;
-    const far = distance(meant, one.toLowerCase());
-    if (far < least) [best, least] = [one, far];
+  let bestDistance = maxDistance + 1;
+  for (const candidate of words) {
+    if (Math.abs(candidate.length - word.length) >= bestDistance || candidate.length > MAX_WORD_LENGTH) continue;
+    const edits = distance(meant, candidate.toLowerCase());
+    if (edits < bestDistance) [best, bestDistance] = [candidate, edits];
   }
   return best;
 }

@@ -95,7 +95,7 @@ export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn
     const own = cells(object, ctx).values();
     return [
       object.metadata.name ?? "",
-      ...columns.map((each) => (each === AGE_COLUMN ? age(object, ctx) : (own.next().value ?? null))),
+      ...columns.map((item) => (item === AGE_COLUMN ? age(object, ctx) : (own.next().value ?? null))),
     ];
   });
 

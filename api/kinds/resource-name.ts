@@ -11,14 +11,14 @@ export type NamedKind = Pick<Kind, "group" | "version" | "resource" | "singular"
 export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string): K | undefined {
   const word = text.toLowerCase();
   // some kinds have an empty singular
-  const answers = (kind: K, name: string): boolean =>
+  const hasName = (kind: K, name: string): boolean =>
     name !== "" && (kind.resource === name || kind.singular === name || (kind.shortNames ?? []).includes(name));
-  const plain = kinds.find((kind) => answers(kind, word));
+  const plain = kinds.find((kind) => hasName(kind, word));
   if (plain || !word.includes(".")) return plain;
   const [name, second, ...rest] = word.split(".");
   const group = [second, ...rest].join(".");
   return (
-    kinds.find((kind) => answers(kind, name) && kind.version === second && kind.group === rest.join(".")) ??
-    kinds.find((kind) => answers(kind, name) && kind.group === group)
+    kinds.find((kind) => hasName(kind, name) && kind.version === second && kind.group === rest.join(".")) ??
+    kinds.find((kind) => hasName(kind, name) && kind.group === group)
   );
 }

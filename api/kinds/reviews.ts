@@ -19,19 +19,19 @@ const HEADER =
 
 /** Why an answer is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager. */
 export function validateReviewType(
-  answer: unknown,
+  response: unknown,
   group: string,
   review: string,
   version: ReviewVersion,
 ): string | undefined {
-  if (!isObject(answer))
-    return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(answer)} into Go value of type ${HEADER}`;
-  const { kind = "", apiVersion = "" } = answer as { kind?: string; apiVersion?: string };
+  if (!isObject(response))
+    return `couldn't get version/kind; json parse error: json: cannot unmarshal ${jsonKind(response)} into Go value of type ${HEADER}`;
+  const { kind = "", apiVersion = "" } = response as { kind?: string; apiVersion?: string };
   const isReview = kind === "" || kind === review;
-  const given = apiVersion === "" ? version : REVIEW_VERSIONS.find((each) => apiVersion === `${group}/${each}`);
+  const actualVersion = apiVersion === "" ? version : REVIEW_VERSIONS.find((item) => apiVersion === `${group}/${item}`);
   const isStatus = kind === "Status" && apiVersion === "v1";
-  if (isStatus || (isReview && given !== undefined && given !== version))
-    return `converting (${isStatus ? "v1.Status" : `${given}.${review}`}) to (${version}.${review}): unknown conversion`;
-  if (isReview && given !== undefined) return undefined;
+  if (isStatus || (isReview && actualVersion !== undefined && actualVersion !== version))
+    return `converting (${isStatus ? "v1.Status" : `${actualVersion}.${review}`}) to (${version}.${review}): unknown conversion`;
+  if (isReview && actualVersion !== undefined) return undefined;
   return `no kind ${quote(kind)} is registered for version ${quote(apiVersion)} in scheme "pkg/runtime/scheme.go:111"`;
 }

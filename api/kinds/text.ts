@@ -43,14 +43,17 @@ export function textOfFile(bytes: Uint8Array, file: string): string {
 }
 
 /** Characters that control a terminal, begin a new line, or reverse the direction of text. */
-const COMMANDS = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
+const CONTROL_CHARACTERS = /[\p{Cc}\u2028-\u202e\u2066-\u2069]/gu;
 const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t": "\\t" };
 
 const hex = (char: string, digits: number): string => char.charCodeAt(0).toString(16).padStart(digits, "0");
 
 /** Text from outside mockube as part of one line: control characters are shown as escapes such as `\n` and `\x1b`. */
 export const oneLine = (text: string): string =>
-  text.replace(COMMANDS, (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`));
+  text.replace(
+    CONTROL_CHARACTERS,
+    (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`),
+  );
 
 /**
  * The same JSON, or text in Go's quotes, without characters that control a terminal. JSON itself escapes only

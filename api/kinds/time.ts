@@ -101,16 +101,16 @@ function parseInstant(text: string, layout: string): Instant {
 const ZERO = new Date("0001-01-01T00:00:00Z").getTime();
 const seconds = (millis: number): string => new Date(millis).toISOString().slice(0, 19);
 
-const PLAIN = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+const CANONICAL = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
 // the last time that was canonical already: times in objects that are written together are mostly equal
-let plain = "";
+let lastCanonical = "";
 
 /** metav1.Time in canonical form: UTC, whole seconds. null for Go's zero time. Throws TimeError. */
 export function canonicalTime(text: string): string | null {
-  if (text === plain) return text;
-  if (PLAIN.test(text) && !text.startsWith("0")) {
-    plain = text;
+  if (text === lastCanonical) return text;
+  if (CANONICAL.test(text) && !text.startsWith("0")) {
+    lastCanonical = text;
     return text;
   }
   const { millis, nanos } = parseInstant(text, RFC3339);

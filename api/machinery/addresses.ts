@@ -99,16 +99,18 @@ export function parseAddress(text: string): ParsedAddress {
 export function parsePrefix(
   text: string,
 ): { readonly bytes: AddressBytes; readonly length: number } | { readonly error: string } {
-  const refused = (why: string): { readonly error: string } => ({ error: `netip.ParsePrefix(${quote(text)}): ${why}` });
+  const failure = (reason: string): { readonly error: string } => ({
+    error: `netip.ParsePrefix(${quote(text)}): ${reason}`,
+  });
   const slash = text.lastIndexOf("/");
-  if (slash < 0) return refused("no '/'");
+  if (slash < 0) return failure("no '/'");
   const address = parseAddress(text.slice(0, slash));
-  if ("error" in address) return refused(address.error);
-  if (address.zone !== "") return refused("IPv6 zones cannot be present in a prefix");
+  if ("error" in address) return failure(address.error);
+  if (address.zone !== "") return failure("IPv6 zones cannot be present in a prefix");
   const length = text.slice(slash + 1);
-  if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return refused(`bad bits after slash: ${quote(length)}`);
+  if (!/^(?:\d|[1-9]\d{1,17})$/.test(length)) return failure(`bad bits after slash: ${quote(length)}`);
   return Number(length) > address.bytes.length * 8
-    ? refused("prefix length out of range")
+    ? failure("prefix length out of range")
     : { bytes: address.bytes, length: Number(length) };
 }
 

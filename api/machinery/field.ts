@@ -72,7 +72,7 @@ export function showValue(value: unknown): string {
 export class PrintedValue {
   constructor(readonly text: string) {}
 }
-const shown = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
+const formatValue = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
 
 /**
  * A string that Go prints as JSON instead of with %q: its type is not plain string (an enum, a resource name), or it is
@@ -84,86 +84,86 @@ export const typed = (text: string | undefined): PrintedValue => new PrintedValu
  * More findings than a user reads. Upstream has no limit: it answers 3 MiB of invalid labels with 200 MB. Where each
  * finding quotes the whole list, the answer could exceed the memory.
  */
-export const MAX_FINDINGS = 10_000;
+export const MAX_FIELD_ERRORS = 10_000;
 const MAX_CHARACTERS = 8 * 1024 * 1024;
 
 /** The findings of the current validation. Validations are synchronous, so no two of them share this variable. */
-let told: { readonly findings: FieldError[]; characters: number } | undefined;
-const ENOUGH = new Error("enough findings");
+let collector: { readonly errors: FieldError[]; characters: number } | undefined;
+const LIMIT_REACHED = new Error("enough findings");
 
-const isFull = ({ findings, characters }: NonNullable<typeof told>): boolean =>
-  findings.length >= MAX_FINDINGS || characters >= MAX_CHARACTERS;
+const isFull = ({ errors, characters }: NonNullable<typeof collector>): boolean =>
+  errors.length >= MAX_FIELD_ERRORS || characters >= MAX_CHARACTERS;
 
 /** Runs a validation to its end, or until its findings reach the limit. */
 export function findSome(validate: () => FieldError[]): FieldError[] {
-  const outer = told;
-  const own = { findings: [], characters: 0 };
-  told = own;
+  const outer = collector;
+  const current = { errors: [], characters: 0 };
+  collector = current;
   try {
-    const found = validate();
-    return isFull(own) ? own.findings : found;
+    const errors = validate();
+    return isFull(current) ? current.errors : errors;
   } catch (error) {
-    if (error !== ENOUGH) throw error;
-    return own.findings;
+    if (error !== LIMIT_REACHED) throw error;
+    return current.errors;
   } finally {
-    told = outer;
+    collector = outer;
   }
 }
 
-function tell(type: FieldErrorType, field: string, message: string): FieldError {
+function newError(type: FieldErrorType, field: string, message: string): FieldError {
   const error = { type, field, message };
-  if (told) {
-    if (isFull(told)) throw ENOUGH;
-    told.findings.push(error);
-    told.characters += field.length + message.length;
+  if (collector) {
+    if (isFull(collector)) throw LIMIT_REACHED;
+    collector.errors.push(error);
+    collector.characters += field.length + message.length;
   }
   return error;
 }
 
 /** `Required value` or `Required value: detail`. */
 export const required = (field: string, detail = ""): FieldError =>
-  tell("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
+  newError("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
 /** `Invalid value: <value>: detail`. */
 export const invalid = (field: string, value: unknown, detail: string): FieldError =>
-  tell("FieldValueInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
+  newError("FieldValueInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
 /** `Invalid value: detail`, for findings that print no value (upstream's OmitValueType). */
 export const invalidWithoutValue = (field: string, detail: string): FieldError =>
-  tell("FieldValueInvalid", field, `Invalid value: ${detail}`);
+  newError("FieldValueInvalid", field, `Invalid value: ${detail}`);
 /** `Invalid value: <value>: detail` of type TypeInvalid (wrong JSON type). */
 export const typeInvalid = (field: string, value: unknown, detail: string): FieldError =>
-  tell("FieldValueTypeInvalid", field, `Invalid value: ${shown(value)}${detail ? `: ${detail}` : ""}`);
+  newError("FieldValueTypeInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
 /** `Duplicate value: <value>`. */
 export const duplicate = (field: string, value: unknown): FieldError =>
-  tell("FieldValueDuplicate", field, `Duplicate value: ${shown(value)}`);
+  newError("FieldValueDuplicate", field, `Duplicate value: ${formatValue(value)}`);
 /** `Not found: <value>`. */
 export const notFound = (field: string, value: unknown): FieldError =>
-  tell("FieldValueNotFound", field, `Not found: ${shown(value)}`);
+  newError("FieldValueNotFound", field, `Not found: ${formatValue(value)}`);
 /** `Forbidden: detail`. */
 export const forbidden = (field: string, detail: string): FieldError =>
-  tell("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
+  newError("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
 /**
  * `Unsupported value: <value>: supported values: "a", "b"`; `supported` has upstream's order (sorted for sets). For
  * strings of a named Go type, which most enums have; `notSupportedText` is for plain strings.
  */
 export const notSupported = (field: string, value: unknown, supported: readonly string[]): FieldError =>
-  tell(
+  newError(
     "FieldValueNotSupported",
     field,
-    `Unsupported value: ${shown(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
+    `Unsupported value: ${formatValue(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
   );
 /** The same for a plain string. */
 export const notSupportedText = (field: string, value: string, supported: readonly string[]): FieldError =>
   notSupported(field, new PrintedValue(quote(value)), supported);
 /** `Too long: may not be more than N bytes`. */
 export const tooLong = (field: string, max: number): FieldError =>
-  tell(
+  newError(
     "FieldValueTooLong",
     field,
     max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long",
   );
 /** `Too many: N: must have at most M items`. */
 export const tooMany = (field: string, actual: number, max: number): FieldError =>
-  tell(
+  newError(
     "FieldValueTooMany",
     field,
     max >= 0
@@ -172,4 +172,4 @@ export const tooMany = (field: string, actual: number, max: number): FieldError 
   );
 /** `Internal error: detail`. */
 export const internal = (field: string, detail: string): FieldError =>
-  tell("InternalError", field, `Internal error: ${detail}`);
+  newError("InternalError", field, `Internal error: ${detail}`);

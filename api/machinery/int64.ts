@@ -6,18 +6,18 @@ export type Int64 = number | bigint;
 
 /** The canonical form of an integer. Beyond 64 bits it wraps around, as in Go. */
 export function int64(value: bigint): Int64 {
-  const kept = BigInt.asIntN(64, value);
-  const number = Number(kept);
-  return Number.isSafeInteger(number) ? number : kept;
+  const wrapped = BigInt.asIntN(64, value);
+  const number = Number(wrapped);
+  return Number.isSafeInteger(number) ? number : wrapped;
 }
 
 /** More digits than any integer of Go has. */
-const TOO_LONG = 20;
+const MAX_DIGITS = 20;
 
 /** More digits than any of Go's integers has. */
 export function wholeNumber(text: string): bigint {
   const digits = text.replace(/^[+-]?0*/, "");
-  const number = digits.length > TOO_LONG ? 10n ** 20n : BigInt(digits);
+  const number = digits.length > MAX_DIGITS ? 10n ** 20n : BigInt(digits);
   return text.startsWith("-") ? -number : number;
 }
 

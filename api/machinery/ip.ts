@@ -162,7 +162,7 @@ export function cidrContains(c: ParsedCIDR, ip: ParsedIP): boolean {
 export const isIPv4String = (s: string): boolean => parseIPSloppy(s)?.is4 === true;
 export const isIPv6String = (s: string): boolean => parseIPSloppy(s)?.is4 === false;
 
-function strictTexts(value: string): string[] {
+function strictIPErrors(value: string): string[] {
   const ip = parseIPSloppy(value);
   if (!ip) return ["must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)"];
   if (ip.leadingZeros) return ["must not have leading 0s"];
@@ -180,15 +180,15 @@ export function isValidIPForLegacyField(
   validOld: readonly string[] = [],
 ): FieldError[] {
   if (contains(validOld, value)) return [];
-  if (strict) return strictTexts(value).map((text) => invalid(field, value, text));
+  if (strict) return strictIPErrors(value).map((text) => invalid(field, value, text));
   return parseIPSloppy(value)
     ? []
     : [invalid(field, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
 }
 
 /** Errors about an address that must be in canonical form. */
-export function canonicalIPTexts(value: string): string[] {
-  const out = strictTexts(value);
+export function canonicalIPErrors(value: string): string[] {
+  const out = strictIPErrors(value);
   if (out.length > 0) return out;
   const canonical = ipText(parseIPSloppy(value) as ParsedIP);
   return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
@@ -196,7 +196,7 @@ export function canonicalIPTexts(value: string): string[] {
 
 /** An address in canonical form. */
 export const isValidIP = (field: string, value: string): FieldError[] =>
-  canonicalIPTexts(value).map((text) => invalid(field, value, text));
+  canonicalIPErrors(value).map((text) => invalid(field, value, text));
 
 export function isValidCIDRForLegacyField(
   field: string,

@@ -10,12 +10,12 @@ export function repeats(items: readonly unknown[]): readonly boolean[] {
 }
 
 /** Shorter lists are searched faster than a set is made. */
-const LONG = 20;
+const MIN_LENGTH_FOR_SET = 20;
 const sets = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
 
 /** The same as `includes`, for lists that are searched often and do not change. */
 export function contains(list: readonly unknown[], item: unknown): boolean {
-  if (list.length < LONG) return list.includes(item);
+  if (list.length < MIN_LENGTH_FOR_SET) return list.includes(item);
   let set = sets.get(list);
   if (!set) {
     set = new Set(list);

@@ -40,22 +40,22 @@ const ENV_VAR = "[-._a-zA-Z][-._a-zA-Z0-9]*";
 const CONFIG_MAP_KEY = "[-._a-zA-Z0-9]+";
 const HTTP_PATH = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
 
-const whole = (pattern: string, flags = ""): RegExp => new RegExp(`^${pattern}$`, flags);
+const anchored = (pattern: string, flags = ""): RegExp => new RegExp(`^${pattern}$`, flags);
 const RE = {
-  label: whole(LABEL),
-  subdomain: whole(SUBDOMAIN),
-  subdomainCaseless: whole(SUBDOMAIN, "i"),
-  subdomainUnderscore: whole(SUBDOMAIN_UNDERSCORE),
-  label1035: whole(LABEL_1035),
-  wildcard: whole(WILDCARD_SUBDOMAIN),
-  qualified: whole(QUALIFIED),
-  labelValue: whole(LABEL_VALUE),
-  cIdentifier: whole(C_IDENTIFIER),
-  percent: whole(PERCENT),
-  httpHeader: whole(HTTP_HEADER),
-  envVar: whole(ENV_VAR),
-  configMapKey: whole(CONFIG_MAP_KEY),
-  httpPath: whole(HTTP_PATH),
+  label: anchored(LABEL),
+  subdomain: anchored(SUBDOMAIN),
+  subdomainCaseless: anchored(SUBDOMAIN, "i"),
+  subdomainUnderscore: anchored(SUBDOMAIN_UNDERSCORE),
+  label1035: anchored(LABEL_1035),
+  wildcard: anchored(WILDCARD_SUBDOMAIN),
+  qualified: anchored(QUALIFIED),
+  labelValue: anchored(LABEL_VALUE),
+  cIdentifier: anchored(C_IDENTIFIER),
+  percent: anchored(PERCENT),
+  httpHeader: anchored(HTTP_HEADER),
+  envVar: anchored(ENV_VAR),
+  configMapKey: anchored(CONFIG_MAP_KEY),
+  httpPath: anchored(HTTP_PATH),
 } as const;
 
 const SUBDOMAIN_TEXT =
@@ -186,7 +186,7 @@ export const isHTTPHeaderName = (s: string): string[] =>
     ? []
     : [regexError("a valid HTTP header must consist of alphanumeric characters or '-'", HTTP_HEADER, "X-Header-Name")];
 
-function dotFindings(s: string): string[] {
+function dotErrors(s: string): string[] {
   if (s === ".") return ["must not be '.'"];
   if (s === "..") return ["must not be '..'"];
   return s.startsWith("..") ? ["must not start with '..'"] : [];
@@ -206,7 +206,7 @@ export function isConfigMapKey(s: string): string[] {
   if (byteLength(s) > 253) out.push(maxCharacters(253));
   const text = "a valid config key must consist of alphanumeric characters, '-', '_' or '.'";
   if (!RE.configMapKey.test(s)) out.push(regexError(text, CONFIG_MAP_KEY, "key.name", "KEY_NAME", "key-name"));
-  return [...out, ...dotFindings(s)];
+  return [...out, ...dotErrors(s)];
 }
 
 export function isFullyQualifiedName(field: string, s: string): FieldError[] {
@@ -226,8 +226,8 @@ export function isFullyQualifiedDomainName(field: string, value: string): FieldE
   const labels = s.split(".");
   if (labels.length < 2) return [invalid(field, s, "should be a domain with at least two segments separated by dots")];
   for (const label of labels) {
-    const found = isDNS1123Label(label);
-    if (found.length > 0) return [invalid(field, label, found.join(","))];
+    const messages = isDNS1123Label(label);
+    if (messages.length > 0) return [invalid(field, label, messages.join(","))];
   }
   return [];
 }

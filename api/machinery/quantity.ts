@@ -40,17 +40,17 @@ const fitsInt64 = (n: bigint): boolean => n <= MAX_INT64 && n >= -MAX_INT64 - 1n
 const abs = (n: bigint): bigint => (n < 0n ? -n : n);
 
 /** Parsed quantities. The cache is bounded, and cleared when full. */
-const known = new Map<string, Quantity>();
-const KNOWN_MAX = 4096;
-const LONGEST_KNOWN = 64;
+const cache = new Map<string, Quantity>();
+const MAX_CACHE_ENTRIES = 4096;
+const MAX_CACHED_LENGTH = 64;
 
 /** Parses a quantity without white space around it. Throws QuantityError with upstream's message. */
 export function parseQuantity(text: string): Quantity {
-  let q = known.get(text);
+  let q = cache.get(text);
   if (!q) {
     q = parse(text);
-    if (known.size >= KNOWN_MAX) known.clear();
-    if (text.length <= LONGEST_KNOWN) known.set(text, q);
+    if (cache.size >= MAX_CACHE_ENTRIES) cache.clear();
+    if (text.length <= MAX_CACHED_LENGTH) cache.set(text, q);
   }
   return q;
 }

@@ -24,12 +24,12 @@ class BadURL {
  * Invalid characters of a part: a percent sign without an escape; in a host also escaped ASCII and most symbols.
  * Source: net/url unescape.
  */
-const MISTAKE = /%(?![0-9a-fA-F]{2})/;
-const HOST_MISTAKE = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
+const INVALID_ESCAPE = /%(?![0-9a-fA-F]{2})/;
+const INVALID_IN_HOST = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
 
 /** Decodes the percent escapes of a part. */
 function decode(text: string, host: boolean): string {
-  const bad = (host ? HOST_MISTAKE : MISTAKE).exec(text)?.index;
+  const bad = (host ? INVALID_IN_HOST : INVALID_ESCAPE).exec(text)?.index;
   if (bad !== undefined && text[bad] === "%") throw new BadURL(`invalid URL escape ${quote(text.slice(bad, bad + 3))}`);
   if (bad !== undefined) throw new BadURL(`invalid character ${quote(text[bad])} in host name`);
   if (!text.includes("%")) return text;
@@ -124,7 +124,7 @@ function parse(text: string, forRequest: boolean): GoURL {
 type Parsed = GoURL | { readonly error: string };
 
 /** Adds the text of the URL to errors. */
-function telling(text: string, read: () => GoURL): Parsed {
+function withURLInErrors(text: string, read: () => GoURL): Parsed {
   try {
     return read();
   } catch (e) {
@@ -136,14 +136,14 @@ function telling(text: string, read: () => GoURL): Parsed {
 /** The parts of a URL, or Go's error. */
 export function parseURL(text: string): Parsed {
   const [url, fragment = ""] = cut(text, "#");
-  const parsed = telling(url, () => parse(url, false));
+  const parsed = withURLInErrors(url, () => parse(url, false));
   return "error" in parsed || fragment === ""
     ? parsed
-    : telling(text, () => ({ ...parsed, fragment: decode(fragment, false) }));
+    : withURLInErrors(text, () => ({ ...parsed, fragment: decode(fragment, false) }));
 }
 
 /** The same for URLs in requests: absolute, and without a fragment. Source: net/url ParseRequestURI. */
-export const parseRequestURI = (text: string): Parsed => telling(text, () => parse(text, true));
+export const parseRequestURI = (text: string): Parsed => withURLInErrors(text, () => parse(text, true));
 
 /** Characters that a path may contain without escapes. */
 const PATH = "A-Za-z0-9\\-._~$&+,/:;=@";

@@ -10,38 +10,38 @@ import { parseRegExp, RegExpError } from "./syntax.js";
 export { RegExpError } from "./syntax.js";
 
 /** Compiled patterns. The cache is bounded, and cleared when full. */
-const known = new Map<string, RegExpMachine>();
-let knownSize = 0;
-const KNOWN_MAX = 200_000;
+const cache = new Map<string, RegExpMachine>();
+let cacheSize = 0;
+const MAX_CACHE_SIZE = 200_000;
 
 /** Compiles a pattern, or returns it from the cache. Throws RegExpError with Go's message. */
 export function goRegExp(pattern: string): RegExpMachine {
-  let machine = known.get(pattern);
+  let machine = cache.get(pattern);
   if (!machine) {
     machine = new RegExpMachine(compileProgram(parseRegExp(pattern)));
-    if (knownSize + machine.size > KNOWN_MAX) {
-      known.clear();
-      knownSize = 0;
+    if (cacheSize + machine.size > MAX_CACHE_SIZE) {
+      cache.clear();
+      cacheSize = 0;
     }
-    if (machine.size > KNOWN_MAX) return machine;
-    knownSize += machine.size;
-    known.set(pattern, machine);
+    if (machine.size > MAX_CACHE_SIZE) return machine;
+    cacheSize += machine.size;
+    cache.set(pattern, machine);
   }
   return machine;
 }
 
 /** Valid patterns: definitions often repeat the same ones. */
-const sound = new Set<string>();
-const SOUND_MAX = 1000;
-const LONG = 1000;
+const validPatterns = new Set<string>();
+const MAX_VALID_PATTERNS = 1000;
+const MAX_CACHED_LENGTH = 1000;
 
 /** Go's error for an invalid pattern; undefined when it is valid. */
 export function regExpError(pattern: string): string | undefined {
-  if (sound.has(pattern)) return undefined;
+  if (validPatterns.has(pattern)) return undefined;
   try {
     parseRegExp(pattern);
-    if (sound.size === SOUND_MAX) sound.clear();
-    if (pattern.length < LONG) sound.add(pattern);
+    if (validPatterns.size === MAX_VALID_PATTERNS) validPatterns.clear();
+    if (pattern.length < MAX_CACHED_LENGTH) validPatterns.add(pattern);
     return undefined;
   } catch (e) {
     if (e instanceof RegExpError) return e.message;

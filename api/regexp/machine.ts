@@ -10,8 +10,8 @@ type Side = "none" | "newline" | "word" | "other";
 const sideOf = (rune: number): Side =>
   rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other";
 
-function holds(place: RegExpAssertion, before: Side, after: Side): boolean {
-  switch (place) {
+function holds(assertion: RegExpAssertion, before: Side, after: Side): boolean {
+  switch (assertion) {
     case "begin":
       return before === "none";
     case "end":
@@ -21,7 +21,7 @@ function holds(place: RegExpAssertion, before: Side, after: Side): boolean {
     case "lineEnd":
       return after === "none" || after === "newline";
     default:
-      return ((before === "word") !== (after === "word")) === (place === "word");
+      return ((before === "word") !== (after === "word")) === (assertion === "word");
   }
 }
 
@@ -38,9 +38,9 @@ const MATCH = true;
 const DEAD = false;
 
 /** The maximum number of cached states and transitions of one pattern; then the cache is cleared. */
-const MAX_KEPT = 200_000;
+const MAX_CACHE_SIZE = 200_000;
 /** If a text fills the cache more often than this, it always reaches new states, and caching them is useless. */
-const MAX_FORGOTTEN = 2;
+const MAX_CACHE_RESETS = 2;
 /** The maximum number of steps in one search. Only malicious patterns reach it, after about half a second. */
 const MAX_WORK = 30_000_000;
 
@@ -50,48 +50,48 @@ const MAX_WORK = 30_000_000;
  */
 export class RegExpMachine {
   /** The first characters of each class: the pattern does not distinguish characters of one class. */
-  private readonly borders: number[];
+  private readonly classStarts: number[];
   private readonly sides: Side[];
   private readonly low = new Uint16Array(128);
   private states = new Map<string, RegExpState>();
-  private kept = 0;
+  private cacheSize = 0;
   private initial: RegExpState | undefined;
   /** When each step was last reached. */
   private readonly reached: Uint32Array;
   /** Steps that are not followed yet. */
-  private readonly open: Uint32Array;
-  private turn = 0;
-  private forgotten = 0;
+  private readonly stack: Uint32Array;
+  private generation = 0;
+  private cacheResets = 0;
   private work = 0;
   /** The number of steps in the program. */
   readonly size: number;
 
   constructor(private readonly program: RegExpProgram) {
     this.size = program.steps.length;
-    const borders = new Set<number>([0]);
+    const classStarts = new Set<number>([0]);
     let looksAround = false;
     for (const step of program.steps) {
       if (step.op === "place" && step.place !== "begin" && step.place !== "end") looksAround = true;
       if (step.op !== "char") continue;
       for (let i = 0; i < step.ranges.length; i += 2) {
-        borders.add(step.ranges[i]);
-        if (step.ranges[i + 1] !== MAX_RUNE) borders.add(step.ranges[i + 1] + 1);
+        classStarts.add(step.ranges[i]);
+        if (step.ranges[i + 1] !== MAX_RUNE) classStarts.add(step.ranges[i + 1] + 1);
       }
     }
-    if (looksAround) for (const rune of [10, 11, ...WORD.map((r, i) => r + (i & 1))]) borders.add(rune);
-    this.borders = [...borders].sort((a, b) => a - b);
-    this.sides = this.borders.map((rune) => (looksAround ? sideOf(rune) : "other"));
+    if (looksAround) for (const rune of [10, 11, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
+    this.classStarts = [...classStarts].sort((a, b) => a - b);
+    this.sides = this.classStarts.map((rune) => (looksAround ? sideOf(rune) : "other"));
     for (let rune = 0; rune < 128; rune++) this.low[rune] = this.search(rune);
     this.reached = new Uint32Array(program.steps.length);
-    this.open = new Uint32Array(2 * program.steps.length + 2);
+    this.stack = new Uint32Array(2 * program.steps.length + 2);
   }
 
   private search(rune: number): number {
     let low = 0;
-    let high = this.borders.length;
+    let high = this.classStarts.length;
     while (high - low > 1) {
       const middle = (low + high) >> 1;
-      if (this.borders[middle] <= rune) low = middle;
+      if (this.classStarts[middle] <= rune) low = middle;
       else high = middle;
     }
     return low;
@@ -102,48 +102,48 @@ export class RegExpMachine {
    * (-1 for none), best first. Returns true if the pattern can end here.
    */
   private follow(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
-    const { open, reached, turn } = this;
+    const { stack, reached, generation } = this;
     const { steps } = this.program;
     let count = 1;
-    open[0] = from;
+    stack[0] = from;
     while (count > 0) {
-      const index = open[--count];
-      if (reached[index] === turn) continue;
-      reached[index] = turn;
+      const index = stack[--count];
+      if (reached[index] === generation) continue;
+      reached[index] = generation;
       this.work++;
       const step = steps[index];
       if (step.op === "char") {
         if (rune >= 0 && includes(step.ranges, rune)) out.push(step.next);
       } else if (step.op === "split") {
-        open[count++] = step.second;
-        open[count++] = step.first;
+        stack[count++] = step.second;
+        stack[count++] = step.first;
       } else if (step.op === "match") return true;
-      else if (holds(step.place, before, after)) open[count++] = step.next;
+      else if (holds(step.place, before, after)) stack[count++] = step.next;
     }
     return false;
   }
 
-  private newTurn(): void {
+  private nextGeneration(): void {
     if (this.work > MAX_WORK) throw new RegExpError("pattern takes too long on this text");
-    if (++this.turn < 0xffffffff) return;
+    if (++this.generation < 0xffffffff) return;
     this.reached.fill(0);
-    this.turn = 1;
+    this.generation = 1;
   }
 
   private state(before: Side, steps: number[]): RegExpState {
-    if (this.forgotten > MAX_FORGOTTEN) return { before, steps, next: [] };
+    if (this.cacheResets > MAX_CACHE_RESETS) return { before, steps, next: [] };
     steps.sort((a, b) => a - b);
     const key = `${before} ${steps.join(" ")}`;
     const known = this.states.get(key);
     if (known) return known;
-    const size = this.borders.length + steps.length;
-    if (this.kept + size > MAX_KEPT) {
+    const size = this.classStarts.length + steps.length;
+    if (this.cacheSize + size > MAX_CACHE_SIZE) {
       this.states = new Map();
       this.initial = undefined;
-      this.kept = 0;
-      this.forgotten++;
+      this.cacheSize = 0;
+      this.cacheResets++;
     }
-    this.kept += size;
+    this.cacheSize += size;
     const state: RegExpState = { before, steps, next: [] };
     this.states.set(key, state);
     return state;
@@ -152,13 +152,13 @@ export class RegExpMachine {
   private advance(state: RegExpState, kind: number): RegExpState | typeof MATCH | typeof DEAD {
     const after = this.sides[kind];
     const next: number[] = [];
-    if (this.matches(state, after, this.borders[kind], next)) return MATCH;
+    if (this.matches(state, after, this.classStarts[kind], next)) return MATCH;
     return next.length === 0 && this.program.anchored ? DEAD : this.state(after, next);
   }
 
   /** Whether the pattern matches at this state; if not, `next` gets the steps after the next character. */
   private matches({ before, steps }: RegExpState, after: Side, rune: number, next: number[]): boolean {
-    this.newTurn();
+    this.nextGeneration();
     this.work += steps.length;
     for (const step of steps) if (this.follow(step, before, after, rune, next)) return true;
     return (before === "none" || !this.program.anchored) && this.follow(this.program.start, before, after, rune, next);
@@ -167,7 +167,7 @@ export class RegExpMachine {
   /** Whether the pattern matches anywhere in the text. */
   test(text: string): boolean {
     this.work = 0;
-    this.forgotten = 0;
+    this.cacheResets = 0;
     this.initial ??= this.state("none", []);
     let state = this.initial;
     for (let i = 0; i < text.length; i++) {
@@ -204,7 +204,7 @@ export class RegExpMachine {
       const after: Side = rune < 0 ? "none" : sideOf(rune);
       const next: number[] = [];
       const nextStarts: number[] = [];
-      this.newTurn();
+      this.nextGeneration();
       if (!found && (at === 0 || !this.program.anchored)) {
         threads.push(this.program.start);
         starts.push(at);

@@ -8,7 +8,7 @@ export type Ranges = readonly number[];
 export const MAX_RUNE = 0x10ffff;
 
 /** Sorts the ranges and merges overlaps. */
-export function cleaned(ranges: Ranges): Ranges {
+export function normalized(ranges: Ranges): Ranges {
   if (ranges.length <= 2) return ranges;
   const pairs: [number, number][] = [];
   for (let i = 0; i < ranges.length; i += 2) pairs.push([ranges[i], ranges[i + 1]]);
@@ -107,7 +107,7 @@ function readFolds(): ReadonlyMap<number, readonly number[]> {
 }
 
 /** The long s and the Kelvin sign fold to ASCII letters. */
-const FOREIGN: ReadonlyMap<number, number> = new Map([
+const NON_ASCII_FOLDS: ReadonlyMap<number, number> = new Map([
   [0x6b, 0x212a],
   [0x73, 0x17f],
 ]);
@@ -119,7 +119,7 @@ function foldsOf(rune: number): readonly number[] {
   }
   const lower = rune | 0x20;
   if (lower < 0x61 || lower > 0x7a) return [];
-  const foreign = FOREIGN.get(lower);
+  const foreign = NON_ASCII_FOLDS.get(lower);
   return foreign === undefined ? [lower, lower - 0x20] : [lower, lower - 0x20, foreign];
 }
 
@@ -132,7 +132,7 @@ export function folded(ranges: Ranges): Ranges {
     if (low === FIRST_FOLDED && high === LAST_FOLDED) continue;
     for (let rune = low; rune <= high; rune++) for (const other of foldsOf(rune)) out.push(other, other);
   }
-  return cleaned(out);
+  return normalized(out);
 }
 
 const CATEGORIES =
@@ -172,7 +172,7 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
       out.push(first + match.index / width, first + (match.index + match[0].length) / width - 1);
     if (first === SELECTORS && !everywhere) break;
   }
-  return cleaned(out);
+  return normalized(out);
 }
 
 /** The characters of a category or a script, such as `L`, `Lu` or `Greek`; undefined for an unknown name. */

@@ -2,7 +2,7 @@
  * Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the
  * flags of regexp.Compile.
  */
-import { cleaned, folded, MAX_RUNE, negated, PERL, POSIX, type Ranges, unicodeClass } from "./ranges.js";
+import { folded, MAX_RUNE, negated, normalized, PERL, POSIX, type Ranges, unicodeClass } from "./ranges.js";
 
 /** An assertion about a position between two characters. */
 export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word" | "notWord";
@@ -36,7 +36,7 @@ const MAX_SIZE = Math.floor((128 << 20) / 40);
 const ANY: Ranges = [0, MAX_RUNE];
 const ANY_BUT_NEWLINE: Ranges = [0, 9, 11, MAX_RUNE];
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, f: 12, n: 10, r: 13, t: 9, v: 11 };
-const PLACES: Readonly<Record<string, RegExpAssertion>> = { A: "begin", z: "end", b: "word", B: "notWord" };
+const ASSERTIONS: Readonly<Record<string, RegExpAssertion>> = { A: "begin", z: "end", b: "word", B: "notWord" };
 
 interface RegExpFlags {
   readonly fold: boolean;
@@ -53,7 +53,7 @@ interface RegExpGroup {
   readonly flags: RegExpFlags;
 }
 
-const one = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
+const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
   subs.length === 1 ? subs[0] : { op, subs };
 
 /** The maximum number of copies that a repetition makes of its innermost part. */
@@ -115,7 +115,7 @@ class RegExpParser {
           this.open();
           break;
         case "|":
-          this.group.branches.push(one(this.group.items, "concat"));
+          this.group.branches.push(collapse(this.group.items, "concat"));
           this.group.items = [];
           this.at++;
           break;
@@ -151,13 +151,13 @@ class RegExpParser {
       repeated = repeats ? from : -1;
     }
     if (this.groups.length > 0) throw new RegExpError("missing closing )", text);
-    const root = this.ended(this.group);
+    const root = this.finishGroup(this.group);
     if (sizeOf(root) > MAX_SIZE) throw new RegExpError("expression too large", text);
     return root;
   }
 
-  private ended(group: RegExpGroup): RegExpNode {
-    return one([...group.branches, one(group.items, "concat")], "alternate");
+  private finishGroup(group: RegExpGroup): RegExpNode {
+    return collapse([...group.branches, collapse(group.items, "concat")], "alternate");
   }
 
   private begin(): void {
@@ -169,7 +169,7 @@ class RegExpParser {
   private close(): void {
     const outer = this.groups.pop();
     if (!outer) throw new RegExpError("unexpected )", this.text);
-    outer.items.push(this.ended(this.group));
+    outer.items.push(this.finishGroup(this.group));
     this.flags = this.group.flags;
     this.group = outer;
     this.at++;
@@ -255,8 +255,8 @@ class RegExpParser {
   private escape(): void {
     const from = this.at;
     const next = this.text[from + 1] ?? "";
-    if (next in PLACES) {
-      this.place(PLACES[next], 2);
+    if (next in ASSERTIONS) {
+      this.place(ASSERTIONS[next], 2);
       return;
     }
     if (next === "C") throw new RegExpError("invalid escape sequence", "\\C");
@@ -307,7 +307,7 @@ class RegExpParser {
   /** Reads one escaped character. */
   private escapedRune(): number {
     const from = this.at++;
-    const refused = (): RegExpError => new RegExpError("invalid escape sequence", this.text.slice(from, this.at));
+    const invalidEscape = (): RegExpError => new RegExpError("invalid escape sequence", this.text.slice(from, this.at));
     if (this.at >= this.text.length) throw new RegExpError("trailing backslash at end of expression", "");
     const octal = /^(?:0[0-7]{0,2}|[1-7][0-7]{1,2})/.exec(this.text.slice(this.at, this.at + 3));
     if (octal) {
@@ -323,11 +323,11 @@ class RegExpParser {
         return rune;
       }
       this.at += this.badHex();
-      throw refused();
+      throw invalidEscape();
     }
     if (c in ESCAPES) return ESCAPES[c];
     if (c < "\x80" && !/[A-Za-z0-9]/.test(c)) return c.charCodeAt(0);
-    throw refused();
+    throw invalidEscape();
   }
 
   /** How many characters Go reads of an invalid escape sequence. */
@@ -366,7 +366,7 @@ class RegExpParser {
       for (const rune of this.flags.fold ? folded([low, high]) : [low, high]) ranges.push(rune);
     }
     this.at++;
-    const all = cleaned(ranges);
+    const all = normalized(ranges);
     return negative ? negated(all) : all;
   }
 

@@ -5,7 +5,7 @@
 import type { Overload } from "../declarations.js";
 import type { CallEstimate, Estimate } from "./arguments.js";
 import { COLLECTIONS } from "./collections.js";
-import { add, type CostRange, fixed, MOST, multiply, NOTHING, ONE, scale, union } from "./range.js";
+import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale, union, ZERO } from "./range.js";
 import { CHECK_COST, LIST_COST, PATTERN_FACTOR, STRING_FACTOR, STRUCT_COST } from "./runtime.js";
 
 interface CelCall {
@@ -22,7 +22,7 @@ const pattern = (text: CostRange, regex: CostRange): CostRange =>
   multiply(traversal(add(text, ONE)), scale(regex, PATTERN_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
-const each = (names: string, estimate: Estimate): [string, Estimate][] =>
+const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
   names.split(" ").map((name) => [name, estimate]);
 
 /** Reads every element, and the whole text of each string. */
@@ -37,19 +37,19 @@ const overElements: Estimate = (args) => {
 const replace: Estimate = (args) => {
   const { size } = args[0];
   const [from, to] = [args[1].size, args[2].size];
-  const most =
+  const upper =
     from.min === 0
-      ? [Math.min(size.max + 1, MOST), size.max]
+      ? [Math.min(size.max + 1, MAX_COST), size.max]
       : to.max <= from.min
         ? [0, size.max]
         : [Math.ceil(size.max / from.min), 0];
-  const least =
+  const lower =
     from.max === 0
-      ? [Math.min(size.min + 1, MOST), size.min]
+      ? [Math.min(size.min + 1, MAX_COST), size.min]
       : from.max <= to.min
         ? [0, size.min]
         : [Math.ceil(size.min / from.max), 0];
-  const [count, kept] = [0, 1].map((i) => ({ min: least[i], max: most[i] })) as [CostRange, CostRange];
+  const [count, kept] = [0, 1].map((i) => ({ min: lower[i], max: upper[i] })) as [CostRange, CostRange];
   return { cost: scale(size, 2 * STRING_FACTOR), size: add(multiply(count, to), kept) };
 };
 
@@ -63,7 +63,7 @@ const split: Estimate = (args) => {
 
 const join: Estimate = (args) => {
   const { type, size, element } = args[0];
-  const texts = type.params.length > 0 ? multiply(size, element) : NOTHING;
+  const texts = type.params.length > 0 ? multiply(size, element) : ZERO;
   const separators = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
   const total = args[1] ? add(texts, multiply(args[1].size, separators)) : texts;
   return { cost: traversal(total), size: total };
@@ -72,8 +72,8 @@ const join: Estimate = (args) => {
 const ADDRESS: CostRange = { min: 4, max: 16 };
 const PREFIXES = traversal(add(ADDRESS, ADDRESS));
 /** A string must be parsed first. */
-const parsed = (args: Arguments, overload: Overload | undefined): CostRange =>
-  overload?.args[1]?.kind === "string" ? traversal(args[1].size) : NOTHING;
+const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
+  overload?.args[1]?.kind === "string" ? traversal(args[1].size) : ZERO;
 
 const selector: Estimate = (args) => {
   const { size } = args[1];
@@ -82,42 +82,42 @@ const selector: Estimate = (args) => {
 
 /** The longest pattern of a named format. Source: apiserver pkg/cel/limits.go. */
 const FORMAT_PATTERN = 128;
-const LONGEST_FORMAT = 64;
+const MAX_FORMAT_NAME_LENGTH = 64;
 
 const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ...COLLECTIONS,
   ["check", () => ({ cost: fixed(CHECK_COST) })],
-  ...each("fieldSelector labelSelector", selector),
-  ...each("isSorted sum max min indexOf lastIndexOf", overElements),
-  ...each("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
+  ...entriesFor("fieldSelector labelSelector", selector),
+  ...entriesFor("isSorted sum max min indexOf lastIndexOf", overElements),
+  ...entriesFor("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
     cost: traversal(args[0].size),
     size: args[0].size,
   })),
-  ...each("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({ cost: traversal(args[0].size) })),
+  ...entriesFor("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({ cost: traversal(args[0].size) })),
   ["replace", replace],
   ["split", split],
   ["join", join],
-  ...each("find findAll", (args) => ({
+  ...entriesFor("find findAll", (args) => ({
     cost: pattern(args[0].size, args[1].size),
     size: { min: 0, max: args[0].size.max },
   })),
   ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversal(args[0].size) })],
   ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_FACTOR) })],
-  ["containsIP", (args, overload) => ({ cost: add(PREFIXES, parsed(args, overload)) })],
-  ["containsCIDR", (args, overload) => ({ cost: add(PREFIXES, traversal(ADDRESS), ONE, parsed(args, overload)) })],
+  ["containsIP", (args, overload) => ({ cost: add(PREFIXES, parseCost(args, overload)) })],
+  ["containsCIDR", (args, overload) => ({ cost: add(PREFIXES, traversal(ADDRESS), ONE, parseCost(args, overload)) })],
   ["validate", (args) => ({ cost: scale(traversal(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
 ]);
 
 /** Compares two values of Kubernetes' own types; undefined for other types. */
-function ownEquality(args: Arguments): CostRange | undefined {
+function libraryEqualityCost(args: Arguments): CostRange | undefined {
   const [a, b] = [args[0], args[1]];
   if (a.type.name !== b.type.name) return undefined;
-  if (a.type.name === "kubernetes.NamedFormat") return scale({ min: 1, max: LONGEST_FORMAT }, STRING_FACTOR);
+  if (a.type.name === "kubernetes.NamedFormat") return scale({ min: 1, max: MAX_FORMAT_NAME_LENGTH }, STRING_FACTOR);
   if (a.type.name === "kubernetes.URL") return scale({ min: 1, max: b.isComputed ? b.size.max : 1 }, STRING_FACTOR);
   return /^(?:net\.|kubernetes\.(?:Quantity|Semver|authorization\.))/.test(a.type.name) ? ONE : undefined;
 }
 
-const compared = (args: Arguments): CostRange => {
+const comparisonCost = (args: Arguments): CostRange => {
   const max = Math.min(args[0].size.max, args[1].size.max);
   return scale({ min: max > 0 ? 1 : 0, max }, STRING_FACTOR);
 };
@@ -132,7 +132,10 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
       return { cost: traversal(args[0].size) };
     case "bytes":
       return kind === "string"
-        ? { cost: traversal(args[0].size), size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MOST) } }
+        ? {
+            cost: traversal(args[0].size),
+            size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MAX_COST) },
+          }
         : { cost: ONE };
     case "string":
       return kind === "bytes"
@@ -142,7 +145,7 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
       // Upstream's sum overflows for a string of unknown size, and becomes zero.
       return {
         cost: traversal(args[0].size),
-        size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MOST) },
+        size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MAX_COST) },
       };
     case "startsWith":
     case "endsWith":
@@ -159,14 +162,14 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
       return { cost: kind === "list" ? ONE : traversal(size), size };
     }
     case "_==_":
-      return { cost: ownEquality(args) ?? compared(args) };
+      return { cost: libraryEqualityCost(args) ?? comparisonCost(args) };
     case "_!=_":
-      return { cost: compared(args) };
+      return { cost: comparisonCost(args) };
     case "_<_":
     case "_<=_":
     case "_>_":
     case "_>=_":
-      return { cost: isText(kind) ? compared(args) : ONE };
+      return { cost: isText(kind) ? comparisonCost(args) : ONE };
     default:
       return { cost: ONE };
   }

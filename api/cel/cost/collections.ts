@@ -3,7 +3,7 @@
  * ext/sets.go estimateSetsCost.
  */
 import type { Argument, Estimate } from "./arguments.js";
-import { add, type CostRange, fixed, MOST, multiply, ONE, scale } from "./range.js";
+import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale } from "./range.js";
 import { LIST_COST, STRING_FACTOR } from "./runtime.js";
 
 /** A new list, with `work` for each of its elements. */
@@ -13,11 +13,11 @@ const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange 
 });
 
 /** The value of a number literal; for other arguments the worst case. */
-const written = (arg: Argument | undefined, otherwise: number): number =>
+const literalOr = (arg: Argument | undefined, otherwise: number): number =>
   typeof arg?.literal === "bigint" && arg.type.kind === "int" ? Math.max(0, Number(arg.literal)) : otherwise;
 
 /** Each element may be compared with every other one, which costs more for strings. */
-function compared(list: Argument, elements: string | undefined): ReturnType<typeof newList> {
+function selfCompareCost(list: Argument, elements: string | undefined): ReturnType<typeof newList> {
   return newList(multiply(list.size, list.size), elements === "string" || elements === "bytes" ? 2 + STRING_FACTOR : 2);
 }
 
@@ -29,17 +29,17 @@ export const COLLECTIONS: readonly (readonly [name: string, estimate: Estimate])
   [
     "slice",
     ([list, from, to]) => {
-      const length = written(to, list.size.max) - written(from, 0);
+      const length = literalOr(to, list.size.max) - literalOr(from, 0);
       // Upstream converts a negative length to a very large unsigned number.
-      return newList(fixed(length < 0 ? MOST + length : length));
+      return newList(fixed(length < 0 ? MAX_COST + length : length));
     },
   ],
-  ["lists.range", ([count]) => newList(fixed(written(count, MOST)))],
+  ["lists.range", ([count]) => newList(fixed(literalOr(count, MAX_COST)))],
   ["reverse", ([list]) => newList(list.size)],
-  ["flatten", ([list, depth]) => newList(list.size, depth ? written(depth, MOST) : 1)],
-  ["distinct", ([list]) => compared(list, undefined)],
-  ["sort", ([list], overload) => compared(list, overload?.args[0]?.params[0]?.kind)],
-  ["@sortByAssociatedKeys", ([, keys], overload) => compared(keys, overload?.args[1]?.params[0]?.kind)],
+  ["flatten", ([list, depth]) => newList(list.size, depth ? literalOr(depth, MAX_COST) : 1)],
+  ["distinct", ([list]) => selfCompareCost(list, undefined)],
+  ["sort", ([list], overload) => selfCompareCost(list, overload?.args[0]?.params[0]?.kind)],
+  ["@sortByAssociatedKeys", ([, keys], overload) => selfCompareCost(keys, overload?.args[1]?.params[0]?.kind)],
   ["sets.contains", sets(1)],
   ["sets.intersects", sets(1)],
   ["sets.equivalent", sets(2)],

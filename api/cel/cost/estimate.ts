@@ -5,7 +5,7 @@ import type { CheckedExpression } from "../index.js";
 import type { CelType } from "../types.js";
 import type { Argument, CallEstimate, Estimate } from "./arguments.js";
 import { estimateCall, unionEstimates } from "./calls.js";
-import { add, type CostRange, fixed, MOST, multiply, NOTHING, ONE, UNKNOWN, union } from "./range.js";
+import { add, type CostRange, fixed, MAX_COST, multiply, ONE, UNKNOWN, union, ZERO } from "./range.js";
 import { LIST_COST, MAP_COST, STRUCT_COST } from "./runtime.js";
 
 /**
@@ -33,7 +33,7 @@ const isScalar = (type: CelType): boolean =>
 const isAccumulator = (name: string | undefined): boolean => name === "@result" || name === "__result__";
 
 /** The size of a literal. */
-function writtenSize(e: Expr): number | undefined {
+function literalSize(e: Expr): number | undefined {
   if (e.kind === "list") return e.elements.length;
   if (e.kind === "map") return e.entries.length;
   if (e.kind !== "literal") return undefined;
@@ -51,7 +51,7 @@ class Estimator {
 
   constructor(
     private readonly facts: CheckedExpression["facts"],
-    private readonly known: Sizes,
+    private readonly maxSizeAt: Sizes,
   ) {}
 
   /** A node that macros use twice costs twice, but is estimated once. */
@@ -85,7 +85,7 @@ class Estimator {
       case "comprehension":
         return this.isBind(e) ? this.bind(e) : this.loop(e);
       default:
-        return NOTHING;
+        return ZERO;
     }
   }
 
@@ -106,7 +106,7 @@ class Estimator {
     if (e.name === "_&&_" || e.name === "_||_") return { min: args[0].min, max: add(args[0], args[1]).max };
     if (e.name === "_?_:_") return this.conditional(e.args as [Expr, Expr, Expr], e, args);
     const member = callee?.member ?? false;
-    const target = member && e.target ? this.cost(e.target) : NOTHING;
+    const target = member && e.target ? this.cost(e.target) : ZERO;
     const nodes = (member && e.target ? [e.target, ...e.args] : e.args).map((arg) =>
       this.argument(arg),
     ) as unknown as Parameters<Estimate>[0];
@@ -128,7 +128,7 @@ class Estimator {
     }
     if (e.name === "_+_") this.joinEntries(e, e.args[0], e.args[1]);
     if (estimate?.size) this.sizes.set(e, estimate.size);
-    return add(target, estimate?.cost ?? NOTHING, ...args);
+    return add(target, estimate?.cost ?? ZERO, ...args);
   }
 
   private conditional(
@@ -157,7 +157,7 @@ class Estimator {
   /** The cost of the parts of a list or a map, and their sizes. */
   private construct(e: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
-    const none: CostRange = { min: values.length === 0 ? 0 : MOST, max: 0 };
+    const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };
     const range = (parts: readonly Expr[]): CostRange =>
       parts.reduce<CostRange>((all, part) => union(all, this.sizeOf(part) ?? UNKNOWN), none);
     this.entries.set(e, { container, key: container === "list" ? ONE : range(keys), value: range(values) });
@@ -185,7 +185,7 @@ class Estimator {
   private loop(e: Comprehension): CostRange {
     const [range, init] = [this.cost(e.range), this.cost(e.init)];
     const accu: [string, Local] = [e.accu, this.local(e.init)];
-    const round = this.within([accu, ...this.variables(e)], () => add(this.cost(e.condition), this.cost(e.step)));
+    const iteration = this.within([accu, ...this.variables(e)], () => add(this.cost(e.condition), this.cost(e.step)));
     const result = this.within([accu], () => this.cost(e.result));
     const count = this.sizeOf(e.range) ?? UNKNOWN;
     if (e.init.kind === "literal") this.setSize(e, this.sizeOf(e.init));
@@ -194,15 +194,15 @@ class Estimator {
       const entry = this.entryOf(e.step);
       if (entry) this.entries.set(e, entry);
     }
-    return add(range, init, result, multiply(count, round));
+    return add(range, init, result, multiply(count, iteration));
   }
 
   /** The variables of a loop: the paths of their values, and their sizes. */
   private variables(e: Comprehension): [string, Local][] {
     const entry = this.entryOf(e.range);
     const isList = (entry?.container ?? this.facts.typeOf(e.range).kind) === "list";
-    const at = (place: string, size: CostRange | undefined): Local => ({
-      path: [...this.pathOf(e.range), place],
+    const at = (segment: string, size: CostRange | undefined): Local => ({
+      path: [...this.pathOf(e.range), segment],
       size,
       entry: undefined,
     });
@@ -231,7 +231,7 @@ class Estimator {
   }
 
   private sizeAt(path: readonly string[]): CostRange | undefined {
-    const max = path.length === 0 ? undefined : this.known(path);
+    const max = path.length === 0 ? undefined : this.maxSizeAt(path);
     return max === undefined ? undefined : { min: 0, max };
   }
 
@@ -242,7 +242,7 @@ class Estimator {
   private sizeOf(e: Expr): CostRange | undefined {
     const computed = this.sizes.get(e);
     if (computed) return computed;
-    const written = writtenSize(e);
+    const written = literalSize(e);
     if (written !== undefined) return fixed(written);
     const declared = this.sizeAt(this.pathOf(e));
     this.setSize(e, declared);

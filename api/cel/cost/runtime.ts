@@ -6,7 +6,7 @@ import type { Callee } from "../checker.js";
 import { isMap, mapEntries, mapSize } from "../evaluate/maps.js";
 import { Optional } from "../evaluate/optional.js";
 import { Aborted, type CelResult } from "../evaluate/step.js";
-import { CelError, characters, isForeign, type SpecialValue } from "../evaluate/values.js";
+import { CelError, codePointCount, isLibraryValue, type SpecialValue } from "../evaluate/values.js";
 
 /** A fixed cost, or one that depends on the first two arguments and the result. */
 export type Cost = number | ((a: CelResult, b: CelResult, result: CelResult) => number);
@@ -23,7 +23,7 @@ export const CHECK_COST = 350_000;
 
 /** The size of a value for its cost: 1 for values without a size. */
 export function sizeOf(value: CelResult | undefined): number {
-  if (typeof value === "string") return characters(value);
+  if (typeof value === "string") return codePointCount(value);
   if (typeof value !== "object" || value === null || value instanceof CelError) return 1;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length;
   if (value instanceof Optional) return value.content === undefined ? 1 : sizeOf(value.content);
@@ -31,7 +31,7 @@ export function sizeOf(value: CelResult | undefined): number {
 }
 
 const traversal = (value: CelResult): number => Math.ceil(sizeOf(value) * STRING_FACTOR);
-const twice = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
+const doubleTraversal = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
 const pattern = (text: CelResult, regex: number): number =>
   Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
 
@@ -41,16 +41,16 @@ const pattern = (text: CelResult, regex: number): number =>
  */
 export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
 /** `per` for the keys of a map, which take much longer to count and to list. */
-export const PER_KEYS = 5;
+export const KEYS_PER_COST_UNIT = 5;
 
 /** The cost of reading a whole value; strings count in bytes, rounded down. */
 function deepTraversal(value: CelResult): number {
   if (typeof value === "string") return Math.trunc(Buffer.byteLength(value) * STRING_FACTOR);
   if (value instanceof Uint8Array) return Math.trunc(value.length * STRING_FACTOR);
-  if (Array.isArray(value)) return value.reduce<number>((sum, each) => sum + deepTraversal(each), 0);
+  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + deepTraversal(item), 0);
   if (value instanceof CelError || !isMap(value)) return 1;
   let sum = 0;
-  for (const [key, each] of mapEntries(value)) sum += deepTraversal(key) + deepTraversal(each);
+  for (const [key, item] of mapEntries(value)) sum += deepTraversal(key) + deepTraversal(item);
   return sum;
 }
 
@@ -95,8 +95,8 @@ const BY_NAME: ReadonlyMap<string, Cost> = new Map([
     "url lowerAscii upperAscii substring trim jsonpatch.escapeKey cidr isIP isCIDR quantity isQuantity semver isSemver",
     traversal,
   ),
-  ...each("replace split ip.isCanonical", twice),
-  ["join", (_a, _b, result) => twice(result)],
+  ...each("replace split ip.isCanonical", doubleTraversal),
+  ["join", (_a, _b, result) => doubleTraversal(result)],
   ...each("find findAll", (text, regex) => pattern(text, sizeOf(regex))),
   ["ip", (value) => (typeof value === "string" ? traversal(value) : 1)],
   ["containsIP", prefixes],
@@ -114,7 +114,7 @@ const BY_OVERLOAD: ReadonlyMap<string, Cost> = new Map([
   ["sets.equivalent", (a, b) => 1 + 2 * sizeOf(a) * sizeOf(b)],
 ]);
 
-const smaller = (a: CelResult, b: CelResult): number => {
+const comparisonCost = (a: CelResult, b: CelResult): number => {
   // Most strings are short, so their characters need not be counted.
   if (typeof a === "string" && typeof b === "string" && a !== "" && b !== "" && (a.length <= 10 || b.length <= 10))
     return 1;
@@ -122,13 +122,13 @@ const smaller = (a: CelResult, b: CelResult): number => {
 };
 
 /** Comparing two values of Kubernetes' own types costs 1, whatever their size. */
-const equality = (a: CelResult, b: CelResult): number => (isForeign(a) ? 1 : smaller(a, b));
+const equality = (a: CelResult, b: CelResult): number => (isLibraryValue(a) ? 1 : comparisonCost(a, b));
 
-const joined = (a: CelResult, b: CelResult): number =>
+const concatCost = (a: CelResult, b: CelResult): number =>
   1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
 
 /** Upstream reads the whole string for a cost of 1. */
-const lookedThrough = (text: CelResult): number => 1 + (typeof text === "string" ? surcharge(text.length, 20) : 0);
+const scanCost = (text: CelResult): number => 1 + (typeof text === "string" ? surcharge(text.length, 20) : 0);
 
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
@@ -145,21 +145,21 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     return (cidr, other, result) => known(cidr, other, result) + traversal(other);
   if (known !== undefined) return known;
   if (name === "_==_") return equality;
-  if (name === "_!=_") return smaller;
-  const certain = overloads.length === 1 ? BY_OVERLOAD.get(name) : undefined;
-  if (certain !== undefined) return certain;
+  if (name === "_!=_") return comparisonCost;
+  const overloadCost = overloads.length === 1 ? BY_OVERLOAD.get(name) : undefined;
+  if (overloadCost !== undefined) return overloadCost;
   const kind = overloads.length === 1 ? overloads[0]?.args[0]?.kind : undefined;
   switch (name) {
     case "size":
       return (value, _, size) =>
         1 +
         (typeof size === "number" && typeof value === "object" && !Array.isArray(value)
-          ? surcharge(size, PER_KEYS)
+          ? surcharge(size, KEYS_PER_COST_UNIT)
           : 0);
     case "charAt":
-      return lookedThrough;
+      return scanCost;
     case "format":
-      return (format, _, result) => traversal(format) - 1 + lookedThrough(result);
+      return (format, _, result) => traversal(format) - 1 + scanCost(result);
     case "startsWith":
     case "endsWith":
     case "strings.quote":
@@ -174,9 +174,9 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "_<=_":
     case "_>_":
     case "_>=_":
-      return isText(kind) ? smaller : 1;
+      return isText(kind) ? comparisonCost : 1;
     case "_+_":
-      return isText(kind) ? (a, b) => Math.ceil((sizeOf(a) + sizeOf(b)) * STRING_FACTOR) : joined;
+      return isText(kind) ? (a, b) => Math.ceil((sizeOf(a) + sizeOf(b)) * STRING_FACTOR) : concatCost;
     case "matches":
       return member ? (text, regex) => pattern(text, sizeOf(regex)) : 1;
     case "contains":

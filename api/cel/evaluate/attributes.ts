@@ -6,7 +6,7 @@ import { goText, goType } from "./text.js";
 import { CelError, type CelValue, Double, typeName, Uint } from "./values.js";
 
 /** The position that an index means; integers of all types are allowed. */
-function place(index: CelValue): number | bigint | CelError {
+function toIndex(index: CelValue): number | bigint | CelError {
   if (typeof index === "number" || typeof index === "bigint") return index;
   if (index instanceof Uint) return index.value;
   if (!(index instanceof Double)) return new CelError(`unsupported index type '${typeName(index)}' in list`);
@@ -14,7 +14,7 @@ function place(index: CelValue): number | bigint | CelError {
 }
 
 /** The error for a key of a type that no list or map can have. */
-export function badKey(key: CelValue): CelError | undefined {
+export function keyTypeError(key: CelValue): CelError | undefined {
   if (typeof key !== "object" || key instanceof Uint || key instanceof Double) return undefined;
   return new CelError(`invalid qualifier type: ${goType(key)}`);
 }
@@ -22,7 +22,7 @@ export function badKey(key: CelValue): CelError | undefined {
 /** The value of a key; undefined when there is none. */
 function find(target: CelValue, key: CelValue): CelResult | undefined {
   if (Array.isArray(target)) {
-    const index = place(key);
+    const index = toIndex(key);
     return index instanceof CelError ? index : target[Number(index)];
   }
   return isMap(target) ? mapGet(target, key) : undefined;
@@ -36,11 +36,11 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
   if (isFailed(target)) return target;
   const inner = target instanceof Optional ? target.content : target;
   if (inner === undefined) return Optional.none;
-  const soft = optional || target instanceof Optional;
-  const found = isFailed(key) ? key : (badKey(key) ?? find(inner, key));
-  if (!soft || (found !== undefined && !isFailed(found))) frame.cost++;
-  if (found === undefined) return soft ? Optional.none : missing(inner, key as CelValue);
-  return soft && !isFailed(found) ? Optional.of(found) : found;
+  const isOptional = optional || target instanceof Optional;
+  const found = isFailed(key) ? key : (keyTypeError(key) ?? find(inner, key));
+  if (!isOptional || (found !== undefined && !isFailed(found))) frame.cost++;
+  if (found === undefined) return isOptional ? Optional.none : missing(inner, key as CelValue);
+  return isOptional && !isFailed(found) ? Optional.of(found) : found;
 }
 
 const PLAIN = Object.prototype;

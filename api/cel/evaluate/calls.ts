@@ -20,7 +20,7 @@ import {
   isFailed,
   NO_SUCH_OVERLOAD,
 } from "./step.js";
-import { CelError, type CelValue, isForeign, type LibraryFunction, typeName } from "./values.js";
+import { CelError, type CelValue, isLibraryValue, type LibraryFunction, typeName } from "./values.js";
 
 function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, result: CelResult): CelResult {
   charge(frame, typeof cost === "number" ? cost : cost(a, b, result));
@@ -44,16 +44,16 @@ function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
   };
 }
 
-function equalityStep(same: boolean, a: CelStep, b: CelStep, cost: Cost): CelStep {
+function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost): CelStep {
   return (frame) => {
     const x = a(frame);
     const y = b(frame);
     if (isFailed(x) || isFailed(y)) return spend(frame, cost, x, y, isFailed(x) ? x : y);
     // Values that cannot be compared are an error, and so not equal.
-    if (typeof x === "object" && isForeign(x) && y !== null && typeName(y) !== x.type)
-      return spend(frame, cost, x, y, same ? NO_SUCH_OVERLOAD : true);
+    if (typeof x === "object" && isLibraryValue(x) && y !== null && typeName(y) !== x.type)
+      return spend(frame, cost, x, y, expectEqual ? NO_SUCH_OVERLOAD : true);
     work.parts = 0;
-    const result = equals(x, y) === same;
+    const result = equals(x, y) === expectEqual;
     if (typeof x === "object" || typeof x === "string") {
       frame.cost += surcharge(work.parts);
       return spend(frame, cost, x, y, result);
@@ -107,11 +107,12 @@ export function callStep(
   if (!fn) return () => new CelError(`no such overload: ${name}`);
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
   const isChecked = unguarded !== undefined || name === "flatten" || types.every(isCertain);
-  const refuse = (values: readonly CelValue[]): CelError | undefined => {
+  const overloadError = (values: readonly CelValue[]): CelError | undefined => {
     const error = checkOverload(callee, values);
     return error && isPattern ? NO_SUCH_OVERLOAD : error;
   };
-  const call = (...values: CelValue[]): CelResult => (isChecked ? undefined : refuse(values)) ?? invoke(fn, ...values);
+  const call = (...values: CelValue[]): CelResult =>
+    (isChecked ? undefined : overloadError(values)) ?? invoke(fn, ...values);
   if (args.length === 0) return (frame) => spend(frame, cost, null, null, call());
   if (args.length === 1)
     return (frame) => {

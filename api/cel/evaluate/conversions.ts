@@ -17,7 +17,7 @@ import {
 
 const SECOND = 1_000_000_000n;
 
-const impossible = (value: CelValue, to: string): never =>
+const conversionError = (value: CelValue, to: string): never =>
   fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
 /** Seconds since 1970, rounded down. */
@@ -25,13 +25,13 @@ const unix = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SE
 
 function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
-  if (typeof value === "string") return parseInt64(value) ?? impossible(value, "int");
+  if (typeof value === "string") return parseInt64(value) ?? conversionError(value, "int");
   if (value instanceof Uint) return intOf(value.value);
   // The limits themselves are refused: as doubles they also stand for neighbouring integers.
   if (value instanceof Double)
     return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
   if (value instanceof Timestamp) return intOf(unix(value));
-  return value instanceof CelDuration ? intOf(value.ns) : impossible(value, "int");
+  return value instanceof CelDuration ? intOf(value.ns) : conversionError(value, "int");
 }
 
 function toUint(value: CelValue): CelValue {
@@ -43,7 +43,7 @@ function toUint(value: CelValue): CelValue {
       ? checked(BigInt(Math.trunc(value.value)))
       : fail("unsigned integer overflow");
   if (typeof value !== "string" || !/^\d{1,400}$/.test(value) || BigInt(value) >= 2n ** 64n)
-    return impossible(value, "uint");
+    return conversionError(value, "uint");
   return new Uint(BigInt(value));
 }
 
@@ -79,7 +79,7 @@ function toDouble(value: CelValue): CelValue {
   if (value instanceof Uint) return new Double(Number(value.value));
   if (typeof value === "number" || typeof value === "bigint") return new Double(Number(value));
   const number = typeof value === "string" ? parseFloat64(value) : undefined;
-  return number === undefined ? impossible(value, "double") : new Double(number);
+  return number === undefined ? conversionError(value, "double") : new Double(number);
 }
 
 const UTF8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
@@ -100,7 +100,7 @@ function toText(value: CelValue): CelValue {
   if (value instanceof Timestamp) return timestampText(value);
   if (value instanceof CelDuration) return durationText(value);
   if (value instanceof Uint8Array) return utf8(value);
-  return value instanceof SpecialValue ? String(value) : impossible(value, "string");
+  return value instanceof SpecialValue ? String(value) : conversionError(value, "string");
 }
 
 const BOOLS: Readonly<Record<string, boolean>> = {
@@ -109,19 +109,19 @@ const BOOLS: Readonly<Record<string, boolean>> = {
 };
 
 const toBool = (value: CelValue): CelValue =>
-  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? BOOLS[value] : impossible(value, "bool")) : value;
+  typeof value === "string" ? (Object.hasOwn(BOOLS, value) ? BOOLS[value] : conversionError(value, "bool")) : value;
 
 function toTimestamp(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return timestampOf(BigInt(value) * SECOND);
   if (typeof value !== "string") return value;
   const time = parseTimestamp(value);
-  return time ? timestampOf(time.ns, time.offset) : impossible(value, "google.protobuf.Timestamp");
+  return time ? timestampOf(time.ns, time.offset) : conversionError(value, "google.protobuf.Timestamp");
 }
 
 function toDuration(value: CelValue): CelValue {
   if (value instanceof CelDuration) return value;
   const ns = typeof value === "string" ? parseDuration(value) : undefined;
-  return ns === undefined ? impossible(value, "google.protobuf.Duration") : new CelDuration(ns);
+  return ns === undefined ? conversionError(value, "google.protobuf.Duration") : new CelDuration(ns);
 }
 
 export const CONVERSIONS: CelLibrary = {

@@ -1,5 +1,5 @@
 /** Equality and order across types. Source: cel-go common/types: Equal and Compare of each type, compare.go. */
-import { ListOf } from "./lists.js";
+import { UnorderedList } from "./lists.js";
 import { type AnyMap, CelMap, isMap, mapEntries, mapGet, mapSize } from "./maps.js";
 import { Optional } from "./optional.js";
 import {
@@ -18,7 +18,7 @@ import {
 export function equals(a: CelValue, b: CelValue): boolean {
   if (typeof a !== "object" && typeof b !== "object") return a === b;
   if (a === null || b === null) return a === b;
-  if (Array.isArray(a)) return Array.isArray(b) && (a instanceof ListOf ? a.isSame(b, equals) : sameList(a, b));
+  if (Array.isArray(a)) return Array.isArray(b) && (a instanceof UnorderedList ? a.isSame(b, equals) : sameList(a, b));
   const order = compareNumbers(a, b);
   if (order !== undefined) return order === 0;
   if (typeof a !== "object" || typeof b !== "object") return false;

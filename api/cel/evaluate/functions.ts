@@ -13,7 +13,7 @@ import {
   type CelLibrary,
   type CelList,
   type CelValue,
-  characters,
+  codePointCount,
   Double,
   fail,
   Timestamp,
@@ -23,7 +23,7 @@ import {
 } from "./values.js";
 
 function size(value: CelValue): number {
-  if (typeof value === "string") return characters(value);
+  if (typeof value === "string") return codePointCount(value);
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length;
   return isMap(value) ? mapSize(value) : fail("no such overload: size");
 }
@@ -70,7 +70,7 @@ function isZero(value: CelValue): boolean {
 }
 
 const unwrap = (list: readonly Optional[]): CelList =>
-  list.flatMap((each) => (each.content === undefined ? [] : [each.content]));
+  list.flatMap((item) => (item.content === undefined ? [] : [item.content]));
 const at = (value: CelValue | undefined): Optional => (value === undefined ? Optional.none : Optional.of(value));
 
 /**

@@ -24,7 +24,7 @@ function fits(type: CelType, value: CelValue): boolean {
     return Array.isArray(value) && (value.length === 0 || fits(type.params[0], value[0] as CelValue));
   if (type.kind === "map") {
     if (!isMap(value)) return false;
-    for (const [key, each] of mapEntries(value)) return fits(type.params[0], key) && fits(type.params[1], each);
+    for (const [key, item] of mapEntries(value)) return fits(type.params[0], key) && fits(type.params[1], item);
     return true;
   }
   if (type.kind === "struct" && !(value instanceof SpecialValue)) return isMap(value);

@@ -23,26 +23,26 @@ export function celValue(json: unknown, known?: unknown): CelValue {
 }
 
 function listValue(list: readonly unknown[], known: unknown): CelValue {
-  let made: CelValue[] | undefined;
+  let copy: CelValue[] | undefined;
   for (let i = 0; i < list.length; i++) {
     const value = celValue(list[i], known);
     if (value === list[i]) continue;
-    made ??= list.slice() as CelValue[];
-    made[i] = value;
+    copy ??= list.slice() as CelValue[];
+    copy[i] = value;
   }
-  return made ?? (list as CelValue[]);
+  return copy ?? (list as CelValue[]);
 }
 
 function mapValue(map: Readonly<Record<string, unknown>>, known: unknown): CelValue {
-  let made: Record<string, CelValue> | undefined;
+  let copy: Record<string, CelValue> | undefined;
   for (const key in map) {
     const value = celValue(map[key], known);
     if (value === map[key] && value !== undefined) continue;
-    made ??= { ...map } as Record<string, CelValue>;
-    if (value === undefined) delete made[key];
-    else define(made, key, value);
+    copy ??= { ...map } as Record<string, CelValue>;
+    if (value === undefined) delete copy[key];
+    else define(copy, key, value);
   }
-  return made ?? (map as Record<string, CelValue>);
+  return copy ?? (map as Record<string, CelValue>);
 }
 
 /** Values that JSON writes as another type. */
@@ -63,11 +63,11 @@ const isConverted = (value: CelValue): value is Converted =>
 export function jsonValue(value: CelValue, convert: (value: Converted) => unknown = convertedJson): unknown {
   if (isConverted(value)) return convert(value);
   if (typeof value !== "object") return value;
-  if (Array.isArray(value)) return value.map((each) => jsonValue(each, convert));
+  if (Array.isArray(value)) return value.map((item) => jsonValue(item, convert));
   if (isMap(value)) {
     const key = (name: CelValue): string =>
       typeof name === "string" ? name : fail(`unsupported type conversion from '${typeName(name)}' to string`);
-    return Object.fromEntries(Array.from(mapEntries(value), ([name, each]) => [key(name), jsonValue(each, convert)]));
+    return Object.fromEntries(Array.from(mapEntries(value), ([name, item]) => [key(name), jsonValue(item, convert)]));
   }
   if (value instanceof Double) return value.value;
   if (value instanceof Uint) return Number(value.value);

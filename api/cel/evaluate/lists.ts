@@ -8,22 +8,22 @@ import type { CelList, CelValue } from "./values.js";
 type ElementIdentity = (element: CelValue) => unknown;
 
 /** An array that behaves differently only as the left side of `+` and `==`. */
-export class ListOf extends Array<CelValue> {
+export class UnorderedList extends Array<CelValue> {
   private identity: ElementIdentity = (element) => element;
 
   static override get [Symbol.species](): ArrayConstructor {
     return Array;
   }
 
-  static make(elements: Iterable<CelValue>, identity: ElementIdentity): ListOf {
-    const list = new ListOf();
+  static make(elements: Iterable<CelValue>, identity: ElementIdentity): UnorderedList {
+    const list = new UnorderedList();
     for (const element of elements) list.push(element);
     list.identity = identity;
     return list;
   }
 
   /** The indexes of the elements by identity. */
-  private places(): Map<unknown, number> {
+  private indexByIdentity(): Map<unknown, number> {
     return new Map(this.map((element, i) => [this.identity(element), i]));
   }
 
@@ -31,25 +31,25 @@ export class ListOf extends Array<CelValue> {
    * Adds the new elements of the other list at the end; in a map list, elements of the other list replace those with
    * the same keys.
    */
-  plus(other: CelList): ListOf {
-    const sum = ListOf.make(this, this.identity);
-    const places = this.places();
+  merge(other: CelList): UnorderedList {
+    const merged = UnorderedList.make(this, this.identity);
+    const indexes = this.indexByIdentity();
     for (const element of other) {
       const key = this.identity(element);
-      const place = places.get(key);
-      if (place !== undefined) sum[place] = element;
-      else places.set(key, sum.push(element) - 1);
+      const index = indexes.get(key);
+      if (index !== undefined) merged[index] = element;
+      else indexes.set(key, merged.push(element) - 1);
     }
-    return sum;
+    return merged;
   }
 
   /** Whether the other list has the same elements in any order. */
   isSame(other: CelList, equals: (a: CelValue, b: CelValue) => boolean): boolean {
     if (this.length !== other.length) return false;
-    const places = this.places();
+    const indexes = this.indexByIdentity();
     return other.every((element) => {
-      const place = places.get(this.identity(element));
-      return place !== undefined && equals(this[place], element);
+      const index = indexes.get(this.identity(element));
+      return index !== undefined && equals(this[index], element);
     });
   }
 }

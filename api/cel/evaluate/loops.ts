@@ -1,7 +1,7 @@
 /**
  * Loops, which macros such as `all` and `map` expand to. Source: cel-go interpreter/interpretable.go evalFold, folder.
  */
-import { PER_KEYS, surcharge } from "../cost/runtime.js";
+import { KEYS_PER_COST_UNIT, surcharge } from "../cost/runtime.js";
 import { CelMap, isMap, mapEntries, mapKeys, mapSize } from "./maps.js";
 import { type CelResult, type CelStep, charge, type EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
 import { goType } from "./text.js";
@@ -20,9 +20,11 @@ interface CelLoop {
   readonly start: CelValue | undefined;
 }
 
-const notIterable = (value: CelValue, two: boolean): CelError =>
+const notIterable = (value: CelValue, hasTwoVariables: boolean): CelError =>
   new CelError(
-    two ? `unsupported comprehension range type: ${goType(value)}` : `got '${goType(value)}', expected iterable type`,
+    hasTwoVariables
+      ? `unsupported comprehension range type: ${goType(value)}`
+      : `got '${goType(value)}', expected iterable type`,
   );
 
 /** A new copy of an empty list or map, so that the loop can add to it in place. */
@@ -34,10 +36,10 @@ function fresh(start: CelValue | undefined): CelValue | undefined {
 /** Runs the loop over a range, and returns its result. */
 type LoopRunner = (frame: EvaluationFrame, range: CelValue) => CelResult;
 
-function runOf(loop: CelLoop): LoopRunner {
+function createRunner(loop: CelLoop): LoopRunner {
   const { condition, step, accu, iter, iter2 } = loop;
   /** Runs one round; returns whether the loop continues. */
-  const round = (frame: EvaluationFrame, first: CelResult, second: CelResult | undefined): boolean => {
+  const iterate = (frame: EvaluationFrame, first: CelResult, second: CelResult | undefined): boolean => {
     const { slots } = frame;
     slots[iter] = first;
     if (iter2 !== undefined) slots[iter2] = second;
@@ -46,56 +48,57 @@ function runOf(loop: CelLoop): LoopRunner {
     charge(frame, 0);
     return true;
   };
-  const rounds = (frame: EvaluationFrame, range: CelValue): CelResult | undefined => {
+  const iterateAll = (frame: EvaluationFrame, range: CelValue): CelResult | undefined => {
     if (Array.isArray(range)) {
       for (let i = 0; i < range.length; i++) {
-        if (!(iter2 === undefined ? round(frame, range[i] as CelValue, undefined) : round(frame, i, range[i]))) break;
+        if (!(iter2 === undefined ? iterate(frame, range[i] as CelValue, undefined) : iterate(frame, i, range[i])))
+          break;
       }
       return undefined;
     }
     if (!isMap(range)) return notIterable(range, iter2 !== undefined);
-    charge(frame, surcharge(mapSize(range), PER_KEYS));
+    charge(frame, surcharge(mapSize(range), KEYS_PER_COST_UNIT));
     if (iter2 === undefined) {
-      for (const key of mapKeys(range)) if (!round(frame, key, undefined)) break;
-    } else for (const [key, value] of mapEntries(range)) if (!round(frame, key, value)) break;
+      for (const key of mapKeys(range)) if (!iterate(frame, key, undefined)) break;
+    } else for (const [key, value] of mapEntries(range)) if (!iterate(frame, key, value)) break;
     return undefined;
   };
   return (frame, range) => {
     frame.slots[accu] = fresh(loop.start);
-    return rounds(frame, range) ?? loop.result(frame);
+    return iterateAll(frame, range) ?? loop.result(frame);
   };
 }
 
 /** The condition of `all` or `exists`, and the result that ends the loop. */
 export interface CelQuantifier {
   readonly predicate: CelStep;
-  readonly settles: boolean;
+  readonly shortCircuitOn: boolean;
 }
 
 /** Runs such a loop over a list without a step for each part, at the same cost. */
 function quantify(
   { iter }: CelLoop,
-  { predicate, settles }: CelQuantifier,
+  { predicate, shortCircuitOn }: CelQuantifier,
 ): (frame: EvaluationFrame, list: CelList) => CelResult {
-  const condition = settles ? 3 : 2;
+  const condition = shortCircuitOn ? 3 : 2;
   return (frame, list) => {
-    let answer: CelResult = !settles;
+    let result: CelResult = !shortCircuitOn;
     for (let i = 0; i < list.length; i++) {
       charge(frame, condition);
-      if (answer === settles) break;
+      if (result === shortCircuitOn) break;
       frame.slots[iter] = list[i];
       frame.cost++;
       const value = predicate(frame);
-      if (value === settles) answer = settles;
-      else if (typeof value !== "boolean" && !isFailed(answer)) answer = isFailed(value) ? value : NO_SUCH_OVERLOAD;
+      if (value === shortCircuitOn) result = shortCircuitOn;
+      else if (typeof value !== "boolean" && !isFailed(result)) result = isFailed(value) ? value : NO_SUCH_OVERLOAD;
     }
     frame.cost++;
-    return answer;
+    return result;
   };
 }
 
 export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): CelStep {
-  const run = runOf(loop);
+  const run = createRunner(loop);
   const runList = quantifier ? quantify(loop, quantifier) : run;
   return (frame) => {
     const range = loop.range(frame);
@@ -105,12 +108,12 @@ export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): 
 }
 
 /** `accu + [element]`, without copying the list. `own`: the cost of making the list. */
-export function appendStep(accu: number, element: CelStep, own: number): CelStep {
+export function appendStep(accu: number, element: CelStep, listCost: number): CelStep {
   return (frame) => {
     const value = element(frame);
     const list = frame.slots[accu] as CelResult;
     // the accumulator, the list with one element, the sum
-    frame.cost += 1 + own + 1;
+    frame.cost += 1 + listCost + 1;
     if (isFailed(list)) return list;
     if (isFailed(value)) return value;
     (list as CelValue[]).push(value);

@@ -21,7 +21,7 @@ export const typeOfMessage = (value: CelValue): string | undefined =>
  * The error for an object that is at another path than its type names. Lists and maps between objects have no names.
  */
 export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value) ?? ""): string[] {
-  if (Array.isArray(value)) return value.flatMap((each) => findMisplacedObjects(each, path));
+  if (Array.isArray(value)) return value.flatMap((item) => findMisplacedObjects(item, path));
   const type = typeOfMessage(value);
   // only values that the expression has built can contain such objects
   if (!isMap(value) || (type === undefined && !(value instanceof CelMap))) return [];
@@ -29,7 +29,7 @@ export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value
     type === undefined || type === path
       ? []
       : [`unexpected type name "${type}", expected "${path}", which matches field name path from root Object type`];
-  for (const [key, each] of mapEntries(value))
-    out.push(...findMisplacedObjects(each, type === undefined ? path : `${path}.${String(key)}`));
+  for (const [key, item] of mapEntries(value))
+    out.push(...findMisplacedObjects(item, type === undefined ? path : `${path}.${String(key)}`));
   return out;
 }

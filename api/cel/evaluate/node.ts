@@ -6,21 +6,21 @@ import type { CelValue } from "./values.js";
  * In cel-go, a variable with its selections is one attribute: it costs 1 for the variable and 1 for each selection. As
  * an index or a branch of `?:`, the variable is free, so the caller says whether it costs.
  */
-export class Planned {
+export class PlanNode {
   private constructor(
     readonly constant: CelValue | undefined,
-    private readonly make: (own: 0 | 1) => CelStep,
+    private readonly make: (baseCost: 0 | 1) => CelStep,
     readonly isAttribute: boolean,
   ) {}
-  static constant(value: CelValue): Planned {
+  static constant(value: CelValue): PlanNode {
     const step = (): CelValue => value;
-    return new Planned(value, () => step, false);
+    return new PlanNode(value, () => step, false);
   }
-  static step(step: CelStep): Planned {
-    return new Planned(undefined, () => step, false);
+  static step(step: CelStep): PlanNode {
+    return new PlanNode(undefined, () => step, false);
   }
-  static attribute(make: (own: 0 | 1) => CelStep): Planned {
-    return new Planned(undefined, make, true);
+  static attribute(make: (baseCost: 0 | 1) => CelStep): PlanNode {
+    return new PlanNode(undefined, make, true);
   }
   get run(): CelStep {
     return this.make(1);
@@ -30,9 +30,9 @@ export class Planned {
     return this.make(0);
   }
   /** The closure for use as the target of a selection. A value that is no attribute becomes one, and costs 1 more. */
-  root(own: 0 | 1): CelStep {
-    const step = this.make(own);
-    if (this.isAttribute || own === 0) return step;
+  root(baseCost: 0 | 1): CelStep {
+    const step = this.make(baseCost);
+    if (this.isAttribute || baseCost === 0) return step;
     return (frame: EvaluationFrame): CelResult => {
       const value = step(frame);
       frame.cost++;

@@ -1,7 +1,7 @@
 /** Operators with one or two operands. Source: cel-go common/types: Add, Subtract … of each type, overflow.go. */
 import type { Int64 } from "../../machinery/int64.js";
 import { compare, equals } from "./equality.js";
-import { ListOf } from "./lists.js";
+import { UnorderedList } from "./lists.js";
 import { isMap, mapHas } from "./maps.js";
 import { durationOf, timestampOf } from "./time.js";
 import { CelDuration, type CelValue, Double, fail, intOf, Timestamp, Uint } from "./values.js";
@@ -16,38 +16,38 @@ const isInt = (value: CelValue): value is Int64 => typeof value === "number" || 
 
 /** The result of an operator for two numbers of the same type. */
 interface Arithmetic {
-  readonly whole: (a: bigint, b: bigint) => bigint;
+  readonly integer: (a: bigint, b: bigint) => bigint;
   readonly fraction?: (a: number, b: number) => number;
 }
 
-const divisible = (b: bigint, what: string): bigint => (b === 0n ? fail(`${what} by zero`) : b);
+const nonZero = (b: bigint, what: string): bigint => (b === 0n ? fail(`${what} by zero`) : b);
 
 const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
-  "_+_": { whole: (a, b) => a + b, fraction: (a, b) => a + b },
-  "_-_": { whole: (a, b) => a - b, fraction: (a, b) => a - b },
-  "_*_": { whole: (a, b) => a * b, fraction: (a, b) => a * b },
-  "_/_": { whole: (a, b) => a / divisible(b, "division"), fraction: (a, b) => a / b },
-  "_%_": { whole: (a, b) => a % divisible(b, "modulus") },
+  "_+_": { integer: (a, b) => a + b, fraction: (a, b) => a + b },
+  "_-_": { integer: (a, b) => a - b, fraction: (a, b) => a - b },
+  "_*_": { integer: (a, b) => a * b, fraction: (a, b) => a * b },
+  "_/_": { integer: (a, b) => a / nonZero(b, "division"), fraction: (a, b) => a / b },
+  "_%_": { integer: (a, b) => a % nonZero(b, "modulus") },
 };
 
 /**
  * Whether the error for a wrong left operand leaves out the operator's name: types with methods, and types that can be
  * added. Source: traits of each type.
  */
-const isPlainRefusal = (name: string, a: CelValue): boolean =>
+const omitsOperatorName = (name: string, a: CelValue): boolean =>
   typeof a === "string" ||
   a instanceof Timestamp ||
   a instanceof CelDuration ||
   (name === "_+_" && (Array.isArray(a) || a instanceof Uint8Array));
 
 function arithmetic(name: string): BinaryOperator {
-  const { whole, fraction } = ARITHMETIC[name];
+  const { integer, fraction } = ARITHMETIC[name];
   return (a, b) => {
-    if (isInt(a)) return isInt(b) ? intOf(whole(BigInt(a), BigInt(b))) : fail("no such overload");
-    if (a instanceof Uint) return b instanceof Uint ? uintOf(whole(a.value, b.value)) : fail("no such overload");
+    if (isInt(a)) return isInt(b) ? intOf(integer(BigInt(a), BigInt(b))) : fail("no such overload");
+    if (a instanceof Uint) return b instanceof Uint ? uintOf(integer(a.value, b.value)) : fail("no such overload");
     if (a instanceof Double && fraction)
       return b instanceof Double ? new Double(fraction(a.value, b.value)) : fail("no such overload");
-    return fail(isPlainRefusal(name, a) ? "no such overload" : `no such overload: ${name}`);
+    return fail(omitsOperatorName(name, a) ? "no such overload" : `no such overload: ${name}`);
   };
 }
 
@@ -55,7 +55,7 @@ const addNumbers = arithmetic("_+_");
 
 function add(a: CelValue, b: CelValue): CelValue {
   if (typeof a === "string" && typeof b === "string") return a + b;
-  if (Array.isArray(a) && Array.isArray(b)) return a instanceof ListOf ? a.plus(b) : a.concat(b);
+  if (Array.isArray(a) && Array.isArray(b)) return a instanceof UnorderedList ? a.merge(b) : a.concat(b);
   if (a instanceof Uint8Array && b instanceof Uint8Array) return Buffer.concat([a, b]);
   if (a instanceof CelDuration && b instanceof CelDuration) return durationOf(a.ns + b.ns);
   if (a instanceof Timestamp && b instanceof CelDuration) return timestampOf(a.ns + b.ns, a.offset);
@@ -74,7 +74,7 @@ function subtract(a: CelValue, b: CelValue): CelValue {
 
 /** Whether a list contains an element, or a map a key. */
 function isIn(a: CelValue, b: CelValue): boolean {
-  if (Array.isArray(b)) return typeof a === "string" ? b.includes(a) : b.some((each) => equals(a, each));
+  if (Array.isArray(b)) return typeof a === "string" ? b.includes(a) : b.some((item) => equals(a, item));
   return isMap(b) ? mapHas(b, a) : fail("no such overload");
 }
 
@@ -89,9 +89,9 @@ const isOrdered = (a: CelValue): boolean =>
     : true;
 
 const ordered =
-  (name: string, fits: (order: number) => boolean): BinaryOperator =>
+  (name: string, test: (order: number) => boolean): BinaryOperator =>
   (a, b) =>
-    isOrdered(a) ? fits(compare(a, b)) : fail(`no such overload: ${name}`);
+    isOrdered(a) ? test(compare(a, b)) : fail(`no such overload: ${name}`);
 
 export const BINARY: Readonly<Record<string, BinaryOperator>> = {
   "_+_": add,

@@ -6,13 +6,13 @@ import { LIST_COST, MAP_COST, STRUCT_COST } from "../cost/runtime.js";
 import { TYPE_NAMES } from "../declarations.js";
 import type { CheckedExpression } from "../index.js";
 import type { CelType } from "../types.js";
-import { badKey, fieldStep, indexStep, testStep } from "./attributes.js";
+import { fieldStep, indexStep, keyTypeError, testStep } from "./attributes.js";
 import { alternativeStep, callStep } from "./calls.js";
 import { literalValue } from "./literal.js";
 import { appendStep, type CelQuantifier, loopStep } from "./loops.js";
 import { CelMap, lookupKey } from "./maps.js";
 import { setMessageType } from "./messages.js";
-import { Planned } from "./node.js";
+import { PlanNode } from "./node.js";
 import { Optional } from "./optional.js";
 import { type CelResult, type CelStep, EvaluationFrame, isFailed, NO_SUCH_OVERLOAD } from "./step.js";
 import { goText } from "./text.js";
@@ -51,7 +51,7 @@ const OPERATORS = new Set(["_&&_", "_||_", "_?_:_", "_?._", "_[_]", "_[?_]"]);
  * advance.
  * Source: regex.go FindRegexOptimization.
  */
-const PATTERNED = new Set(["matches", "find", "findAll"]);
+const REGEX_FUNCTIONS = new Set(["matches", "find", "findAll"]);
 
 /** Where the value of a variable is stored. */
 interface CelVariable {
@@ -68,35 +68,37 @@ const isOptional = (value: CelResult): value is Optional => value instanceof Opt
 export class Planner {
   /** The variables that the expression reads, with their slots in the frame. */
   readonly variables = new Map<string, number>();
-  private places = 0;
-  private readonly known = new Map<Expr, Planned>();
+  private slotCount = 0;
+  private readonly cache = new Map<Expr, PlanNode>();
 
   constructor(private readonly facts: CheckedExpression["facts"]) {}
 
   get size(): number {
-    return this.places;
+    return this.slotCount;
   }
 
   /** Macros use a node twice: both uses share one closure. */
-  plan(e: Expr, scope: CelScope): Planned {
-    let planned = this.known.get(e);
+  plan(e: Expr, scope: CelScope): PlanNode {
+    let planned = this.cache.get(e);
     if (!planned) {
       planned = this.planNode(e, scope);
-      this.known.set(e, planned);
+      this.cache.set(e, planned);
     }
     return planned;
   }
 
-  private planNode(e: Expr, scope: CelScope): Planned {
+  private planNode(e: Expr, scope: CelScope): PlanNode {
     const name = this.facts.names.get(e);
     if (name !== undefined) return this.name(e, name, scope);
     switch (e.kind) {
       case "literal":
-        return Planned.constant(literalValue(e));
+        return PlanNode.constant(literalValue(e));
       case "select": {
         const operand = this.plan(e.operand, scope);
-        return Planned.attribute((own) =>
-          e.testOnly ? testStep(operand.root(0), e.field) : fieldStep(operand.root(own), e.field, false, e.written),
+        return PlanNode.attribute((baseCost) =>
+          e.testOnly
+            ? testStep(operand.root(0), e.field)
+            : fieldStep(operand.root(baseCost), e.field, false, e.written),
         );
       }
       case "call":
@@ -114,19 +116,19 @@ export class Planner {
     }
   }
 
-  private name(e: Expr, name: string, scope: CelScope): Planned {
+  private name(e: Expr, name: string, scope: CelScope): PlanNode {
     const local = scope.get(name);
     const type = this.facts.typeOf(e);
     if (!local && type.kind === "type" && !isDefined(name))
       throw new ProgramError(`reference to undefined type: ${name}`);
     if (!local && type.kind === "type")
-      return Planned.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
-    const slot = local?.slot ?? this.variables.get(name) ?? this.places++;
+      return PlanNode.constant(new TypeValue((type.params[0] as CelType | undefined)?.name ?? "type"));
+    const slot = local?.slot ?? this.variables.get(name) ?? this.slotCount++;
     if (!local) this.variables.set(name, slot);
     const unknown = new CelError(`no such attribute(s): ${name}`);
     const init = local?.init ?? ((): CelResult => unknown);
-    return Planned.attribute((own) => (frame) => {
-      frame.cost += own;
+    return PlanNode.attribute((baseCost) => (frame) => {
+      frame.cost += baseCost;
       const value = frame.slots[slot];
       if (value !== undefined) return value;
       const first = init(frame);
@@ -135,14 +137,14 @@ export class Planner {
     });
   }
 
-  private call(e: CallExpr, scope: CelScope): Planned {
+  private call(e: CallExpr, scope: CelScope): PlanNode {
     if (!OPERATORS.has(e.name)) return this.functionCall(e, scope);
-    const [first, second, third] = e.args.map((arg) => this.plan(arg, scope)) as [Planned, Planned, Planned];
+    const [first, second, third] = e.args.map((arg) => this.plan(arg, scope)) as [PlanNode, PlanNode, PlanNode];
     switch (e.name) {
       case "_&&_":
-        return Planned.step(logicStep(false, first.run, second.run));
+        return PlanNode.step(logicStep(false, first.run, second.run));
       case "_||_":
-        return Planned.step(logicStep(true, first.run, second.run));
+        return PlanNode.step(logicStep(true, first.run, second.run));
       case "_?_:_":
         return conditional(first.run, second, third);
       default:
@@ -150,35 +152,35 @@ export class Planner {
     }
   }
 
-  private functionCall(e: CallExpr, scope: CelScope): Planned {
+  private functionCall(e: CallExpr, scope: CelScope): PlanNode {
     const callee = this.facts.calls.get(e);
     if (!callee) throw new ProgramError(`no such overload: ${e.name}`);
     const nodes = e.target && callee.member ? [e.target, ...e.args] : e.args;
     const args = nodes.map((node) => this.plan(node, scope));
-    const [one, two] = args as [Planned, Planned];
+    const [first, second] = args as [PlanNode, PlanNode];
     const { name } = callee;
     if (callee.member && (name === "or" || name === "orValue"))
-      return Planned.step(alternativeStep(name === "orValue", one.run, two.run, isOptional));
+      return PlanNode.step(alternativeStep(name === "orValue", first.run, second.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
-      const known = membership(one.run, two.constant);
+      const known = membership(first.run, second.constant);
       if (known) return known;
     }
-    const pattern = PATTERNED.has(name) ? two?.constant : undefined;
-    const fault = typeof pattern === "string" ? regExpError(pattern) : undefined;
-    if (fault !== undefined) throw new ProgramError(fault);
+    const pattern = REGEX_FUNCTIONS.has(name) ? second?.constant : undefined;
+    const error = typeof pattern === "string" ? regExpError(pattern) : undefined;
+    if (error !== undefined) throw new ProgramError(error);
     const step = callStep(
       callee,
       args.map((arg) => arg.run),
       nodes.map((node) => this.facts.typeOf(node)),
-      PATTERNED.has(name) && two?.constant !== undefined,
+      REGEX_FUNCTIONS.has(name) && second?.constant !== undefined,
     );
-    if (args.length !== 1 || one.constant === undefined || !CONVERSIONS.has(name)) return Planned.step(step);
+    if (args.length !== 1 || first.constant === undefined || !CONVERSIONS.has(name)) return PlanNode.step(step);
     const value = step(new EvaluationFrame([], Number.POSITIVE_INFINITY));
     if (isFailed(value)) throw new ProgramError(value.message);
-    return Planned.constant(value);
+    return PlanNode.constant(value);
   }
 
-  private list(e: Expr & { kind: "list" }, scope: CelScope): Planned {
+  private list(e: Expr & { kind: "list" }, scope: CelScope): PlanNode {
     const elements = e.elements.map((element) => this.plan(element, scope));
     const steps = elements.map((element) => element.run);
     const make = (frame: EvaluationFrame): CelResult => {
@@ -196,7 +198,7 @@ export class Planner {
     return constructed(elements, make, LIST_COST);
   }
 
-  private map(e: Expr & { kind: "map" }, scope: CelScope): Planned {
+  private map(e: Expr & { kind: "map" }, scope: CelScope): PlanNode {
     const entries = e.entries.map(
       (entry) => [this.plan(entry.key, scope), this.plan(entry.value, scope), entry.optional] as const,
     );
@@ -222,9 +224,9 @@ export class Planner {
     return constructed(parts, make, MAP_COST);
   }
 
-  private struct(e: Expr & { kind: "struct" }, scope: CelScope): Planned {
+  private struct(e: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
     const fields = e.fields.map((field) => [field, this.plan(field.value, scope).run] as const);
-    return Planned.step((frame) => {
+    return PlanNode.step((frame) => {
       const message: [string, CelValue][] = [];
       frame.cost += STRUCT_COST;
       for (const [{ name, optional }, step] of fields) {
@@ -239,18 +241,18 @@ export class Planner {
     });
   }
 
-  private loop(e: Comprehension, scope: CelScope): Planned {
+  private loop(e: Comprehension, scope: CelScope): PlanNode {
     const range = this.plan(e.range, scope).run;
     const init = this.plan(e.init, scope);
-    const [accu, iter] = [this.places++, this.places++];
-    const iter2 = e.iter2 === undefined ? undefined : this.places++;
+    const [accu, iter] = [this.slotCount++, this.slotCount++];
+    const iter2 = e.iter2 === undefined ? undefined : this.slotCount++;
     const withAccu = new Map([...scope, [e.accu, { slot: accu, init: init.run }]]);
     const inner = new Map([...withAccu, [e.iter, { slot: iter }]]);
     if (e.iter2 !== undefined && iter2 !== undefined) inner.set(e.iter2, { slot: iter2 });
     const condition = this.plan(e.condition, inner).run;
     const step = this.append(e, accu, inner) ?? this.plan(e.step, inner).run;
     const result = this.plan(e.result, withAccu).run;
-    return Planned.step(
+    return PlanNode.step(
       loopStep({ range, condition, step, result, accu, iter, iter2, start: init.constant }, this.quantifier(e, inner)),
     );
   }
@@ -264,7 +266,7 @@ export class Planner {
       e.step.kind !== "call"
     )
       return undefined;
-    return { predicate: this.plan(e.step.args[1], scope).run, settles: e.step.name === "_||_" };
+    return { predicate: this.plan(e.step.args[1], scope).run, shortCircuitOn: e.step.name === "_||_" };
   }
 
   /**
@@ -286,27 +288,27 @@ export class Planner {
     const element = this.plan(added.elements[0], scope);
     const append = appendStep(accu, element.run, element.constant === undefined ? LIST_COST : 0);
     if (!filter) return append;
-    return conditional(this.plan(filter, scope).run, Planned.step(append), this.plan(accumulator, scope)).run;
+    return conditional(this.plan(filter, scope).run, PlanNode.step(append), this.plan(accumulator, scope)).run;
   }
 }
 
 /** `&&` and `||`: one operand can decide the result, even if the other is an error. */
-function logicStep(settles: boolean, a: CelStep, b: CelStep): CelStep {
+function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
   const failure = (value: CelResult): CelResult => (isFailed(value) ? value : NO_SUCH_OVERLOAD);
   return (frame) => {
     const x = a(frame);
-    if (x === settles) return settles;
+    if (x === shortCircuitOn) return shortCircuitOn;
     const y = b(frame);
-    if (y === settles) return settles;
+    if (y === shortCircuitOn) return shortCircuitOn;
     if (typeof x !== "boolean") return failure(x);
-    return typeof y === "boolean" ? !settles : failure(y);
+    return typeof y === "boolean" ? !shortCircuitOn : failure(y);
   };
 }
 
 /** `a ? b : c` costs nothing itself. */
-function conditional(test: CelStep, yes: Planned, no: Planned): Planned {
+function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
   const [then, otherwise] = [yes.inner, no.inner];
-  return Planned.attribute(() => (frame) => {
+  return PlanNode.attribute(() => (frame) => {
     const value = test(frame);
     if (value === true) return then(frame);
     if (value === false) return otherwise(frame);
@@ -314,21 +316,24 @@ function conditional(test: CelStep, yes: Planned, no: Planned): Planned {
   });
 }
 
-function access(target: Planned, key: Planned, optional: boolean): Planned {
+function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
   const name = key.constant;
-  if (typeof name === "string") return Planned.attribute((own) => fieldStep(target.root(own), name, optional));
-  const error = name === undefined ? undefined : badKey(name);
+  if (typeof name === "string")
+    return PlanNode.attribute((baseCost) => fieldStep(target.root(baseCost), name, optional));
+  const error = name === undefined ? undefined : keyTypeError(name);
   if (error) throw new ProgramError(error.message);
-  return Planned.attribute((own) => indexStep(target.root(own), key.isAttribute ? key.inner : key.run, optional));
+  return PlanNode.attribute((baseCost) =>
+    indexStep(target.root(baseCost), key.isAttribute ? key.inner : key.run, optional),
+  );
 }
 
 /** A list or a map of constants is a constant itself. */
-function constructed(parts: readonly Planned[], make: (frame: EvaluationFrame) => CelResult, cost: number): Planned {
+function constructed(parts: readonly PlanNode[], make: (frame: EvaluationFrame) => CelResult, cost: number): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
     const value = make(new EvaluationFrame([], Number.POSITIVE_INFINITY));
-    if (!isFailed(value)) return Planned.constant(value);
+    if (!isFailed(value)) return PlanNode.constant(value);
   }
-  return Planned.step((frame) => {
+  return PlanNode.step((frame) => {
     const value = make(frame);
     frame.cost += cost;
     return value;
@@ -336,13 +341,13 @@ function constructed(parts: readonly Planned[], make: (frame: EvaluationFrame) =
 }
 
 /** `in` costs nothing for a list of constants. Source: decorators.go maybeOptimizeSetMembership. */
-function membership(value: CelStep, list: CelValue | undefined): Planned | undefined {
+function membership(value: CelStep, list: CelValue | undefined): PlanNode | undefined {
   if (!Array.isArray(list)) return undefined;
-  if (list.length === 0) return Planned.constant(false);
-  if (!list.every((each) => typeof each !== "object" || each instanceof Uint || each instanceof Double))
+  if (list.length === 0) return PlanNode.constant(false);
+  if (!list.every((item) => typeof item !== "object" || item instanceof Uint || item instanceof Double))
     return undefined;
   const known = new Set(list.map(lookupKey));
-  return Planned.step((frame) => {
+  return PlanNode.step((frame) => {
     const found = value(frame);
     if (isFailed(found)) return found;
     return known.has(lookupKey(found));

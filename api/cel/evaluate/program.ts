@@ -13,25 +13,25 @@ export type EvaluationResult =
   | { readonly error: string; readonly cost: number; readonly exceeded: boolean };
 
 export class CelProgram {
-  private readonly places: readonly (readonly [name: string, slot: number])[];
+  private readonly variableSlots: readonly (readonly [name: string, slot: number])[];
 
   constructor(
     private readonly step: CelStep,
     variables: ReadonlyMap<string, number>,
     private readonly size: number,
   ) {
-    this.places = [...variables];
+    this.variableSlots = [...variables];
   }
 
   /** Variables that the expression reads. */
   get variables(): readonly string[] {
-    return this.places.map(([name]) => name);
+    return this.variableSlots.map(([name]) => name);
   }
 
   /** Runs it with values for its variables, by name. */
   run(variables: Readonly<Record<string, CelResult>>, limit = CALL_LIMIT): EvaluationResult {
     const slots = new Array<CelResult | undefined>(this.size).fill(undefined);
-    for (const [name, slot] of this.places) slots[slot] = variables[name];
+    for (const [name, slot] of this.variableSlots) slots[slot] = variables[name];
     const frame = new EvaluationFrame(slots, limit);
     try {
       const value = this.step(frame);

@@ -49,7 +49,7 @@ export function goText(value: CelValue): string {
     return value.content === undefined ? "optional.none()" : `optional(${goText(value.content)})`;
   if (value instanceof Uint8Array) return `[${value.join(" ")}]`;
   if (isMap(value))
-    return `{${Array.from(mapEntries(value), ([key, each]) => `${goText(key)}: ${goText(each)}`).join(", ")}}`;
+    return `{${Array.from(mapEntries(value), ([key, item]) => `${goText(key)}: ${goText(item)}`).join(", ")}}`;
   return String(value);
 }
 

@@ -4,8 +4,8 @@ import { CelDuration, fail, Timestamp } from "./values.js";
 
 const SECOND = 1_000_000_000n;
 const INT_MAX = 2n ** 63n - 1n;
-const FIRST = -62_135_596_800n * SECOND;
-const LAST = 253_402_300_800n * SECOND;
+const MIN_TIMESTAMP = -62_135_596_800n * SECOND;
+const END_TIMESTAMP = 253_402_300_800n * SECOND;
 
 /** Throws when the duration does not fit in an int64 of nanoseconds. */
 export const durationOf = (ns: bigint): CelDuration =>
@@ -13,7 +13,7 @@ export const durationOf = (ns: bigint): CelDuration =>
 
 /** Throws when the timestamp is not within the years 1 to 9999. */
 export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
-  ns < FIRST || ns >= LAST ? fail("timestamp overflow") : new Timestamp(ns, offset);
+  ns < MIN_TIMESTAMP || ns >= END_TIMESTAMP ? fail("timestamp overflow") : new Timestamp(ns, offset);
 
 const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:Z|([+-])(\d\d):(\d\d))$/;
 
@@ -46,11 +46,11 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
 export function timestampText({ ns, offset }: Timestamp): string {
   const { millis, nanos } = split(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
-  const two = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
+  const twoDigits = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
   const zone =
     offset === 0
       ? "Z"
-      : `${offset < 0 ? "-" : "+"}${two(Math.abs(offset) / 3600)}:${two((Math.abs(offset) / 60) % 60)}`;
+      : `${offset < 0 ? "-" : "+"}${twoDigits(Math.abs(offset) / 3600)}:${twoDigits((Math.abs(offset) / 60) % 60)}`;
   return `${new Date(millis + offset * 1000).toISOString().slice(0, 19)}${fraction}${zone}`;
 }
 

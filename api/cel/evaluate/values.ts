@@ -61,7 +61,7 @@ export abstract class SpecialValue {
 /**
  * Whether the value's type comes from a library. Upstream refuses to compare such values with values of other types.
  */
-export const isForeign = (value: unknown): value is SpecialValue =>
+export const isLibraryValue = (value: unknown): value is SpecialValue =>
   value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
 
 export class Double extends SpecialValue {
@@ -132,11 +132,11 @@ export function intOf(value: bigint): Int64 {
 }
 
 /** Finds characters of two UTF-16 units. V8 knows of most strings without a search that they have none. */
-const PAIRS = /[\ud800-\udbff]/;
+const HIGH_SURROGATE = /[\ud800-\udbff]/;
 
 /** The number of characters in a string: code points, not UTF-16 units. */
-export function characters(text: string): number {
-  if (text.length > 50 && !PAIRS.test(text)) return text.length;
+export function codePointCount(text: string): number {
+  if (text.length > 50 && !HIGH_SURROGATE.test(text)) return text.length;
   let count = text.length;
   for (let i = 0; i < text.length - 1; i++) {
     if ((text.charCodeAt(i) & 0xfc00) !== 0xd800 || (text.charCodeAt(i + 1) & 0xfc00) !== 0xdc00) continue;

@@ -35,7 +35,7 @@ abstract class UniqueValue extends SpecialValue {
 export class CelAuthorizer extends UniqueValue {
   readonly type = "kubernetes.authorization.Authorizer";
   constructor(
-    readonly ask: AccessCheck,
+    readonly authorize: AccessCheck,
     readonly subject?: AccessSubject,
   ) {
     super();
@@ -84,25 +84,26 @@ class CelDecision extends UniqueValue {
   }
 }
 
-const needed = (text: string, what: string): string => (text.trim() === "" ? fail(`${what} must not be empty`) : text);
+const nonEmpty = (text: string, what: string): string =>
+  text.trim() === "" ? fail(`${what} must not be empty`) : text;
 
-const narrowed =
+const withField =
   (field: "subresource" | "namespace" | "name") =>
   ({ authorizer, resource }: ResourceCheck, value: string): ResourceCheck =>
     new ResourceCheck(authorizer, { ...resource, [field]: value });
 
-function serviceAccount({ ask }: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
+function serviceAccount({ authorize }: CelAuthorizer, namespace: string, name: string): CelAuthorizer {
   if (nameIsDNSSubdomain(name, false).length > 0) fail("Invalid service account name");
   if (nameIsDNSLabel(namespace, false).length > 0) fail("Invalid service account namespace");
-  return new CelAuthorizer(ask, {
+  return new CelAuthorizer(authorize, {
     name: `system:serviceaccount:${namespace}:${name}`,
     groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`],
   });
 }
 
 function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
-  const { ask, subject } = of.authorizer;
-  const { allowed, reason } = ask(
+  const { authorize, subject } = of.authorizer;
+  const { allowed, reason } = authorize(
     of instanceof PathCheck ? { verb, path: of.path } : { verb, ...of.resource },
     subject,
   );
@@ -110,25 +111,25 @@ function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
 }
 
 /** Roles cannot restrict a right by selectors, so a check with a selector has the same answer as one without. */
-const unnarrowed = (of: ResourceCheck): ResourceCheck => of;
+const ignoreSelector = (of: ResourceCheck): ResourceCheck => of;
 
 export const ACCESS: CelLibrary = {
-  path: (authorizer: CelAuthorizer, path: string) => new PathCheck(authorizer, needed(path, "path")),
+  path: (authorizer: CelAuthorizer, path: string) => new PathCheck(authorizer, nonEmpty(path, "path")),
   group: (authorizer: CelAuthorizer, group: string) => new GroupCheck(authorizer, group),
   serviceAccount,
   resource: ({ authorizer, group }: GroupCheck, resource: string) =>
     new ResourceCheck(authorizer, {
       group,
-      resource: needed(resource, "resource"),
+      resource: nonEmpty(resource, "resource"),
       subresource: "",
       namespace: "",
       name: "",
     }),
-  subresource: narrowed("subresource"),
-  namespace: narrowed("namespace"),
-  name: narrowed("name"),
-  fieldSelector: unnarrowed,
-  labelSelector: unnarrowed,
+  subresource: withField("subresource"),
+  namespace: withField("namespace"),
+  name: withField("name"),
+  fieldSelector: ignoreSelector,
+  labelSelector: ignoreSelector,
   check,
   allowed: ({ allowed }: CelDecision) => allowed,
   reason: ({ reason }: CelDecision) => reason,

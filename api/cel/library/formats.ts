@@ -21,7 +21,7 @@ class NamedFormat extends SpecialValue {
     readonly name: string,
     /** For the cost estimate. */
     readonly maxRegexSize: number,
-    readonly findings: (text: string) => readonly string[],
+    readonly validate: (text: string) => readonly string[],
   ) {
     super();
   }
@@ -31,12 +31,12 @@ class NamedFormat extends SpecialValue {
 }
 
 const named = (rule: NameRule, prefix: boolean) => (text: string) => rule(text, prefix);
-const judge =
-  (isRight: (text: string) => boolean, finding: string) =>
+const validator =
+  (isValid: (text: string) => boolean, message: string) =>
   (text: string): string[] =>
-    isRight(text) ? [] : [finding];
+    isValid(text) ? [] : [message];
 
-function uriFindings(text: string): string[] {
+function validateURI(text: string): string[] {
   const parsed = parseRequestURI(text);
   return "error" in parsed ? [parsed.error] : [];
 }
@@ -63,18 +63,18 @@ const FORMATS: ReadonlyMap<string, NamedFormat> = new Map([
   ["dns1123SubdomainPrefix", new NamedFormat("DNS1123SubdomainPrefix", 60, named(nameIsDNSSubdomain, true))],
   ["dns1035LabelPrefix", new NamedFormat("DNS1035LabelPrefix", 30, named(nameIsDNS1035Label, true))],
   ["labelValue", new NamedFormat("LabelValue", 40, isValidLabelValue)],
-  ["uri", new NamedFormat("URI", 1103, uriFindings)],
+  ["uri", new NamedFormat("URI", 1103, validateURI)],
   [
     "uuid",
     new NamedFormat(
       "uuid",
       70,
-      judge((text) => UUID.test(text), "does not match the UUID format"),
+      validator((text) => UUID.test(text), "does not match the UUID format"),
     ),
   ],
-  ["byte", new NamedFormat("byte", 84, judge(isBase64, "invalid base64"))],
-  ["date", new NamedFormat("date", 71, judge(isDate, "invalid date"))],
-  ["datetime", new NamedFormat("datetime", 71, judge(isDateTime, "invalid datetime"))],
+  ["byte", new NamedFormat("byte", 84, validator(isBase64, "invalid base64"))],
+  ["date", new NamedFormat("date", 71, validator(isDate, "invalid date"))],
+  ["datetime", new NamedFormat("datetime", 71, validator(isDateTime, "invalid datetime"))],
 ]);
 
 const optional = (format: NamedFormat | undefined): Optional => (format ? Optional.of(format) : Optional.none);
@@ -83,7 +83,7 @@ export const FORMAT: CelLibrary = {
   ...Object.fromEntries(Array.from(FORMATS, ([name, format]) => [`format.${name}`, () => format])),
   "format.named": (name: string) => optional(FORMATS.get(name)),
   validate: (format: NamedFormat, text: string) => {
-    const findings = format.findings(text);
-    return findings.length > 0 ? Optional.of(findings) : Optional.none;
+    const errors = format.validate(text);
+    return errors.length > 0 ? Optional.of(errors) : Optional.none;
   },
 };

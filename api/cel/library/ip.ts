@@ -63,45 +63,45 @@ function parseIP(text: string): IP {
   return isMapped(parsed.bytes) ? fail(`IPv4-mapped IPv6 address ${quote(text)} is not allowed`) : new IP(parsed.bytes);
 }
 
-const WRONG_NETWORK = "network address parse error during conversion from string: ";
+const CIDR_ERROR_PREFIX = "network address parse error during conversion from string: ";
 
 function parseCIDR(text: string): CIDR {
   const parsed = parsePrefix(text);
   // Upstream repeats the text.
-  if ("error" in parsed) return fail(WRONG_NETWORK + WRONG_NETWORK + parsed.error);
+  if ("error" in parsed) return fail(CIDR_ERROR_PREFIX + CIDR_ERROR_PREFIX + parsed.error);
   return isMapped(parsed.bytes)
-    ? fail(`${WRONG_NETWORK}IPv4-mapped IPv6 address ${quote(text)} is not allowed`)
+    ? fail(`${CIDR_ERROR_PREFIX}IPv4-mapped IPv6 address ${quote(text)} is not allowed`)
     : new CIDR(parsed.bytes, parsed.length);
 }
 
 /** Whether a text is valid. */
-const reads =
+const canParse =
   (read: (text: string) => CelValue) =>
   (text: string): boolean =>
     !isFailed(invoke(read, text));
-const isIP = reads(parseIP);
+const isIP = canParse(parseIP);
 
 /** A function for addresses of both families. */
-const on =
-  (four: (bytes: AddressBytes) => boolean, six: (bytes: AddressBytes) => boolean) =>
+const byFamily =
+  (ipv4: (bytes: AddressBytes) => boolean, ipv6: (bytes: AddressBytes) => boolean) =>
   ({ bytes }: IP): boolean =>
-    bytes.length === 4 ? four(bytes) : six(bytes);
+    bytes.length === 4 ? ipv4(bytes) : ipv6(bytes);
 
-const all = (byte: number) => (bytes: AddressBytes) => bytes.every((each) => each === byte);
-const isUnspecified = on(all(0), all(0));
-const isLoopback = on(
+const all = (byte: number) => (bytes: AddressBytes) => bytes.every((item) => item === byte);
+const isUnspecified = byFamily(all(0), all(0));
+const isLoopback = byFamily(
   ([a]) => a === 127,
   (bytes) => bytes.every((byte, i) => byte === (i === 15 ? 1 : 0)),
 );
-const isLinkLocalUnicast = on(
+const isLinkLocalUnicast = byFamily(
   ([a, b]) => a === 169 && b === 254,
   ([a, b]) => a === 0xfe && (b & 0xc0) === 0x80,
 );
-const isMulticast = on(
+const isMulticast = byFamily(
   ([a]) => (a & 0xf0) === 0xe0,
   ([a]) => a === 0xff,
 );
-const isBroadcast = on(all(255), () => false);
+const isBroadcast = byFamily(all(255), () => false);
 
 export const IPS: CelLibrary = {
   cidr: parseCIDR,
@@ -116,11 +116,11 @@ export const IPS: CelLibrary = {
   family: ({ bytes }: IP) => (bytes.length === 4 ? 4 : 6),
   ip: (value: string | CIDR) => (typeof value === "string" ? parseIP(value) : new IP(value.bytes)),
   "ip.isCanonical": (text: string) => parseIP(text).toString() === text,
-  isCIDR: reads(parseCIDR),
+  isCIDR: canParse(parseCIDR),
   isGlobalUnicast: (ip: IP) =>
     ![isUnspecified, isLoopback, isLinkLocalUnicast, isMulticast, isBroadcast].some((test) => test(ip)),
   isIP,
-  isLinkLocalMulticast: on(
+  isLinkLocalMulticast: byFamily(
     ([a, b, c]) => a === 224 && b === 0 && c === 0,
     ([a, b]) => a === 0xff && (b & 0x0f) === 2,
   ),

@@ -28,7 +28,7 @@ function isAfter(a: CelValue, b: CelValue): boolean {
 
 function extreme(name: string, list: CelList, isBetter: (a: CelValue, b: CelValue) => boolean): CelValue {
   if (list.length === 0) fail(`${name} called on empty list`);
-  return list.reduce((best, each) => (isBetter(each, best) ? each : best));
+  return list.reduce((best, item) => (isBetter(item, best) ? item : best));
 }
 
 function add(a: CelValue, b: CelValue): CelValue {
@@ -89,7 +89,7 @@ function keyOf(value: CelValue): unknown {
 }
 
 /** A set of values for fast membership tests. */
-export class Members {
+export class ValueSet {
   private readonly keys = new Set<unknown>();
   private readonly others: CelValue[] = [];
   constructor(list: CelList = []) {
@@ -107,7 +107,7 @@ export class Members {
 }
 
 function distinct(list: CelList): CelList {
-  const seen = new Members();
+  const seen = new ValueSet();
   return list.filter((value) => {
     if (seen.has(value)) return false;
     seen.add(value);
@@ -118,14 +118,14 @@ function distinct(list: CelList): CelList {
 function flatten(list: CelList, depth = 1): CelList {
   if (!Array.isArray(list)) fail(`no such overload: ${typeName(list)}.flatten()`);
   if (depth < 0) fail("level must be non-negative");
-  return depth === 0 ? list : list.flatMap((each) => (Array.isArray(each) ? flatten(each, depth - 1) : [each]));
+  return depth === 0 ? list : list.flatMap((item) => (Array.isArray(item) ? flatten(item, depth - 1) : [item]));
 }
 
 function slice(list: CelList, start: number, end: number): CelList {
-  const refused = (why: string): never => fail(`cannot slice(${start}, ${end}), ${why}`);
-  if (start < 0 || end < 0) refused("negative indexes not supported");
-  if (start > end) refused("start index must be less than or equal to end index");
-  return list.length < end ? refused(`list is length ${list.length}`) : list.slice(start, end);
+  const reject = (reason: string): never => fail(`cannot slice(${start}, ${end}), ${reason}`);
+  if (start < 0 || end < 0) reject("negative indexes not supported");
+  if (start > end) reject("start index must be less than or equal to end index");
+  return list.length < end ? reject(`list is length ${list.length}`) : list.slice(start, end);
 }
 
 /**
@@ -141,12 +141,12 @@ export const LISTS: CelLibrary = {
   indexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
     typeof list === "string"
       ? textIndexOf(list, wanted as string, offset)
-      : list.findIndex((each) => equals(each, wanted)),
-  isSorted: (list: CelList) => list.every((each, i) => i === 0 || !isAfter(list[i - 1], each)),
+      : list.findIndex((item) => equals(item, wanted)),
+  isSorted: (list: CelList) => list.every((item, i) => i === 0 || !isAfter(list[i - 1], item)),
   lastIndexOf: (list: CelList | string, wanted: CelValue, offset?: number) =>
     typeof list === "string"
       ? textLastIndexOf(list, wanted as string, offset)
-      : list.findLastIndex((each) => equals(each, wanted)),
+      : list.findLastIndex((item) => equals(item, wanted)),
   "lists.range": range,
   max: (list: CelList) => extreme("max", list, isAfter),
   min: (list: CelList) => extreme("min", list, (a, b) => isAfter(b, a)),

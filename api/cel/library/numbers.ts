@@ -32,27 +32,27 @@ function withPoint(digits: string, places: number): [whole: string, fraction: st
 const joined = (whole: string, fraction: string): string => (fraction === "" ? whole : `${whole}.${fraction}`);
 
 /** The maximum number of decimal places that a double can have. */
-const MOST_PLACES = 1074;
+const MAX_PLACES = 1074;
 
 /** `%.2f`. With `grouped`, commas separate the thousands. */
 export function fixed(value: number, places: number, grouped: boolean): string {
-  const odd = special(value);
-  if (odd !== undefined) return odd;
+  const nonFinite = special(value);
+  if (nonFinite !== undefined) return nonFinite;
   // golang.org/x/text keeps the precision in one byte, so 256 means none: then all digits are printed.
-  const isFree = places > 0 && (places & 255) === 0;
-  const kept = isFree ? MOST_PLACES : places & 255;
-  const [whole, digits] = withPoint(String(rounded(Math.abs(value), kept)), kept);
-  const fraction = isFree ? digits.replace(/0+$/, "") : digits;
+  const isUnlimited = places > 0 && (places & 255) === 0;
+  const precision = isUnlimited ? MAX_PLACES : places & 255;
+  const [whole, digits] = withPoint(String(rounded(Math.abs(value), precision)), precision);
+  const fraction = isUnlimited ? digits.replace(/0+$/, "") : digits;
   return signOf(value) + joined(grouped ? whole.replace(/\B(?=(?:\d{3})+$)/g, ",") : whole, fraction);
 }
 
-const RAISED = "⁰¹²³⁴⁵⁶⁷⁸⁹";
+const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 const PLACES = 6;
 
 /** `%e`: always six places. */
 export function scientific(value: number): string {
-  const odd = special(value);
-  if (odd !== undefined) return odd;
+  const nonFinite = special(value);
+  if (nonFinite !== undefined) return nonFinite;
   let power = value === 0 ? 0 : Math.floor(Math.log10(Math.abs(value)));
   // The logarithm may be off by one, and rounding may add a digit.
   let digits = String(rounded(Math.abs(value), PLACES - power));
@@ -61,6 +61,6 @@ export function scientific(value: number): string {
     digits = String(rounded(Math.abs(value), PLACES - power));
   }
   const exponent = String(Math.abs(power)).padStart(2, "0");
-  const raised = exponent.replace(/\d/g, (digit) => RAISED[Number(digit)]);
-  return `${signOf(value)}${joined(...withPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${raised}`;
+  const superscript = exponent.replace(/\d/g, (digit) => SUPERSCRIPTS[Number(digit)]);
+  return `${signOf(value)}${joined(...withPoint(digits, PLACES))}×10${power < 0 ? "⁻" : ""}${superscript}`;
 }

@@ -45,7 +45,7 @@ function parse(text: string): QuantityValue {
 }
 
 /** The value as an integer, if Go stores it as one. Source: resource.Quantity AsInt64. */
-function whole({ quantity }: QuantityValue): bigint | undefined {
+function asInt64({ quantity }: QuantityValue): bigint | undefined {
   if (quantity.big || quantity.scale < 0) return undefined;
   const value = inUnits(quantity, 0);
   return value < LIMIT && value >= -LIMIT ? value : undefined;
@@ -71,8 +71,8 @@ export const QUANTITY: CelLibrary = {
   add: (a: QuantityValue, b: QuantityValue | Int64): CelValue => sum(a.quantity, operand(b)),
   asApproximateFloat: ({ quantity }: QuantityValue) =>
     new Double(Number(quantity.unscaled) * Number(`1e${quantity.scale}`)),
-  asInteger: (value: QuantityValue) => intOf(whole(value) ?? fail("cannot convert value to integer")),
-  isInteger: (value: QuantityValue) => whole(value) !== undefined,
+  asInteger: (value: QuantityValue) => intOf(asInt64(value) ?? fail("cannot convert value to integer")),
+  isInteger: (value: QuantityValue) => asInt64(value) !== undefined,
   isQuantity,
   quantity: parse,
   sign: ({ quantity }: QuantityValue) => signQuantity(quantity),

@@ -3,7 +3,7 @@ import { goRegExp, RegExpError } from "../../regexp/index.js";
 import type { RegExpMachine } from "../../regexp/machine.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
-function using<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) => T): T {
+function withRegExp<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) => T): T {
   try {
     return run(goRegExp(pattern));
   } catch (e) {
@@ -13,7 +13,7 @@ function using<T>(pattern: string, prefix: string, run: (regex: RegExpMachine) =
 }
 
 const find = (text: string, pattern: string): string =>
-  using(pattern, "Illegal regex: ", (regex) => {
+  withRegExp(pattern, "Illegal regex: ", (regex) => {
     const found = regex.find(text, 0);
     return found ? text.slice(...found) : "";
   });
@@ -36,6 +36,6 @@ function allMatches(regex: RegExpMachine, text: string, limit: number): CelList 
 export const REGEX: CelLibrary = {
   find,
   findAll: (text: string, pattern: string, limit = -1) =>
-    using(pattern, "Illegal regex: ", (regex) => allMatches(regex, text, limit)),
-  matches: (text: string, pattern: string) => using(pattern, "", (regex) => regex.test(text)),
+    withRegExp(pattern, "Illegal regex: ", (regex) => allMatches(regex, text, limit)),
+  matches: (text: string, pattern: string) => withRegExp(pattern, "", (regex) => regex.test(text)),
 };

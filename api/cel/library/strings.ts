@@ -4,10 +4,10 @@ import { goText } from "../evaluate/text.js";
 import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is what it is about
-const isPlain = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
+const isAscii = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
 
 /** The characters of a string; the string itself when each of them is one UTF-16 unit. */
-const charactersOf = (text: string): string | readonly string[] => (isPlain(text) ? text : Array.from(text));
+const charactersOf = (text: string): string | readonly string[] => (isAscii(text) ? text : Array.from(text));
 const part = (chars: string | readonly string[], from: number, to = chars.length): string =>
   typeof chars === "string" ? chars.slice(from, to) : chars.slice(from, to).join("");
 
@@ -26,7 +26,8 @@ function substring(text: string, start: number, end?: number): string {
 }
 
 /** The number of characters before a UTF-16 unit. */
-const place = (text: string, unit: number): number => (unit < 0 ? -1 : charactersOf(text.slice(0, unit)).length);
+const codePointIndex = (text: string, unit: number): number =>
+  unit < 0 ? -1 : charactersOf(text.slice(0, unit)).length;
 /** The UTF-16 unit at which a character begins. */
 const unitOf = (chars: string | readonly string[], index: number): number =>
   typeof chars === "string" ? index : part(chars, 0, index).length;
@@ -36,16 +37,16 @@ export function textIndexOf(text: string, wanted: string, offset = 0): number {
   if (wanted === "") return offset;
   if (offset < 0) outOfRange(offset);
   const chars = charactersOf(text);
-  return offset >= chars.length ? -1 : place(text, text.indexOf(wanted, unitOf(chars, offset)));
+  return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(wanted, unitOf(chars, offset)));
 }
 
 /** The last index of a string in another, at most `offset`. */
 export function textLastIndexOf(text: string, wanted: string, offset?: number): number {
   const chars = charactersOf(text);
   if (wanted === "") return offset ?? chars.length;
-  if (offset === undefined) return place(text, text.lastIndexOf(wanted));
+  if (offset === undefined) return codePointIndex(text, text.lastIndexOf(wanted));
   if (offset < 0) outOfRange(offset);
-  return offset >= chars.length ? -1 : place(text, text.lastIndexOf(wanted, unitOf(chars, offset)));
+  return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(wanted, unitOf(chars, offset)));
 }
 
 /** Source: strings.Replace. */
@@ -53,7 +54,7 @@ function replace(text: string, old: string, by: string, times = -1): string {
   if (times < 0) return old === "" ? ["", ...charactersOf(text), ""].join(by) : text.replaceAll(old, () => by);
   const parts = old === "" ? ["", ...charactersOf(text), ""] : text.split(old, Math.min(times, text.length) + 1);
   if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= times ? by : "") + char, "");
-  const end = parts.length > times ? parts.slice(0, times).reduce((sum, each) => sum + each.length + old.length, 0) : 0;
+  const end = parts.length > times ? parts.slice(0, times).reduce((sum, item) => sum + item.length + old.length, 0) : 0;
   return parts.length > times ? [...parts.slice(0, times), text.slice(end)].join(by) : parts.join(by);
 }
 
@@ -65,7 +66,7 @@ function split(text: string, by: string, times = -1): CelList {
 }
 
 function join(list: CelList, by = ""): string {
-  for (const each of list) if (typeof each !== "string") fail(`join: invalid input: ${goText(each)}`);
+  for (const item of list) if (typeof item !== "string") fail(`join: invalid input: ${goText(item)}`);
   return list.join(by);
 }
 
@@ -83,14 +84,14 @@ const ESCAPED: Readonly<Record<string, string>> = {
 
 /** The characters that unicode.IsSpace accepts. */
 const SPACE = "[\\t\\n\\v\\f\\r \\u0085\\u00a0\\u1680\\u2000-\\u200a\\u2028\\u2029\\u202f\\u205f\\u3000]";
-const BEFORE = new RegExp(`^${SPACE}+`);
+const LEADING_SPACE = new RegExp(`^${SPACE}+`);
 const isSpace = new RegExp(SPACE);
 
 /** Source: strings.TrimSpace. */
 export function trimSpace(text: string): string {
   let end = text.length;
   while (end > 0 && isSpace.test(text[end - 1])) end--;
-  return text.slice(0, end).replace(BEFORE, "");
+  return text.slice(0, end).replace(LEADING_SPACE, "");
 }
 
 export const STRINGS: CelLibrary = {

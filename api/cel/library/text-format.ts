@@ -22,7 +22,7 @@ type FormatClause = (value: CelValue, precision: number | undefined) => string;
 
 const DEFAULT_PRECISION = 6;
 
-const refused = (clause: string, value: CelValue): never =>
+const failClause = (clause: string, value: CelValue): never =>
   fail(`error during formatting: ${CLAUSES[clause]?.[0]}, was given ${typeName(value)}`);
 
 function wholeNumber(value: CelValue): bigint | undefined {
@@ -48,7 +48,7 @@ function text(value: CelValue): string {
   const isKnown =
     typeof value !== "object" ||
     [Double, Uint, Timestamp, CelDuration, TypeValue, Uint8Array].some((type) => value instanceof type);
-  return isKnown ? converted(value) : refused("s", value);
+  return isKnown ? converted(value) : failClause("s", value);
 }
 
 function mapText(entries: readonly (readonly [CelValue, CelValue])[]): string {
@@ -88,13 +88,13 @@ const SPECIAL: Readonly<Record<string, number>> = {
 
 function double(clause: string, value: CelValue): number {
   if (value instanceof Double) return value.value;
-  return typeof value === "string" && Object.hasOwn(SPECIAL, value) ? SPECIAL[value] : refused(clause, value);
+  return typeof value === "string" && Object.hasOwn(SPECIAL, value) ? SPECIAL[value] : failClause(clause, value);
 }
 
 const inBase =
   (clause: string, base: number): FormatClause =>
   (value) =>
-    (wholeNumber(value) ?? refused(clause, value)).toString(base);
+    (wholeNumber(value) ?? failClause(clause, value)).toString(base);
 
 const hex: FormatClause = (value) =>
   typeof value === "string" || value instanceof Uint8Array
@@ -123,7 +123,7 @@ function format(template: string, args: CelList): string {
       if (letter === undefined) return "%";
       if (next >= args.length) fail(`index ${next} out of range`);
       if (all === "%") fail("unexpected end of string");
-      const failed = (why: string): never => fail(`could not parse formatting clause: ${why}`);
+      const failed = (reason: string): never => fail(`could not parse formatting clause: ${reason}`);
       const digits = precision?.slice(1);
       if (letter === "" && digits !== undefined)
         failed("error while parsing precision: could not find end of precision specifier");

@@ -27,9 +27,9 @@ export class MatchConditions {
     const errors: string[] = [];
     const round = this.expressions.round(scope, BUDGET);
     try {
-      const outcomes = this.#compiled.map((expression) => round.evaluate(expression));
-      for (const outcome of outcomes) if ("error" in outcome) errors.push(outcome.error);
-      if (outcomes.some((outcome) => "value" in outcome && outcome.value === false)) return false;
+      const results = this.#compiled.map((expression) => round.evaluate(expression));
+      for (const result of results) if ("error" in result) errors.push(result.error);
+      if (results.some((result) => "value" in result && result.value === false)) return false;
     } catch (error) {
       if (error instanceof OutOfBudget) return error.message;
       throw error;

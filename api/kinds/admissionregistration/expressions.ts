@@ -36,13 +36,13 @@ export interface PolicyExpression {
 export function expressionErrors(
   environment: CelEnvironment,
   text: string,
-  wanted: readonly string[],
+  expectedTypes: readonly string[],
   path: string,
-  shown = text,
+  badValue = text,
 ): FieldError[] {
   const checked = environment.compile(text);
-  const error = "error" in checked ? `compilation failed: ${checked.error}` : typeError(checked.type, wanted);
-  if ("error" in checked || error !== undefined) return [invalid(path, shown, error ?? "")];
+  const error = "error" in checked ? `compilation failed: ${checked.error}` : typeError(checked.type, expectedTypes);
+  if ("error" in checked || error !== undefined) return [invalid(path, badValue, error ?? "")];
   const program = programOf(checked);
   return "error" in program ? [internal(path, `program instantiation failed: ${program.error}`)] : [];
 }
@@ -52,7 +52,7 @@ export class Expressions {
   readonly #types = new Map<string, Type>();
   readonly #variables = new Map<string, PolicyExpression>();
 
-  constructor(private readonly has: AdmissionVariables) {}
+  constructor(private readonly available: AdmissionVariables) {}
 
   /** Adds a variable for the expressions that are compiled after it. */
   define(name: string, text: string): void {
@@ -62,14 +62,17 @@ export class Expressions {
   }
 
   /** `has` lists the variables that differ from those of the other expressions. */
-  compile(text: string, has: AdmissionVariables = {}): PolicyExpression {
-    return this.#compiled(text, has)[0];
+  compile(text: string, overrides: AdmissionVariables = {}): PolicyExpression {
+    return this.#compiled(text, overrides)[0];
   }
 
-  #compiled(text: string, has: AdmissionVariables): [PolicyExpression, Type] {
-    const checked = admissionEnvironment({ authorizer: true, ...this.has, ...has, variables: this.#types }).compile(
-      text,
-    );
+  #compiled(text: string, overrides: AdmissionVariables): [PolicyExpression, Type] {
+    const checked = admissionEnvironment({
+      authorizer: true,
+      ...this.available,
+      ...overrides,
+      variables: this.#types,
+    }).compile(text);
     if ("error" in checked) return [{ text, program: { error: `compilation failed: ${checked.error}` } }, DYN];
     const program = programOf(checked);
     return [
@@ -85,7 +88,7 @@ export class Expressions {
 }
 
 /** `variables`: each is computed when it is first used. */
-class Composed extends CelMap {
+class CompositedVariables extends CelMap {
   /** The cost of the variables since it was last read. */
   cost = 0;
 
@@ -109,9 +112,9 @@ class Composed extends CelMap {
 
   #compute({ program }: PolicyExpression, variable: string): CelResult {
     if ("error" in program) return new CelError(`${variable} fails to compile: ${program.error}`);
-    const outcome = program.run(this.scope);
-    this.cost += outcome.cost;
-    return "error" in outcome ? new CelError(`${variable} fails to evaluate: ${outcome.error}`) : outcome.value;
+    const result = program.run(this.scope);
+    this.cost += result.cost;
+    return "error" in result ? new CelError(`${variable} fails to evaluate: ${result.error}`) : result.value;
   }
 }
 
@@ -125,29 +128,29 @@ export class OutOfBudget extends Error {
 export type Evaluated = { readonly value: CelValue } | { readonly error: string };
 
 export class Round {
-  readonly #composed: Composed | undefined;
+  readonly #composited: CompositedVariables | undefined;
 
   constructor(
     private readonly scope: ExpressionScope,
     variables: ReadonlyMap<string, PolicyExpression>,
     /** The remaining budget. */
-    public left: number,
+    public remaining: number,
   ) {
     if (variables.size === 0) return;
-    this.#composed = new Composed(variables, scope);
-    scope.variables = this.#composed;
+    this.#composited = new CompositedVariables(variables, scope);
+    scope.variables = this.#composited;
   }
 
   /** Throws OutOfBudget. */
   evaluate({ text, program }: PolicyExpression): Evaluated {
     if ("error" in program) return { error: `compilation error: ${program.error}` };
-    const outcome = program.run(this.scope);
-    this.left -= outcome.cost;
-    if (this.#composed) {
-      this.left -= this.#composed.cost;
-      this.#composed.cost = 0;
+    const result = program.run(this.scope);
+    this.remaining -= result.cost;
+    if (this.#composited) {
+      this.remaining -= this.#composited.cost;
+      this.#composited.cost = 0;
     }
-    if (this.left < 0) throw new OutOfBudget();
-    return "error" in outcome ? { error: `expression '${text}' resulted in error: ${outcome.error}` } : outcome;
+    if (this.remaining < 0) throw new OutOfBudget();
+    return "error" in result ? { error: `expression '${text}' resulted in error: ${result.error}` } : result;
   }
 }

@@ -58,16 +58,16 @@ export function validateParamKind(paramKind: ParamKind | null | undefined, path:
     out.push(invalid(`${path}.apiVersion`, apiVersion, `unexpected GroupVersion string: ${apiVersion}`));
   else {
     const [group, version] = parsed;
-    const groupTexts = group === "" ? [] : isDNS1123Subdomain(group);
-    if (groupTexts.length > 0) out.push(invalid(`${path}.apiVersion`, group, groupTexts.join(",")));
-    const versionTexts = version === "" ? [] : isDNS1035Label(version);
+    const groupErrors = group === "" ? [] : isDNS1123Subdomain(group);
+    if (groupErrors.length > 0) out.push(invalid(`${path}.apiVersion`, group, groupErrors.join(",")));
+    const versionErrors = version === "" ? [] : isDNS1035Label(version);
     if (version === "") out.push(invalid(`${path}.apiVersion`, apiVersion, "version must be specified"));
-    else if (versionTexts.length > 0) out.push(invalid(`${path}.apiVersion`, version, versionTexts.join(",")));
+    else if (versionErrors.length > 0) out.push(invalid(`${path}.apiVersion`, version, versionErrors.join(",")));
   }
-  const kindTexts = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
+  const kindErrors = kind === "" ? [] : isDNS1035Label(kind.toLowerCase());
   if (kind === "") out.push(required(`${path}.kind`));
-  else if (kindTexts.length > 0)
-    out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindTexts.join(",")}`));
+  else if (kindErrors.length > 0)
+    out.push(invalid(`${path}.kind`, kind, `may have mixed case, but should otherwise match: ${kindErrors.join(",")}`));
   return out;
 }
 
@@ -87,17 +87,17 @@ export class PolicyCompiler {
 
   /** `composed`: whether the policy has a `variables` field. */
   constructor(
-    private readonly has: AdmissionVariables,
+    private readonly available: AdmissionVariables,
     composed: boolean,
   ) {
     this.variables = composed ? new Map() : undefined;
   }
 
-  private environment(has: AdmissionVariables) {
+  private environment(overrides: AdmissionVariables) {
     return admissionEnvironment({
       authorizer: true,
-      ...this.has,
-      ...has,
+      ...this.available,
+      ...overrides,
       ...(this.variables ? { variables: this.variables } : {}),
     });
   }
@@ -108,12 +108,12 @@ export class PolicyCompiler {
    */
   errors(
     expression: string,
-    wanted: readonly string[],
+    expectedTypes: readonly string[],
     path: string,
-    has: AdmissionVariables = {},
-    shown = expression,
+    overrides: AdmissionVariables = {},
+    badValue = expression,
   ): FieldError[] {
-    return expressionErrors(this.environment(has), expression, wanted, path, shown);
+    return expressionErrors(this.environment(overrides), expression, expectedTypes, path, badValue);
   }
 
   validateVariables(variables: readonly Variable[] | null | undefined, path: string): FieldError[] {

@@ -41,7 +41,7 @@ export interface AdmissionQuestion {
 
 const typeText = ({ group, version, kind }: GroupVersionKind): string => goJson({ group, version, kind });
 const resourceText = ({ group, version, resource }: ResourceName): string => goJson({ group, version, resource });
-const given = (name: string, value = ""): string => (value === "" ? "" : `"${name}":${goJson(value)},`);
+const optionalField = (name: string, value = ""): string => (value === "" ? "" : `"${name}":${goJson(value)},`);
 
 function userText({ name, uid, groups, extra }: AdmissionQuestion["user"]): string {
   return goJson({
@@ -53,15 +53,15 @@ function userText({ name, uid, groups, extra }: AdmissionQuestion["user"]): stri
 }
 
 /** The request in a review without its uid: everything that the answer depends on. */
-export const questionText = (asked: AdmissionQuestion): string =>
-  `"kind":${typeText(asked.kind)},"resource":${resourceText(asked.resource)},${given("subResource", asked.subresource)}` +
-  `"requestKind":${typeText(asked.requestKind)},"requestResource":${resourceText(asked.requestResource)},${given("requestSubResource", asked.subresource)}` +
-  `${given("name", asked.name)}${given("namespace", asked.namespace)}"operation":${goJson(asked.operation)},"userInfo":${userText(asked.user)},` +
-  `"object":${asked.object ?? "null"},"oldObject":${asked.old ?? "null"},"dryRun":${asked.dryRun},"options":${asked.options ?? "null"}`;
+export const questionText = (request: AdmissionQuestion): string =>
+  `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
+  `"requestKind":${typeText(request.requestKind)},"requestResource":${resourceText(request.requestResource)},${optionalField("requestSubResource", request.subresource)}` +
+  `${optionalField("name", request.name)}${optionalField("namespace", request.namespace)}"operation":${goJson(request.operation)},"userInfo":${userText(request.user)},` +
+  `"object":${request.object ?? "null"},"oldObject":${request.old ?? "null"},"dryRun":${request.dryRun},"options":${request.options ?? "null"}`;
 
 /** The whole review. */
-export const reviewText = (version: ReviewVersion, uid: string, question: string): string =>
-  `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${question}}}\n`;
+export const reviewText = (version: ReviewVersion, uid: string, request: string): string =>
+  `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
 
 /** An AdmissionReview from a webhook; its fields have the right types. */
 export interface Reviewed {
@@ -95,8 +95,8 @@ function verifyAdmissionResponse(
   uid: string,
   mutating: boolean,
 ): string | undefined {
-  const { uid: answered = "", patch = "", patchType } = response;
-  if (answered !== uid) return `expected response.uid=${quote(uid)}, got ${quote(answered)}`;
+  const { uid: responseUid = "", patch = "", patchType } = response;
+  if (responseUid !== uid) return `expected response.uid=${quote(uid)}, got ${quote(responseUid)}`;
   const expected = `${ADMISSION_GROUP}/v1`;
   if (kind !== KIND || apiVersion !== expected)
     return `expected webhook response of ${kindText(expected, KIND)}, got ${kindText(apiVersion, kind)}`;
@@ -118,8 +118,8 @@ export function verdictOf(
 ): AdmissionVerdict | { readonly fault: string } {
   const { response } = review;
   if (!response) return { fault: "webhook response was absent" };
-  const fault = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;
-  if (fault !== undefined) return { fault };
+  const error = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;
+  if (error !== undefined) return { fault: error };
   const { allowed = false, status, patch = "", patchType = "", auditAnnotations = {}, warnings = [] } = response;
   const text = mutating ? Buffer.from(patch, "base64").toString("utf8") : "";
   const type = version === "v1" ? patchType : text && "JSONPatch";

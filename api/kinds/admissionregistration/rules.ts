@@ -25,9 +25,9 @@ export function oneOf(
   value: string | null | undefined,
   supported: readonly string[],
   path: string,
-  need: boolean,
+  isRequired: boolean,
 ): FieldError[] {
-  if (value === undefined || value === null) return need ? [required(path)] : [];
+  if (value === undefined || value === null) return isRequired ? [required(path)] : [];
   return supported.includes(value) ? [] : [notSupported(path, value, supported)];
 }
 
@@ -132,12 +132,12 @@ export function validateMatchConstraints(match: MatchResources | null | undefine
 /** Conditions are compiled as written, without trimming white space. */
 export function validateMatchConditions(
   conditions: readonly MatchCondition[] | null | undefined,
-  has: AdmissionVariables,
+  available: AdmissionVariables,
   path: string,
 ): FieldError[] {
   const list = conditions ?? [];
   if (list.length === 0) return [];
-  const env = admissionEnvironment({ ...has, authorizer: true });
+  const env = admissionEnvironment({ ...available, authorizer: true });
   const names = new Set<string>();
   const out = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
   for (const [i, condition] of list.entries()) {

@@ -44,18 +44,19 @@ const NO_SIDE_EFFECTS = ["None", "NoneOnDryRun"];
 const webhooksOf = (object: WebhookConfiguration): Webhook[] => object.webhooks ?? [];
 
 function strictnessFor(object: WebhookConfiguration, old: WebhookConfiguration): WebhookStrictness {
-  const [now, before] = [webhooksOf(object), webhooksOf(old)];
-  const isRefused = (selector: Webhook["namespaceSelector"]): boolean =>
+  const [webhooks, oldWebhooks] = [webhooksOf(object), webhooksOf(old)];
+  const isInvalid = (selector: Webhook["namespaceSelector"]): boolean =>
     validateLabelSelector(selector, {}, "").length > 0;
   return {
     conditions:
-      now.length !== before.length || before.some((w, i) => !semanticEqual(now[i]?.matchConditions, w.matchConditions)),
-    noSideEffects: before.every((w) => NO_SIDE_EFFECTS.includes(w.sideEffects ?? "")),
-    knownReviewVersion: before.every(
+      webhooks.length !== oldWebhooks.length ||
+      oldWebhooks.some((w, i) => !semanticEqual(webhooks[i]?.matchConditions, w.matchConditions)),
+    noSideEffects: oldWebhooks.every((w) => NO_SIDE_EFFECTS.includes(w.sideEffects ?? "")),
+    knownReviewVersion: oldWebhooks.every(
       (w) => !w.admissionReviewVersions?.length || knownReviewVersion(w.admissionReviewVersions) !== undefined,
     ),
-    uniqueNames: new Set(before.map((w) => w.name)).size === before.length,
-    invalidSelectors: before.some((w) => isRefused(w.namespaceSelector) || isRefused(w.objectSelector)),
+    uniqueNames: new Set(oldWebhooks.map((w) => w.name)).size === oldWebhooks.length,
+    invalidSelectors: oldWebhooks.some((w) => isInvalid(w.namespaceSelector) || isInvalid(w.objectSelector)),
   };
 }
 

@@ -22,7 +22,7 @@ import { finalizerWarnings } from "./objects/finalizers.js";
 import { jsonPath } from "./objects/jsonpath.js";
 import { customPrinter } from "./objects/printer.js";
 import { prune } from "./objects/prune.js";
-import { forgivenRules, rulesOf } from "./objects/rules.js";
+import { ratchetedWarnings, rulesOf } from "./objects/rules.js";
 import { nestedNumber, nestedText, partsOf } from "./objects/scale.js";
 import { type ObjectRules, validateObject, validateObjectUpdate, validateStatusUpdate } from "./objects/validate.js";
 import { isMap, type JsonMap } from "./objects/values.js";
@@ -32,23 +32,23 @@ import { type Structural, structuralOf } from "./structural.js";
 const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
 /** The kinds of each definition by version: the versions of a definition share the kind of the storage version. */
-const made = new WeakMap<CustomResourceDefinition, DefinedVersions>();
+const versionsCache = new WeakMap<CustomResourceDefinition, DefinedVersions>();
 
 /** The served kinds of an established definition. `convert` calls its conversion webhook, if it has one. */
 export function kindsOf(definition: CustomResourceDefinition, convert?: Conversion): Kind[] {
   const versions = definition.spec.versions ?? [];
   // a definition with one version needs no conversion
-  if (convert && versions.length > 1 && !made.has(definition))
-    made.set(definition, new DefinedVersions(definition, convert));
+  if (convert && versions.length > 1 && !versionsCache.has(definition))
+    versionsCache.set(definition, new DefinedVersions(definition, convert));
   return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
 }
 
 /** The kind of one version, the same at every call for one definition object. The version is one of the definition. */
 export function kindOf(definition: CustomResourceDefinition, version: string): Kind {
-  let versions = made.get(definition);
+  let versions = versionsCache.get(definition);
   if (!versions) {
     versions = new DefinedVersions(definition);
-    made.set(definition, versions);
+    versionsCache.set(definition, versions);
   }
   return versions.find(`${definition.spec.group}/${version}`) as Kind;
 }
@@ -81,7 +81,7 @@ class DefinedVersions implements Versions {
 }
 
 /** The schema is read when the first object comes: many definitions never have an object. */
-class OwnSchema implements CustomSchema {
+class LazySchema implements CustomSchema {
   readonly builtIn = false;
   #structural: Structural | undefined;
 
@@ -105,7 +105,7 @@ function makeKind(
   const { group } = spec;
   const names = status?.acceptedNames?.plural ? status.acceptedNames : spec.names;
   const { subresources, selectableFields } = version;
-  const schema = new OwnSchema(
+  const schema = new LazySchema(
     `${group.split(".").reverse().join(".")}.${version.name}.${names.kind}`,
     version.schema?.openAPIV3Schema ?? { "x-kubernetes-preserve-unknown-fields": true },
   );
@@ -119,7 +119,7 @@ function makeKind(
     },
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
-  const storage = spec.versions?.find((each) => each.storage);
+  const storage = spec.versions?.find((item) => item.storage);
   // for other versions the stored form applies the defaults
   const readBack = storage?.name === version.name ? defaults : undefined;
   return {
@@ -145,10 +145,10 @@ function makeKind(
     metadataRules: "plain",
     validate: (object, found) => validateObject(rules, object, found),
     validateUpdate(object, old) {
-      const found = validateObjectMetaUpdate(object.metadata, old.metadata);
-      return [...found, ...validateObjectUpdate(rules, object, old, found)];
+      const errors = validateObjectMetaUpdate(object.metadata, old.metadata);
+      return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
     },
-    warnings: (object, old) => [...forgivenRules(object), ...finalizerWarnings(object, old)],
+    warnings: (object, old) => [...ratchetedWarnings(object), ...finalizerWarnings(object, old)],
     // the status was reset before, where this request may not write it
     generation: (object, old) => !sameJson({ ...object, metadata: undefined }, { ...old, metadata: undefined }),
     allowUnconditionalUpdate: false,
@@ -176,10 +176,10 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
     if (object.status === undefined) readBack?.(object);
   },
   validateUpdate(object, old) {
-    const found = validateObjectMetaUpdate(object.metadata, old.metadata);
-    return [...found, ...validateStatusUpdate(rules, object, old, found)];
+    const errors = validateObjectMetaUpdate(object.metadata, old.metadata);
+    return [...errors, ...validateStatusUpdate(rules, object, old, errors)];
   },
-  warningsOnUpdate: (object) => [...forgivenRules(object)],
+  warningsOnUpdate: (object) => [...ratchetedWarnings(object)],
 });
 
 /** A selected field as text, "" where there is none. */
@@ -211,7 +211,7 @@ function scaleOf(
     fault(object) {
       const found = [nestedNumber(object, specReplicasPath), nestedNumber(object, statusReplicasPath)];
       if (labelSelectorPath) found.push(nestedText(object, labelSelectorPath));
-      for (const one of found) if ("fault" in one) return one.fault;
+      for (const result of found) if ("fault" in result) return result.fault;
       return undefined;
     },
     getReplicas: (object) => number(object, specReplicasPath),
@@ -232,7 +232,7 @@ function scaleOf(
 }
 
 /** Without a webhook, versions differ only in their apiVersion and in the fields of their schemas. */
-const storedAs = (kind: Kind, apiVersion: string, schema: OwnSchema): StoredAs => ({
+const storedAs = (kind: Kind, apiVersion: string, schema: LazySchema): StoredAs => ({
   kind,
   toStored(object) {
     const stored = inVersion(object, `${kind.group}/${kind.version}`, (kind.schema as CustomSchema).structural);
@@ -254,7 +254,7 @@ function inVersion(object: ApiObject, apiVersion: string, structural: Structural
 function deprecation({ spec }: CustomResourceDefinition, version: string): string {
   const { group, names, versions } = spec;
   const better = (versions ?? [])
-    .filter((each) => each.served && !each.deprecated && compareVersions(each.name, version) < 0)
+    .filter((item) => item.served && !item.deprecated && compareVersions(item.name, version) < 0)
     .map(({ name }) => name);
   const [best] = better.sort(compareVersions);
   return `${group}/${version} ${names.kind} is deprecated${best ? `; use ${group}/${best} ${names.kind}` : ""}`;

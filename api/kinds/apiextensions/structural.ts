@@ -24,7 +24,7 @@ export function structuralOf(props: JSONSchemaProps): Structural {
   return {
     props,
     properties: properties
-      ? new Map(Object.entries(properties).map(([name, each]) => [name, structuralOf(each)]))
+      ? new Map(Object.entries(properties).map(([name, subschema]) => [name, structuralOf(subschema)]))
       : NONE,
     additional: typeof additional === "object" ? structuralOf(additional) : additional === true,
     items: items && !Array.isArray(items) ? structuralOf(items) : undefined,
@@ -32,11 +32,11 @@ export function structuralOf(props: JSONSchemaProps): Structural {
 }
 
 /** Makes a test of whether a node, or one below it, is such a one. */
-export function someNode(isSuch: (node: Structural) => boolean): (schema: Structural) => boolean {
+export function someNode(predicate: (node: Structural) => boolean): (schema: Structural) => boolean {
   const test = compiled((schema: Structural): boolean => {
     const { properties, additional, items } = schema;
     return (
-      isSuch(schema) ||
+      predicate(schema) ||
       [...properties.values(), additional, items].some((child) => typeof child === "object" && test(child))
     );
   });

@@ -30,24 +30,28 @@ export function validateLocalSubjectAccessReview(review: LocalSubjectAccessRevie
     out.push(invalid("spec.resourceAttributes.namespace", namespace, "must match metadata.namespace"));
   if (spec.nonResourceAttributes)
     out.push(
-      invalid("spec.nonResourceAttributes", shown(spec.nonResourceAttributes), "disallowed on this kind of request"),
+      invalid(
+        "spec.nonResourceAttributes",
+        toInternal(spec.nonResourceAttributes),
+        "disallowed on this kind of request",
+      ),
     );
   return out;
 }
 
 /** The value as errors print the internal type, which has no JSON names. */
-const shown = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path: path, Verb: verb });
+const toInternal = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path: path, Verb: verb });
 
 function validateSpec(
   { resourceAttributes, nonResourceAttributes, user, groups }: SubjectAccessReviewSpec,
-  ofOthers: boolean,
+  needsSubject: boolean,
 ): FieldError[] {
   const out: FieldError[] = [];
   if (resourceAttributes && nonResourceAttributes)
     out.push(
       invalid(
         "spec.nonResourceAttributes",
-        shown(nonResourceAttributes),
+        toInternal(nonResourceAttributes),
         "cannot be specified in combination with resourceAttributes",
       ),
     );
@@ -59,7 +63,7 @@ function validateSpec(
         "exactly one of nonResourceAttributes or resourceAttributes must be specified",
       ),
     );
-  if (ofOthers && !user && !groups?.length)
+  if (needsSubject && !user && !groups?.length)
     out.push(invalid("spec.user", "", "at least one of user or group must be specified"));
   return [...out, ...validateSelectors(resourceAttributes)];
 }
@@ -113,8 +117,10 @@ function validateFieldRequirement(
 }
 
 /** Metadata must be empty except for the field `but`; managedFields are ignored, but errors print them. */
-function emptyMetadata({ metadata }: ApiObject, but = ""): FieldError[] {
-  const shownMetadata = internalMetadata(metadata);
-  if (Object.keys(shownMetadata).every((name) => name === but || name === "managedFields")) return [];
-  return [invalid("metadata", shownMetadata, but ? `must be empty except for ${but}` : "must be empty")];
+function emptyMetadata({ metadata }: ApiObject, allowedField = ""): FieldError[] {
+  const printedMetadata = internalMetadata(metadata);
+  if (Object.keys(printedMetadata).every((name) => name === allowedField || name === "managedFields")) return [];
+  return [
+    invalid("metadata", printedMetadata, allowedField ? `must be empty except for ${allowedField}` : "must be empty"),
+  ];
 }

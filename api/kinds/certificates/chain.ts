@@ -11,7 +11,7 @@ const ANY_PURPOSE = "2.5.29.37.0";
 /** A client can send certificates that form any number of chains. */
 const MAX_SIGNATURES = 100;
 
-interface ChainQuestion {
+interface ChainVerifyOptions {
   readonly certificate: Certificate;
   /** Intermediate certificates that the client sent. */
   readonly others: readonly Certificate[];
@@ -22,20 +22,22 @@ interface ChainQuestion {
 }
 
 /** The chain from the certificate to the authority, or why there is none. */
-type ChainVerdict = { readonly chain: readonly Certificate[] } | { readonly fault: string };
+type ChainVerifyResult = { readonly chain: readonly Certificate[] } | { readonly fault: string };
 
-export function verifyChain({ certificate, others, authorities, purpose, now }: ChainQuestion): ChainVerdict {
-  const own = validateChainCertificate(certificate, [], now);
-  if (own) return { fault: own };
+export function verifyChain({ certificate, others, authorities, purpose, now }: ChainVerifyOptions): ChainVerifyResult {
+  const leafError = validateChainCertificate(certificate, [], now);
+  if (leafError) return { fault: leafError };
   const search = new ChainSearch(others, authorities, now);
-  const is = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
-  const chains = authorities.some(is) ? [[certificate]] : search.from([certificate]);
+  const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
+  const chains = authorities.some(isLeaf) ? [[certificate]] : search.from([certificate]);
   if (chains.length === 0)
     return {
       fault: search.exhausted ? SIGNATURE_LIMIT : `x509: certificate signed by unknown authority${search.hint}`,
     };
-  const chain = chains.find((one) =>
-    one.every(({ purposes }) => purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE)),
+  const chain = chains.find((candidate) =>
+    candidate.every(
+      ({ purposes }) => purposes.length === 0 || purposes.includes(purpose) || purposes.includes(ANY_PURPOSE),
+    ),
   );
   return chain ? { chain } : { fault: "x509: certificate specifies an incompatible key usage" };
 }
@@ -58,7 +60,7 @@ function validateChainCertificate(
 
 class ChainSearch {
   #signatures = 0;
-  #fault: string | undefined;
+  #firstError: string | undefined;
 
   constructor(
     private readonly others: readonly Certificate[],
@@ -72,7 +74,7 @@ class ChainSearch {
 
   /** The first error that was found while building chains. */
   get hint(): string {
-    return this.#fault ? ` (possibly because of ${JSON.stringify(this.#fault)})` : "";
+    return this.#firstError ? ` (possibly because of ${JSON.stringify(this.#firstError)})` : "";
   }
 
   /** All chains from this certificate to an authority. Source: buildChains. */
@@ -89,10 +91,10 @@ class ChainSearch {
     const child = chain.at(-1) as Certificate;
     if (!candidate.subject.equals(child.issuer)) return false;
     this.#signatures++;
-    if (this.exhausted || !candidate.key || chain.some((one) => isSame(one, candidate))) return false;
-    const fault = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
-    this.#fault ??= fault;
-    return fault === undefined;
+    if (this.exhausted || !candidate.key || chain.some((link) => isSame(link, candidate))) return false;
+    const error = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
+    this.#firstError ??= error;
+    return error === undefined;
   }
 }
 

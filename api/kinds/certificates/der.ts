@@ -104,8 +104,8 @@ export class DerReader {
     if (this.atEnd) throw syntax("sequence truncated");
     const found = headerAt(this.bytes, this.#offset);
     if (found.class !== 0 || found.tag !== tag || found.compound !== compound) {
-      const shown = `{class:${found.class} tag:${found.tag} length:${found.length} isCompound:${found.compound}}`;
-      throw structure(`tags don't match (${tag} vs ${shown}) ${NO_PARAMETERS} ${name} @${found.at}`);
+      const printed = `{class:${found.class} tag:${found.tag} length:${found.length} isCompound:${found.compound}}`;
+      throw structure(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${found.at}`);
     }
     return this.#take(found);
   }

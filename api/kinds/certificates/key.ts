@@ -10,9 +10,9 @@ export interface AlgorithmIdentifier {
 }
 
 export function readAlgorithm(reader: DerReader): AlgorithmIdentifier {
-  const own = reader.sequence("AlgorithmIdentifier").reader;
-  const type = own.oid();
-  return { oid: type, parameters: own.atEnd ? Buffer.alloc(0) : own.any().full };
+  const fields = reader.sequence("AlgorithmIdentifier").reader;
+  const type = fields.oid();
+  return { oid: type, parameters: fields.atEnd ? Buffer.alloc(0) : fields.any().full };
 }
 
 const RSA = "1.2.840.113549.1.1.1";
@@ -42,9 +42,9 @@ export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Bu
 
 function rsaKey(parameters: Buffer, bits: Buffer): KeyObject {
   if (!parameters.equals(NULL)) throw new DerError("x509: RSA key missing NULL parameters");
-  const numbers = or("x509: invalid RSA public key", () => new DerReader(bits).sequence("").reader);
-  const modulus = or("x509: invalid RSA modulus", () => numbers.integer(""));
-  const exponent = or("x509: invalid RSA public exponent", () => numbers.int64(""));
+  const numbers = withErrorMessage("x509: invalid RSA public key", () => new DerReader(bits).sequence("").reader);
+  const modulus = withErrorMessage("x509: invalid RSA modulus", () => numbers.integer(""));
+  const exponent = withErrorMessage("x509: invalid RSA public exponent", () => numbers.int64(""));
   const isPositive = (number: Buffer): boolean => number[0] < 0x80 && number.some((byte) => byte !== 0);
   if (!isPositive(modulus)) throw new DerError("x509: RSA modulus is not a positive number");
   if (!isPositive(exponent)) throw new DerError("x509: RSA public exponent is not a positive number");
@@ -52,7 +52,7 @@ function rsaKey(parameters: Buffer, bits: Buffer): KeyObject {
 }
 
 function ecKey(parameters: Buffer, bits: Buffer): KeyObject {
-  const name = or("x509: invalid ECDSA parameters", () => new DerReader(parameters).oid());
+  const name = withErrorMessage("x509: invalid ECDSA parameters", () => new DerReader(parameters).oid());
   const [curve, size] = CURVES[name] ?? [];
   if (!curve) throw new DerError("x509: unsupported elliptic curve");
   if (bits[0] !== 4) throw new DerError("ecdsa: invalid uncompressed public key");
@@ -60,19 +60,19 @@ function ecKey(parameters: Buffer, bits: Buffer): KeyObject {
   return publicKey([oid(EC), oid(name)], bits, `${curve} point not on curve`);
 }
 
-function or<T>(fault: string, read: () => T): T {
+function withErrorMessage<T>(message: string, read: () => T): T {
   try {
     return read();
   } catch (error) {
-    throw error instanceof DerError ? new DerError(fault) : error;
+    throw error instanceof DerError ? new DerError(message) : error;
   }
 }
 
 /** The key is made from the parsed values, not from the original bytes, so it contains nothing that was not checked. */
-function publicKey(algorithm: readonly Buffer[], bits: Buffer, fault: string): KeyObject {
+function publicKey(algorithm: readonly Buffer[], bits: Buffer, message: string): KeyObject {
   try {
     return createPublicKey({ key: sequence([sequence(algorithm), bitString(bits)]), format: "der", type: "spki" });
   } catch {
-    throw new DerError(fault);
+    throw new DerError(message);
   }
 }

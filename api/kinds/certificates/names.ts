@@ -93,9 +93,9 @@ const DOMAIN = /^(?:[!-\-/-~]+(?:\.[!-\-/-~]+)*)?$/;
 
 function uriOf(text: string): string {
   const url = parseURL(text);
-  const cannot = (why: string) => new DerError(`x509: cannot parse URI ${quote(text)}: ${why}`);
-  if ("error" in url) throw cannot(url.error);
-  if (!DOMAIN.test(url.host)) throw cannot("invalid domain");
+  const parseError = (reason: string) => new DerError(`x509: cannot parse URI ${quote(text)}: ${reason}`);
+  if ("error" in url) throw parseError(url.error);
+  if (!DOMAIN.test(url.host)) throw parseError("invalid domain");
   // Go prints the scheme in lower case
   return url.scheme + text.slice(url.scheme.length);
 }

@@ -65,6 +65,6 @@ function parse(bytes: Buffer): CertificateRequest {
 
 /** Throws RequestError unless the request is signed with its own key. */
 export function checkSignature(request: CertificateRequest): asserts request is SignedRequest {
-  const fault = verifySignature(request, request.key, "sha1");
-  if (fault !== undefined) throw new RequestError(fault);
+  const error = verifySignature(request, request.key, "sha1");
+  if (error !== undefined) throw new RequestError(error);
 }

@@ -84,16 +84,16 @@ export function verifySignature(
   const insecure =
     scheme.insecure ?? (scheme.hash === "sha1" && sha1 === "no sha1" ? SHA1_NAMES[scheme.key] : undefined);
   if (insecure) return `x509: cannot verify signature: insecure algorithm ${insecure}`;
-  const [own, type] = GO_KEYS[key?.asymmetricKeyType ?? ""] ?? [];
-  if (!key || !own) return UNSUPPORTED;
-  if (own !== scheme.key)
+  const [keyAlgorithm, type] = GO_KEYS[key?.asymmetricKeyType ?? ""] ?? [];
+  if (!key || !keyAlgorithm) return UNSUPPORTED;
+  if (keyAlgorithm !== scheme.key)
     return `x509: signature algorithm specifies an ${scheme.key} public key, but have public key of type ${type}`;
-  const fault = own === "RSA" ? validateRsaKey(key) : undefined;
-  if (fault) return `crypto/rsa: ${fault}`;
+  const error = keyAlgorithm === "RSA" ? validateRsaKey(key) : undefined;
+  if (error) return `crypto/rsa: ${error}`;
   const padding =
     algorithm.oid === PSS
       ? { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_DIGEST }
       : {};
   if (verify(scheme.hash, signed, { key, ...padding }, signature)) return undefined;
-  return own === "RSA" ? "crypto/rsa: verification error" : `x509: ${own} verification failure`;
+  return keyAlgorithm === "RSA" ? "crypto/rsa: verification error" : `x509: ${keyAlgorithm} verification failure`;
 }

@@ -24,13 +24,13 @@ interface TimeLayout {
 function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout): void {
   const fields = seconds ? [...FIELDS, SECOND] : FIELDS;
   const layout = `${yearLayout}${fields.map(([field]) => field).join("")}${fraction ? ".999999999" : ""}${ZONE}`;
-  const cannot = (rest: string, field: string) =>
+  const parseError = (rest: string, field: string) =>
     new DerError(`parsing time ${quote(text)} as ${quote(layout)}: cannot parse ${quote(rest)} as ${quote(field)}`);
-  const wrong = (what: string) => new DerError(`parsing time ${quote(text)}: ${what}`);
+  const timeError = (what: string) => new DerError(`parsing time ${quote(text)}: ${what}`);
   let rest = text;
   const digits = (count: number, field: string): number => {
     const found = rest.slice(0, count);
-    if (!/^\d+$/.test(found) || found.length < count) throw cannot(rest, field);
+    if (!/^\d+$/.test(found) || found.length < count) throw parseError(rest, field);
     rest = rest.slice(count);
     return Number(found);
   };
@@ -38,28 +38,28 @@ function check(text: string, { year: yearLayout, seconds, fraction }: TimeLayout
   const year = yearLayout === "2006" ? short : short + (short >= 69 ? 1900 : 2000);
   const values = fields.map(([field, name, min, max]) => {
     const value = digits(2, field);
-    if (name !== "day" && (value < min || value > max)) throw wrong(`${name} out of range`);
+    if (name !== "day" && (value < min || value > max)) throw timeError(`${name} out of range`);
     return value;
   });
   const [month = 1, day = 1] = values;
   const decimals = seconds ? (/^[.,]\d+/.exec(rest)?.[0] ?? "") : "";
   rest = rest.slice(decimals.length);
   const zone = /^(?:Z|[+-]\d{4})/.exec(rest)?.[0];
-  if (zone === undefined) throw cannot(rest, ZONE);
-  if (Number(zone.slice(1, 3)) > 24) throw wrong("time zone offset hour out of range");
-  if (Number(zone.slice(3)) > 60) throw wrong("time zone offset minute out of range");
-  if (rest !== zone) throw wrong(`extra text: ${quote(rest.slice(zone.length))}`);
-  if (day < 1 || day > new Date(Date.UTC(year, month, 0)).getUTCDate()) throw wrong("day out of range");
+  if (zone === undefined) throw parseError(rest, ZONE);
+  if (Number(zone.slice(1, 3)) > 24) throw timeError("time zone offset hour out of range");
+  if (Number(zone.slice(3)) > 60) throw timeError("time zone offset minute out of range");
+  if (rest !== zone) throw timeError(`extra text: ${quote(rest.slice(zone.length))}`);
+  if (day < 1 || day > new Date(Date.UTC(year, month, 0)).getUTCDate()) throw timeError("day out of range");
   const kept = fraction
     ? decimals
         .replace(",", ".")
         .slice(0, 10)
         .replace(/\.?0*$/, "")
     : "";
-  const again = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${kept}${/^.0000$/.test(zone) ? "Z" : zone}`;
-  if (again !== text)
+  const serialized = `${text.slice(0, layout.length - ZONE.length - (fraction ? 10 : 0))}${kept}${/^.0000$/.test(zone) ? "Z" : zone}`;
+  if (serialized !== text)
     throw new DerError(
-      `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(again)}`,
+      `asn1: time did not serialize back to the original value and may be invalid: given ${quote(text)}, but serialized as ${quote(serialized)}`,
     );
 }
 

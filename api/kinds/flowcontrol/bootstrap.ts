@@ -14,7 +14,7 @@ const serviceAccounts = (namespace: string): Subject => ({
   kind: "ServiceAccount",
   serviceAccount: { namespace, name: "*" },
 });
-const EVERYBODY = [group("system:unauthenticated"), group("system:authenticated")];
+const ALL_USERS = [group("system:unauthenticated"), group("system:authenticated")];
 const MANAGERS = [user("system:kube-controller-manager"), user("system:kube-scheduler")] as const;
 
 type FlowSchemaRules = NonNullable<FlowSchemaSpec["rules"]>;
@@ -74,7 +74,7 @@ export const SUGGESTED_LEVELS: Readonly<Record<string, PriorityLevelConfiguratio
 
 export const MANDATORY_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
   exempt: schema("exempt", 1, "", everything(group("system:masters"))),
-  "catch-all": schema("catch-all", 10000, "ByUser", everything(...EVERYBODY)),
+  "catch-all": schema("catch-all", 10000, "ByUser", everything(...ALL_USERS)),
 };
 
 export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
@@ -89,7 +89,7 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
     },
   ]),
   probes: schema("exempt", 2, "", [
-    { subjects: EVERYBODY, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] },
+    { subjects: ALL_USERS, nonResourceRules: [{ verbs: ["get"], nonResourceURLs: ["/healthz", "/readyz", "/livez"] }] },
   ]),
   "system-leader-election": schema("leader-election", 100, "ByUser", [
     {
@@ -106,5 +106,5 @@ export const SUGGESTED_SCHEMAS: Readonly<Record<string, FlowSchemaSpec>> = {
     everything(serviceAccounts("kube-system")),
   ),
   "service-accounts": schema("workload-low", 9000, "ByUser", everything(group("system:serviceaccounts"))),
-  "global-default": schema("global-default", 9900, "ByUser", everything(...EVERYBODY)),
+  "global-default": schema("global-default", 9900, "ByUser", everything(...ALL_USERS)),
 };

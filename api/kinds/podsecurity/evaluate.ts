@@ -4,6 +4,12 @@ import type { PodSpec } from "../schema/api/core.v1.js";
 import { hostNamespaces, hostPathVolumes, hostPorts, probeHosts, windowsHostProcess } from "./checks/host.js";
 import { procMount, sysctls } from "./checks/kernel.js";
 import {
+  nonDefaultCapabilities,
+  privileged,
+  privilegeEscalation,
+  unrestrictedCapabilities,
+} from "./checks/privileges.js";
+import {
   appArmorProfile,
   requiredSeccompProfile,
   SELINUX_TYPES,
@@ -11,7 +17,6 @@ import {
   seccompProfile,
   seLinuxOptions,
 } from "./checks/profiles.js";
-import { nonDefaultCapabilities, privileged, privilegeEscalation, unrestrictedCapabilities } from "./checks/rights.js";
 import { runAsNonRoot, runAsRoot } from "./checks/users.js";
 import { restrictedVolumes } from "./checks/volumes.js";
 import {
@@ -61,18 +66,18 @@ const RESTRICTED: PodSecurityChecks = {
 /** The last version that changed a check. Later versions, `latest` included, are the same. */
 const NEWEST = Math.max(
   ...[BASELINE, RESTRICTED].flatMap((checks) =>
-    Object.values(checks).flatMap((forms) => Object.keys(forms).map(Number)),
+    Object.values(checks).flatMap((versions) => Object.keys(versions).map(Number)),
   ),
 );
 
 function checksIn(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
-  const found = Object.entries(checks).flatMap(([subject, forms]): [string, PodSecurityCheck][] => {
+  const found = Object.entries(checks).flatMap(([subject, versions]): [string, PodSecurityCheck][] => {
     const since = Math.max(
-      ...Object.keys(forms)
+      ...Object.keys(versions)
         .map(Number)
         .filter((minor) => minor <= version),
     );
-    return forms[since] ? [[subject, forms[since]]] : [];
+    return versions[since] ? [[subject, versions[since]]] : [];
   });
   return new Map(found);
 }
@@ -107,12 +112,13 @@ export function findingsOf(
   const checks = checksOf(standard);
   if (checks.length === 0) return [];
   const subject = subjectOf(metadata, spec);
-  return checks.map((check) => check(subject)).filter((finding) => finding !== undefined);
+  return checks.map((check) => check(subject)).filter((violation) => violation !== undefined);
 }
 
 /** `host namespaces, privileged`. */
-export const reasonsOf = (findings: readonly PodViolation[]): string => findings.map(({ reason }) => reason).join(", ");
+export const reasonsOf = (violations: readonly PodViolation[]): string =>
+  violations.map(({ reason }) => reason).join(", ");
 
 /** `host namespaces (hostPID=true), privileged (container "a" must …)`. */
-export const detailsOf = (findings: readonly PodViolation[]): string =>
-  findings.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");
+export const detailsOf = (violations: readonly PodViolation[]): string =>
+  violations.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");

@@ -30,11 +30,11 @@ export type PodSecurityCheck = (subject: PodSecuritySubject) => PodViolation | u
 
 export function subjectOf(metadata: Pick<ObjectMeta, "annotations">, spec: PodSpec): PodSecuritySubject {
   const containers = [...(spec.initContainers ?? []), ...(spec.containers ?? []), ...(spec.ephemeralContainers ?? [])];
-  const own = spec.securityContext ? [{ context: spec.securityContext }] : [];
-  const theirs = containers.flatMap(({ name, securityContext }) =>
+  const podSetters = spec.securityContext ? [{ context: spec.securityContext }] : [];
+  const containerSetters = containers.flatMap(({ name, securityContext }) =>
     securityContext ? [{ container: name ?? "", context: securityContext }] : [],
   );
-  return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...own, ...theirs] };
+  return { spec, annotations: metadata.annotations ?? {}, containers, setters: [...podSetters, ...containerSetters] };
 }
 
 export const isInUserNamespace = ({ spec }: PodSecuritySubject): boolean => spec.hostUsers === false;
@@ -54,7 +54,7 @@ export const named = (word: string, names: readonly string[]): string => `${plur
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 
 /** `pod and containers "a", "b"`. */
-export function whoOf(setters: readonly Setter[]): string {
+export function describeSetters(setters: readonly Setter[]): string {
   const names = setters.flatMap(({ container }) => container ?? []);
   return [
     ...(names.length < setters.length ? ["pod"] : []),

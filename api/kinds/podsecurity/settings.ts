@@ -32,20 +32,20 @@ export interface PodSecuritySettings {
 }
 
 const EXEMPTIONS = [
-  { field: "namespaces", fault: (name: string) => nameIsDNSLabel(name, false).join(", ") },
-  { field: "runtimeClasses", fault: (name: string) => nameIsDNSSubdomain(name, false).join(", ") },
-  { field: "usernames", fault: (name: string) => (name === "" ? "username must not be empty" : "") },
+  { field: "namespaces", validate: (name: string) => nameIsDNSLabel(name, false).join(", ") },
+  { field: "runtimeClasses", validate: (name: string) => nameIsDNSSubdomain(name, false).join(", ") },
+  { field: "usernames", validate: (name: string) => (name === "" ? "username must not be empty" : "") },
 ] as const;
 
 /** Errors in the defaults; an empty text counts as unset. */
 const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] =>
   MODES.flatMap((mode) => {
     const version = `${mode}-version` as const;
-    const faults = {
+    const errors = {
       [mode]: defaults[mode] && validateLevel(defaults[mode]),
       [version]: defaults[version] && validateVersion(defaults[version]),
     };
-    return Object.entries(faults).flatMap(([field, fault]) => (fault ? [`${field}: ${fault}`] : []));
+    return Object.entries(errors).flatMap(([field, error]) => (error ? [`${field}: ${error}`] : []));
   });
 
 /** Why these settings are invalid; undefined when they are valid. */
@@ -53,21 +53,21 @@ export function validatePodSecuritySettings({
   defaults = {},
   exemptions = {},
 }: PodSecuritySettings): string | undefined {
-  const wrong = defaultErrors(defaults);
-  if (wrong.length > 0) return `PodSecurity configuration error: ${aggregate(wrong)}`;
-  const errors = EXEMPTIONS.flatMap(({ field, fault }) =>
-    listErrors(exemptions[field] ?? [], `exemptions.${field}`, fault),
+  const invalidDefaults = defaultErrors(defaults);
+  if (invalidDefaults.length > 0) return `PodSecurity configuration error: ${aggregate(invalidDefaults)}`;
+  const errors = EXEMPTIONS.flatMap(({ field, validate }) =>
+    listErrors(exemptions[field] ?? [], `exemptions.${field}`, validate),
   );
   return errors.length > 0
     ? `PodSecurity invalid: ${aggregate(errors.map(({ field, message }) => `${field}: ${message}`))}`
     : undefined;
 }
 
-function listErrors(names: readonly string[], field: string, fault: (name: string) => string): FieldError[] {
+function listErrors(names: readonly string[], field: string, validate: (name: string) => string): FieldError[] {
   const seen = new Set<string>();
   return names.flatMap((name, i) => {
-    const wrong = fault(name);
-    if (wrong) return [invalid(`${field}[${i}]`, name, wrong)];
+    const error = validate(name);
+    if (error) return [invalid(`${field}[${i}]`, name, error)];
     if (seen.has(name)) return [duplicate(`${field}[${i}]`, name)];
     seen.add(name);
     return [];

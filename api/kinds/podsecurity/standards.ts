@@ -79,11 +79,11 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
     return { policy: defaults, errors };
-  const read = (label: string, fault: typeof validateLevel): string | undefined => {
+  const read = (label: string, validate: typeof validateLevel): string | undefined => {
     const value = labels[label];
-    const wrong = value === undefined ? undefined : fault(value);
-    if (wrong === undefined) return value;
-    errors.push(invalid(`metadata.labels[${label}]`, value, wrong));
+    const error = value === undefined ? undefined : validate(value);
+    if (error === undefined) return value;
+    errors.push(invalid(`metadata.labels[${label}]`, value, error));
     return "";
   };
   const standard = (mode: PodSecurityMode): Standard => {
@@ -97,10 +97,10 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
   const enforce = standard("enforce");
   const audit = standard("audit");
   const warn = standard("warn");
-  const saysLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
+  const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
   // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod
   // templates
-  if (!saysLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
+  if (!hasEnforceLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
     return { policy: { enforce, audit, warn }, errors };
   const version = LABELS.warn.version in labels ? warn.version : enforce.version;
   return { policy: { enforce, audit, warn: { level: enforce.level, version } }, errors };

@@ -7,7 +7,7 @@ import type { Printer } from "../kind.js";
 import { emptyStruct } from "../object.js";
 import { AGE_COLUMN, column, objectPrinter } from "../printing.js";
 import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
-import { validateDNS1123Subdomain, validateGiven } from "../validation/core.js";
+import { validateDNS1123Subdomain, validateRequired } from "../validation/core.js";
 import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 
 /** The default API group of users, groups and roles is this one; service accounts are in the legacy group. */
@@ -24,7 +24,7 @@ export function validateBinding(object: RoleBinding, namespaced: boolean, roleKi
   const { apiGroup = "", kind = "", name = "" }: Partial<RoleRef> = object.roleRef ?? {};
   if (apiGroup !== RBAC_GROUP) out.push(notSupportedText("roleRef.apiGroup", apiGroup, [RBAC_GROUP]));
   if (!roleKinds.includes(kind)) out.push(notSupportedText("roleRef.kind", kind, roleKinds));
-  out.push(...validateGiven(name, nameIsRbacName, "roleRef.name"));
+  out.push(...validateRequired(name, nameIsRbacName, "roleRef.name"));
   for (const [i, subject] of (object.subjects ?? []).entries())
     out.push(...validateSubject(subject, namespaced, `subjects[${i}]`));
   return out;
@@ -46,15 +46,15 @@ function validateSubject(subject: Subject, namespaced: boolean, path: string): F
 
 /** The role of a binding cannot change. The error shows the value of the internal type. */
 export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding): FieldError[] {
-  const shown = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
+  const toInternal = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
     APIGroup: apiGroup,
     Kind: kind,
     Name: name,
   });
-  const now = shown(object.roleRef ?? {});
-  return JSON.stringify(now) === JSON.stringify(shown(old.roleRef ?? {}))
+  const roleRef = toInternal(object.roleRef ?? {});
+  return JSON.stringify(roleRef) === JSON.stringify(toInternal(old.roleRef ?? {}))
     ? []
-    : [invalid("roleRef", now, "cannot change roleRef")];
+    : [invalid("roleRef", roleRef, "cannot change roleRef")];
 }
 
 /** Columns of `kubectl get`; `kind` as in the descriptions. */

@@ -4,7 +4,7 @@
  * which needs too much memory for the longest rules; mockube skips groups of them that the same rules cover.
  */
 
-import { MAX_FINDINGS } from "../../machinery/field.js";
+import { MAX_FIELD_ERRORS } from "../../machinery/field.js";
 import type { PolicyRule } from "../schema/api/rbac.v1.js";
 import { pathCovers } from "./rules.js";
 
@@ -12,7 +12,10 @@ import { pathCovers } from "./rules.js";
 type RuleBits = bigint;
 
 /** Returns which rules contain a value; `any` are those with a wildcard. */
-function inRules(lists: readonly (readonly string[] | null | undefined)[], any: RuleBits): (value: string) => RuleBits {
+function indexRules(
+  lists: readonly (readonly string[] | null | undefined)[],
+  any: RuleBits,
+): (value: string) => RuleBits {
   const known = new Map<string, RuleBits>();
   lists.forEach((list, i) => {
     for (const value of list ?? []) known.set(value, (known.get(value) ?? 0n) | (1n << BigInt(i)));
@@ -20,11 +23,11 @@ function inRules(lists: readonly (readonly string[] | null | undefined)[], any: 
   return (value) => any | (known.get(value) ?? 0n);
 }
 
-const which = (rules: readonly PolicyRule[], test: (rule: PolicyRule) => boolean): RuleBits =>
+const matchingRules = (rules: readonly PolicyRule[], test: (rule: PolicyRule) => boolean): RuleBits =>
   rules.reduce((bits, rule, i) => (test(rule) ? bits | (1n << BigInt(i)) : bits), 0n);
 
 /** Caches results by argument. */
-function once<K, V>(make: (key: K) => V): (key: K) => V {
+function memoize<K, V>(make: (key: K) => V): (key: K) => V {
   const known = new Map<K, V>();
   return (key) => {
     let value = known.get(key);
@@ -40,55 +43,59 @@ function once<K, V>(make: (key: K) => V): (key: K) => V {
  * The parts of `wanted`, each with one verb, group, resource and name, that no rule of `held` covers; only the first
  * ones if there are too many to report.
  */
-export function findUncoveredRules(held: readonly PolicyRule[], wanted: readonly PolicyRule[]): PolicyRule[] {
-  const verbs = inRules(
+export function findUncoveredRules(held: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
+  const verbs = indexRules(
     held.map((rule) => rule.verbs),
-    which(held, (rule) => rule.verbs?.includes("*") === true),
+    matchingRules(held, (rule) => rule.verbs?.includes("*") === true),
   );
-  const groups = inRules(
+  const groups = indexRules(
     held.map((rule) => rule.apiGroups),
-    which(held, (rule) => rule.apiGroups?.includes("*") === true),
+    matchingRules(held, (rule) => rule.apiGroups?.includes("*") === true),
   );
-  const exact = inRules(
+  const exact = indexRules(
     held.map((rule) => rule.resources),
-    which(held, (rule) => rule.resources?.includes("*") === true),
+    matchingRules(held, (rule) => rule.resources?.includes("*") === true),
   );
   const resources = (resource: string): RuleBits => {
     const slash = resource.indexOf("/");
     return exact(resource) | (slash < 0 ? 0n : exact(`*${resource.slice(slash)}`));
   };
-  const nameless = which(held, (rule) => !rule.resourceNames?.length);
-  const names = inRules(
+  const nameless = matchingRules(held, (rule) => !rule.resourceNames?.length);
+  const names = indexRules(
     held.map((rule) => rule.resourceNames),
     nameless,
   );
   const paths = (path: string): RuleBits =>
-    nameless & which(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
+    nameless & matchingRules(held, (rule) => rule.nonResourceURLs?.some((url) => pathCovers(url, path)) === true);
 
   const out: PolicyRule[] = [];
-  for (const rule of wanted) {
-    const named = (rule.resourceNames ?? []).map((name) => ({ name, by: names(name) }));
-    const done = (rule.verbs ?? []).map((verb) => ({ verb, by: verbs(verb) }));
-    const about = (rule.resources ?? []).map((resource) => ({ resource, by: resources(resource) }));
-    const missingNames = once((by: RuleBits) => named.filter((one) => (one.by & by) === 0n));
+  for (const rule of requested) {
+    const nameEntries = (rule.resourceNames ?? []).map((name) => ({ name, by: names(name) }));
+    const verbEntries = (rule.verbs ?? []).map((verb) => ({ verb, by: verbs(verb) }));
+    const resourceEntries = (rule.resources ?? []).map((resource) => ({ resource, by: resources(resource) }));
+    const missingNames = memoize((by: RuleBits) => nameEntries.filter((entry) => (entry.by & by) === 0n));
     const isMissing = (by: RuleBits): boolean =>
-      named.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n;
-    const missingVerbs = once((by: RuleBits) => done.filter((one) => isMissing(one.by & by)));
-    const missingResources = once((by: RuleBits) => about.filter((one) => missingVerbs(one.by & by).length > 0));
+      nameEntries.length > 0 ? missingNames(by).length > 0 : (nameless & by) === 0n;
+    const missingVerbs = memoize((by: RuleBits) => verbEntries.filter((entry) => isMissing(entry.by & by)));
+    const missingResources = memoize((by: RuleBits) =>
+      resourceEntries.filter((entry) => missingVerbs(entry.by & by).length > 0),
+    );
     for (const group of rule.apiGroups ?? []) {
       const inGroup = groups(group);
       for (const { resource, by } of missingResources(inGroup))
-        for (const { verb, by: doing } of missingVerbs(by & inGroup)) {
+        for (const { verb, by: verbRules } of missingVerbs(by & inGroup)) {
           const part: PolicyRule = { verbs: [verb], apiGroups: [group], resources: [resource] };
-          if (named.length === 0) out.push(part);
-          else for (const { name } of missingNames(doing & by & inGroup)) out.push({ ...part, resourceNames: [name] });
-          if (out.length >= MAX_FINDINGS) return out.slice(0, MAX_FINDINGS);
+          if (nameEntries.length === 0) out.push(part);
+          else
+            for (const { name } of missingNames(verbRules & by & inGroup)) out.push({ ...part, resourceNames: [name] });
+          if (out.length >= MAX_FIELD_ERRORS) return out.slice(0, MAX_FIELD_ERRORS);
         }
     }
     for (const url of rule.nonResourceURLs ?? []) {
       const by = paths(url);
-      for (const one of done) if ((one.by & by) === 0n) out.push({ verbs: [one.verb], nonResourceURLs: [url] });
-      if (out.length >= MAX_FINDINGS) return out.slice(0, MAX_FINDINGS);
+      for (const entry of verbEntries)
+        if ((entry.by & by) === 0n) out.push({ verbs: [entry.verb], nonResourceURLs: [url] });
+      if (out.length >= MAX_FIELD_ERRORS) return out.slice(0, MAX_FIELD_ERRORS);
     }
   }
   return out;

@@ -25,20 +25,20 @@ interface FieldSearch {
 function inStruct(search: FieldSearch, struct: string, value: unknown, path: FieldSteps): unknown {
   if (!isObject(value)) return value;
   let changed: Record<string, unknown> | undefined;
-  for (const [name, given] of Object.entries(value)) {
+  for (const [name, child] of Object.entries(value)) {
     const type = fieldsOf(struct).get(name)?.type;
-    if (given === undefined || type === undefined) continue;
+    if (child === undefined || type === undefined) continue;
     const isRemoved = search.names[struct]?.includes(name) === true;
     if (isRemoved) search.removed.push([...path, name]);
-    const kept = isRemoved
+    const pruned = isRemoved
       ? undefined
-      : typeof given === "object"
-        ? inValue(search, type, given, [...path, name])
-        : given;
-    if (kept === given) continue;
+      : typeof child === "object"
+        ? inValue(search, type, child, [...path, name])
+        : child;
+    if (pruned === child) continue;
     changed ??= { ...value };
     if (isRemoved) delete changed[name];
-    else changed[name] = kept;
+    else changed[name] = pruned;
   }
   return changed ?? value;
 }

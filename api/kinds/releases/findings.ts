@@ -14,7 +14,7 @@ import type { IngressSpec } from "../schema/api/networking.v1.js";
 import { podSpecIn, stepsText } from "./fields.js";
 import { lacks, NEWEST, type Release } from "./index.js";
 
-interface JudgedWrite {
+interface ValidatedWrite {
   readonly release: Release;
   readonly kind: Kind;
   readonly object: ApiObject;
@@ -25,7 +25,7 @@ const oldNameErrors = (field: string, name = ""): FieldError[] =>
   name === "" ? [] : nameIsDNS1035Label(name, false).map((text) => invalid(field, name, text));
 
 /** The name of a Service could not begin with a digit. */
-function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[] {
+function serviceNames({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (!lacks(release, "RelaxedServiceNameValidation")) return [];
   if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
   if (!isKind(object, "Ingress", kind.kind)) return [];
@@ -41,7 +41,7 @@ function serviceNames({ release, kind, object, old }: JudgedWrite): FieldError[]
   ];
 }
 
-function trafficDistribution({ release, kind, object }: JudgedWrite): FieldError[] {
+function trafficDistribution({ release, kind, object }: ValidatedWrite): FieldError[] {
   const value =
     isKind(object, "Service", kind.kind) && lacks(release, "PreferSameTrafficDistribution")
       ? object.spec?.trafficDistribution
@@ -67,7 +67,7 @@ function containerErrors(
   );
 }
 
-function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
+function restartRules({ release, kind, object }: ValidatedWrite): FieldError[] {
   const pod = podSpecIn(kind.schema, object);
   const inList = (list: "containers" | "initContainers"): FieldError[] =>
     pod?.spec[list]?.flatMap((container, i) =>
@@ -77,7 +77,7 @@ function restartRules({ release, kind, object }: JudgedWrite): FieldError[] {
 }
 
 /** The resources of a Job's pods could not change while it is suspended. */
-function suspendedJob({ release, kind, object, old }: JudgedWrite): FieldError[] {
+function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (
     !old ||
     !isKind(object, "Job", kind.kind) ||
@@ -109,14 +109,15 @@ export function errorsIn(
   old?: ApiObject,
 ): FieldError[] {
   if (release === NEWEST || !kind.schema.builtIn) return found;
-  const own = RULES.flatMap((rule) => rule({ release, kind, object, old }));
+  const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
   const isLenient = lacks(release, "StrictIPCIDRValidation") && !STRICT_KINDS.includes(kind.kind);
   const kept = found.filter(
-    ({ field, message }) => !(isLenient && STRICT_ADDRESS.test(message)) && !own.some((one) => one.field === field),
+    ({ field, message }) =>
+      !(isLenient && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
   );
-  if (!lacks(release, "EnvFiles")) return [...own, ...kept];
+  if (!lacks(release, "EnvFiles")) return [...releaseErrors, ...kept];
   return [
-    ...own,
+    ...releaseErrors,
     ...kept.map((error) => ({
       ...error,
       message: error.message.replace(/, `secretKeyRef` or `fileKeyRef`$/, " or `secretKeyRef`"),
@@ -124,13 +125,15 @@ export function errorsIn(
   ];
 }
 
-const ODD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
+const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
 
 /** The same for warnings. */
 export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
   if (release === NEWEST) return found;
   const known = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
   return lacks(release, "StrictIPCIDRValidation")
-    ? known.map((text) => text.replace(ODD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"))
+    ? known.map((text) =>
+        text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),
+      )
     : known;
 }

@@ -13,7 +13,7 @@ import type {
   ExactDeviceRequest,
   ResourceClaimSpec,
 } from "../schema/api/resource.v1.js";
-import { itself, validateSet, validateSlice } from "./lists.js";
+import { identity, validateSet, validateSlice } from "./lists.js";
 import { validateDeviceClassName, validateFullyQualifiedName, validateLabelLike } from "./names.js";
 import { validateConfiguration, validateSelectors, validateToleration } from "./selectors.js";
 
@@ -71,7 +71,7 @@ export const validateRequestReferences = (
   path: string,
   names: RequestNames,
 ): FieldError[] =>
-  validateSet(requests, MAX_REQUESTS, (name, at) => validateRequestReference(name, at, names), itself, path);
+  validateSet(requests, MAX_REQUESTS, (name, at) => validateRequestReference(name, at, names), identity, path);
 
 function validateAllocationMode(request: ExactDeviceRequest | DeviceSubRequest, path: string): FieldError[] {
   const { allocationMode: mode = "", count = 0 } = request;

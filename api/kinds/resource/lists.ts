@@ -32,19 +32,19 @@ export function validateSet<T>(
   const out = items.flatMap((item, i) => rule(item, `${path}[${i}]`));
   const seen = new Set<string>();
   for (const [i, item] of items.entries()) {
-    const shown = key(item);
-    const text = typeof shown === "string" ? shown : shown.text;
-    if (seen.has(text)) out.push(duplicate(`${path}[${i}]`, shown));
+    const badValue = key(item);
+    const text = typeof badValue === "string" ? badValue : badValue.text;
+    if (seen.has(text)) out.push(duplicate(`${path}[${i}]`, badValue));
     seen.add(text);
   }
   return out;
 }
 
 /** For lists whose items are their own keys. */
-export const itself = (item: string): string => item;
+export const identity = (item: string): string => item;
 
 /** A key in a path: long ones are cut in the middle. */
-function shortened(key: string, max: number): string {
+function truncateKey(key: string, max: number): string {
   if (key.length <= max) return key;
   const rest = max - 3;
   return `${key.slice(0, Math.trunc((rest + 1) / 2))}...${key.slice(key.length - Math.trunc(rest / 2))}`;
@@ -54,14 +54,14 @@ export interface KeyRules {
   /** How many there may be; negative for no limit. */
   readonly max: number;
   /** How much of a key a path shows. */
-  readonly longest: number;
+  readonly maxKeyLength: number;
   readonly rule: ItemRule<string>;
 }
 
 /** A map, by key. Upstream walks it in any order. */
 export function validateMap<T>(
   map: Readonly<Record<string, T>> | null | undefined,
-  { max, longest, rule: keyRule }: KeyRules,
+  { max, maxKeyLength, rule: keyRule }: KeyRules,
   rule: ItemRule<T>,
   path: string,
 ): FieldError[] {
@@ -69,6 +69,6 @@ export function validateMap<T>(
   if (max >= 0 && keys.length > max) return [tooMany(path, keys.length, max)];
   return keys.flatMap((key) => [
     ...keyRule(key, path),
-    ...rule((map as Record<string, T>)[key], `${path}[${shortened(key, longest)}]`),
+    ...rule((map as Record<string, T>)[key], `${path}[${truncateKey(key, maxKeyLength)}]`),
   ]);
 }

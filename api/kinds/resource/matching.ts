@@ -13,7 +13,7 @@ import type { Device, DeviceAttribute, DeviceSelector } from "../schema/api/reso
 import { compileSelector } from "./selector-environment.js";
 
 /** How many compiled expressions are kept. */
-const MOST = 100;
+const MAX_CACHED_PROGRAMS = 100;
 const EMPTY: CelValue = {};
 
 /** Attributes or capacities by domain. A domain that the device does not have is an empty map. */
@@ -57,7 +57,7 @@ export const celDevice = (device: Device, driver: string): CelValue => ({
 });
 
 /** The verdict of selectors: whether they match, or the first error. */
-export type SelectorVerdict = boolean | { readonly error: string };
+export type DeviceMatchResult = boolean | { readonly error: string };
 
 /** Compiles each expression once. */
 export class SelectorPrograms {
@@ -68,13 +68,13 @@ export class SelectorPrograms {
     if (known) return known;
     const checked = compileSelector(expression);
     const program = "error" in checked ? checked : programOf(checked);
-    if (this.programs.size >= MOST) this.programs.delete(this.programs.keys().next().value as string);
+    if (this.programs.size >= MAX_CACHED_PROGRAMS) this.programs.delete(this.programs.keys().next().value as string);
     this.programs.set(expression, program);
     return program;
   }
 
   /** `device` comes from `celDevice`. */
-  match(selectors: readonly DeviceSelector[] | undefined, device: CelValue): SelectorVerdict {
+  match(selectors: readonly DeviceSelector[] | undefined, device: CelValue): DeviceMatchResult {
     for (const [i, { cel }] of (selectors ?? []).entries()) {
       const program = this.programFor(cel?.expression ?? "");
       if ("error" in program) return { error: `selector #${i}: CEL compile error: ${program.error}` };

@@ -60,20 +60,20 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
 /** The error of google/uuid for a text, "" when it is valid: with or without hyphens, in braces, as a URN. */
 function uuidError(text: string): string {
   const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
-  const fault = (ok: boolean): string => (ok ? "" : "invalid UUID format");
+  const formatError = (ok: boolean): string => (ok ? "" : "invalid UUID format");
   switch (byteLength(text)) {
     case 36:
-      return fault(hex.test(text));
+      return formatError(hex.test(text));
     case 45:
       return text.slice(0, 9).toLowerCase() === "urn:uuid:"
-        ? fault(hex.test(text.slice(9)))
+        ? formatError(hex.test(text.slice(9)))
         : `invalid urn prefix: ${quote(text.slice(0, 9))}`;
     case 38:
       return text.startsWith("{") && text.endsWith("}")
-        ? fault(hex.test(text.slice(1, -1)))
+        ? formatError(hex.test(text.slice(1, -1)))
         : "invalid bracketed UUID format";
     case 32:
-      return fault(/^[0-9a-fA-F]{32}$/.test(text));
+      return formatError(/^[0-9a-fA-F]{32}$/.test(text));
     default:
       return `invalid UUID length: ${byteLength(text)}`;
   }
@@ -83,7 +83,7 @@ const UUID_FORM =
   "uid must be in RFC 4122 normalized form, `xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx` with lowercase hexadecimal characters";
 
 export function validateUID(uid: string, path: string): FieldError[] {
-  const fault = uuidError(uid);
-  if (fault) return [invalid(path, uid, `error validating uid: ${fault}`)];
+  const formatError = uuidError(uid);
+  if (formatError) return [invalid(path, uid, `error validating uid: ${formatError}`)];
   return uid.length !== 36 || uid !== uid.toLowerCase() ? [invalid(path, uid, UUID_FORM)] : [];
 }

@@ -31,8 +31,8 @@ function validateSelector(selector: DeviceSelector, path: string): FieldError[] 
   const expression = selector.cel.expression ?? "";
   // An expression that is too long is not compiled.
   if (byteLength(expression) > MAX_EXPRESSION) return [tooLong(`${path}.cel.expression`, MAX_EXPRESSION)];
-  const fault = validateSelectorExpression(expression);
-  return fault ? [invalid(`${path}.cel.expression`, expression, fault)] : [];
+  const error = validateSelectorExpression(expression);
+  return error ? [invalid(`${path}.cel.expression`, expression, error)] : [];
 }
 
 export const validateSelectors = (selectors: readonly DeviceSelector[] | undefined, path: string): FieldError[] =>
@@ -84,27 +84,31 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
  */
 export function validateBindingConditions(
   {
-    bindingConditions: wanted,
+    bindingConditions: conditions,
     bindingFailureConditions: failed,
   }: { readonly bindingConditions?: string[]; readonly bindingFailureConditions?: string[] },
   path: string,
 ): FieldError[] {
   const [at, failedAt] = [`${path}.bindingConditions`, `${path}.bindingFailureConditions`];
   const out = [
-    ...validateSlice(wanted, MAX_CONDITIONS, validateLabelName, at),
+    ...validateSlice(conditions, MAX_CONDITIONS, validateLabelName, at),
     ...validateSlice(failed, MAX_CONDITIONS, validateLabelName, failedAt),
   ];
-  const [again, failedAgain, all] = [repeats(wanted ?? []), repeats(failed ?? []), new Set(wanted)];
-  for (const [i, name] of (wanted ?? []).entries()) if (again[i]) out.push(duplicate(`${at}[${i}]`, name));
+  const [isDuplicate, isDuplicateFailure, all] = [
+    repeats(conditions ?? []),
+    repeats(failed ?? []),
+    new Set(conditions),
+  ];
+  for (const [i, name] of (conditions ?? []).entries()) if (isDuplicate[i]) out.push(duplicate(`${at}[${i}]`, name));
   for (const [i, name] of (failed ?? []).entries()) {
-    if (failedAgain[i]) out.push(duplicate(`${failedAt}[${i}]`, name));
+    if (isDuplicateFailure[i]) out.push(duplicate(`${failedAt}[${i}]`, name));
     if (all.has(name))
       out.push(invalid(`${failedAt}[${i}]`, name, "bindingFailureConditions must not overlap with bindingConditions"));
   }
-  const [some, others] = [wanted?.length ?? 0, failed?.length ?? 0];
-  if (some === 0 && others > 0)
-    out.push(invalid(at, wanted, "bindingConditions are required to use bindingFailureConditions"));
-  if (others === 0 && some > 0)
+  const [conditionCount, failureCount] = [conditions?.length ?? 0, failed?.length ?? 0];
+  if (conditionCount === 0 && failureCount > 0)
+    out.push(invalid(at, conditions, "bindingConditions are required to use bindingFailureConditions"));
+  if (failureCount === 0 && conditionCount > 0)
     out.push(invalid(failedAt, failed, "bindingFailureConditions are required to use bindingConditions"));
   return out;
 }

@@ -20,14 +20,14 @@ export const validateQualifiedName = (value: string, path: string): FieldError[]
   isQualifiedName(value).map((text) => invalid(path, value, text));
 
 /** A required value that follows a rule. */
-export const validateGiven = <T extends string | number>(
+export const validateRequired = <T extends string | number>(
   value: T | undefined,
   rule: (value: T) => string[],
   path: string,
 ): FieldError[] => (value ? rule(value).map((text) => invalid(path, value, text)) : [required(path)]);
 
 export const validatePathSegment = (value: string | undefined, path: string): FieldError[] =>
-  validateGiven(value, (text) => nameIsPathSegment(text, false), path);
+  validateRequired(value, (text) => nameIsPathSegment(text, false), path);
 
 /** A required text that is one of the supported ones. */
 export const validateOneOf = (value: string | undefined, supported: readonly string[], path: string): FieldError[] =>

@@ -145,8 +145,8 @@ type GoFields = Readonly<Record<string, readonly [name: string, type: string]>>;
  * Go's error for text that does not fit. `fields` are by JSON name, in the spelling of the result.
  */
 export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[] | string {
-  const problem = goJSONError(text, "array", `[]${go}`);
-  if (problem) return problem;
+  const error = goJSONError(text, "array", `[]${go}`);
+  if (error) return error;
   const out: T[] = [];
   for (const item of (JSON.parse(text) ?? []) as unknown[]) {
     if (item !== null && !isObject(item)) return `json: cannot unmarshal ${jsonKind(item)} into Go value of type ${go}`;
@@ -156,8 +156,8 @@ export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[
       if (!found || value === null) continue;
       const [json, [name, type]] = found;
       if (type === "int64" ? !Number.isInteger(value) : typeof value !== "string") {
-        const given = type === "int64" && typeof value === "number" ? `number ${value}` : jsonKind(value);
-        return `json: cannot unmarshal ${given} into Go struct field ${go.split(".")[1]}.${name} of type ${type}`;
+        const actual = type === "int64" && typeof value === "number" ? `number ${value}` : jsonKind(value);
+        return `json: cannot unmarshal ${actual} into Go struct field ${go.split(".")[1]}.${name} of type ${type}`;
       }
       read[json] = value;
     }

@@ -27,7 +27,7 @@ import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.j
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
 import { shownTime } from "../time.js";
-import { validateGiven, validateQualifiedName } from "./core.js";
+import { validateQualifiedName, validateRequired } from "./core.js";
 import { semanticEqual } from "./equality.js";
 
 export const FIELD_IS_IMMUTABLE = "field is immutable";
@@ -67,7 +67,7 @@ export function validateAnnotations(annotations: Readonly<Record<string, string>
 }
 
 /** metav1.OwnerReference in Go's key order, for errors. */
-const shownReference = (ref: OwnerReference): OwnerReference => ({
+const printReference = (ref: OwnerReference): OwnerReference => ({
   apiVersion: ref.apiVersion ?? "",
   kind: ref.kind ?? "",
   name: ref.name ?? "",
@@ -98,7 +98,7 @@ function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, pa
     if (!ref.name) out.push(invalid(`${path}.name`, "", "must not be empty"));
     if (!ref.uid) out.push(invalid(`${path}.uid`, "", "must not be empty"));
     if (gvk.group === "" && gvk.version === "v1" && gvk.kind === "Event")
-      out.push(invalid(path, shownReference(ref), "/v1, Kind=Event is disallowed from being an owner"));
+      out.push(invalid(path, printReference(ref), "/v1, Kind=Event is disallowed from being an owner"));
     if (ref.controller !== true) continue;
     const name = `${ref.kind ?? ""}/${ref.name ?? ""}`;
     if (controller === "") controller = name;
@@ -106,7 +106,7 @@ function validateOwnerReferences(refs: readonly OwnerReference[] | undefined, pa
       out.push(
         invalid(
           path,
-          (refs ?? []).map(shownReference),
+          (refs ?? []).map(printReference),
           `Only one reference can have Controller set to true. Found "true" in references for ${controller} and ${name}`,
         ),
       );
@@ -191,7 +191,7 @@ export function validateObjectMeta(
 ): FieldError[] {
   const out = validateNames(meta, nameRule, path);
   if (namespaced) {
-    out.push(...validateGiven(meta.namespace, isDNS1123Label, `${path}.namespace`));
+    out.push(...validateRequired(meta.namespace, isDNS1123Label, `${path}.namespace`));
   } else if (meta.namespace) out.push(forbidden(`${path}.namespace`, "not allowed on this type"));
   return [
     ...out,
@@ -214,11 +214,11 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
     const before = new Set(old.finalizers);
     const extra = [...new Set(meta.finalizers ?? [])].filter((name) => !before.has(name)).sort();
     if (extra.length > 0) {
-      const shown = `[]string{${extra.map(quote).join(", ")}}`;
+      const printed = `[]string{${extra.map(quote).join(", ")}}`;
       out.push(
         forbidden(
           `${path}.finalizers`,
-          `no new finalizers can be added if the object is being deleted, found new finalizers ${shown}`,
+          `no new finalizers can be added if the object is being deleted, found new finalizers ${printed}`,
         ),
       );
     }

@@ -43,7 +43,7 @@ export const warningsForNodeSelectorTerm = (
       ...(text ? [`${at}.key: ${key} is ${text}`] : []),
       ...(checkValues
         ? values.flatMap((value, j) =>
-            isValidLabelValue(value).map((fault) => `${at}.values[${j}]: ${value} is invalid, ${fault}`),
+            isValidLabelValue(value).map((error) => `${at}.values[${j}]: ${value} is invalid, ${error}`),
           )
         : []),
     ];

@@ -7,10 +7,10 @@ const MAX = 2n ** 63n - 1n;
 
 /** Go's error of strconv.ParseInt(text, 10, 64); undefined for a valid text. */
 export function validateInt64(text: string): string | undefined {
-  const fault = (why: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${why}`;
-  if (!/^[+-]?\d+$/.test(text)) return fault("invalid syntax");
+  const parseError = (reason: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${reason}`;
+  if (!/^[+-]?\d+$/.test(text)) return parseError("invalid syntax");
   const n = wholeNumber(text);
-  return n > MAX || n < -MAX - 1n ? fault("value out of range") : undefined;
+  return n > MAX || n < -MAX - 1n ? parseError("value out of range") : undefined;
 }
 
 type IntOrString = number | string;

@@ -9,13 +9,13 @@ const MAX_PATH = 253 + 63 + 1;
 /** Errors of the first invalid part only: those of further parts would be the same. */
 function validateParts(
   parts: readonly string[],
-  shown: string,
+  badValue: string,
   rule: (part: string) => string[],
   path: string,
 ): FieldError[] {
   for (const part of parts) {
     const found = rule(part);
-    if (found.length) return found.map((text) => invalid(path, shown, `validating label ${quote(part)}: ${text}`));
+    if (found.length) return found.map((text) => invalid(path, badValue, `validating label ${quote(part)}: ${text}`));
   }
   return [];
 }

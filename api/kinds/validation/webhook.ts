@@ -43,8 +43,8 @@ function validateWebhookService(
   const out: FieldError[] = [];
   if (name === "") out.push(required(`${at}.name`));
   if (namespace === "") out.push(required(`${at}.namespace`));
-  const texts = isValidPortNum(port);
-  if (texts.length > 0) out.push(invalid(`${at}.port`, port, `port is not valid: ${texts.join(", ")}`));
+  const messages = isValidPortNum(port);
+  if (messages.length > 0) out.push(invalid(`${at}.port`, port, `port is not valid: ${messages.join(", ")}`));
   return path === undefined || path === null ? out : [...out, ...validateServicePath(`${at}.path`, path)];
 }
 
@@ -59,9 +59,9 @@ export function validateReviewVersions(
   missing = "",
 ): FieldError[] {
   if (versions.length === 0) return [required(path, missing)];
-  const again = repeats(versions);
+  const isDuplicate = repeats(versions);
   const out = versions.flatMap((version, i) =>
-    again[i]
+    isDuplicate[i]
       ? [invalid(`${path}[${i}]`, version, "duplicate version")]
       : isDNS1035Label(version).map((text) => invalid(`${path}[${i}]`, version, text)),
   );

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { KINDS } from "../../../api/kinds/registry.js";
-import { MAX_FINDINGS } from "../../../api/machinery/field.js";
+import { MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate, validateUpdate } from "../../../server/pipeline/strategy.js";
 import { growthOf } from "../../support/reads.js";
 import { made } from "./support.js";
@@ -81,6 +81,6 @@ describe("findUncoveredRules with huge RBAC rules", () => {
     expect(findUncoveredRules([{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }], wanted)).toEqual([]);
     expect(
       findUncoveredRules([{ apiGroups: ["*"], resources: ["*"], verbs: many("v").slice(1) }], wanted),
-    ).toHaveLength(MAX_FINDINGS);
+    ).toHaveLength(MAX_FIELD_ERRORS);
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { configMap } from "../../../api/kinds/core/configmap/index.js";
-import { findSome, MAX_FINDINGS } from "../../../api/machinery/field.js";
+import { findSome, MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
 import { made } from "./support.js";
 
@@ -10,7 +10,7 @@ describe("the list of validation errors", () => {
   it("is limited to 10,000 entries", () => {
     const object = made(configMap, {}, { labels: Object.fromEntries(list(12_000, (i) => [`-${i}`, "-"])) });
     const errors = validateCreate(configMap, object);
-    expect(errors).toHaveLength(MAX_FINDINGS);
+    expect(errors).toHaveLength(MAX_FIELD_ERRORS);
     expect(errors[0]?.message).toMatch(/^Invalid value: "-0": name part must consist of/);
   });
 

@@ -30,12 +30,12 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   if (type === "") return [required(`${path}.patchType`)];
   if (type !== "ApplyConfiguration" && type !== "JSONPatch")
     return [notSupported(`${path}.patchType`, type, Object.keys(PATCHES))];
-  const [own, wanted] = PATCHES[type];
-  const other = own === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
-  const patch = mutation[own];
+  const [field, wanted] = PATCHES[type];
+  const other = field === "jsonPatch" ? "applyConfiguration" : "jsonPatch";
+  const patch = mutation[field];
   const out: FieldError[] = [];
   const expression = patch?.expression?.trim() ?? "";
-  const at = `${path}.${own}`;
+  const at = `${path}.${field}`;
   if (!patch) out.push(required(at, `must be specified when patchType is ${type}`));
   else if (expression === "") out.push(required(`${at}.expression`));
   else out.push(...compiler.errors(expression, [wanted], `${at}.expression`, { patches: true }));

@@ -28,7 +28,7 @@ export type PolicyPatch =
   | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
 
 /** A value that fits no type of an apply configuration. The text is what errors print of it. */
-function misfit(value: Converted): RawText {
+function unsupportedValue(value: Converted): RawText {
   if (value === null) return new RawText("NULL_VALUE");
   if (value instanceof Uint8Array)
     return new RawText(`[]uint8{${Array.from(value, (byte) => `0x${byte.toString(16)}`).join(", ")}}`);
@@ -69,8 +69,8 @@ export class Mutator {
   }
 
   /** Whether the match conditions hold, or the error that prevents an answer. */
-  judge(early: ExpressionScope): boolean | string {
-    return this.#conditions?.judge(early) ?? true;
+  judge(scope: ExpressionScope): boolean | string {
+    return this.#conditions?.judge(scope) ?? true;
   }
 
   /** The patch that a mutation makes for the object of the scope. Throws MutationFault. */
@@ -83,30 +83,30 @@ export class Mutator {
   }
 
   #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
-    let outcome: ReturnType<ReturnType<Expressions["round"]>["evaluate"]>;
+    let result: ReturnType<ReturnType<Expressions["round"]>["evaluate"]>;
     try {
-      outcome = this.#expressions.round(scope, BUDGET).evaluate(expression);
+      result = this.#expressions.round(scope, BUDGET).evaluate(expression);
     } catch (error) {
       throw error instanceof OutOfBudget ? new MutationError(error.message) : error;
     }
-    if ("error" in outcome) throw new MutationError(outcome.error);
-    return outcome.value;
+    if ("error" in result) throw new MutationError(result.error);
+    return result.value;
   }
 }
 
-function checkPlaces(value: CelValue): void {
-  const faults = findMisplacedObjects(value);
-  if (faults.length > 0) throw new MutationError(`type mismatch: ${faults.join("\n")}`);
+function checkObjectTypes(value: CelValue): void {
+  const errors = findMisplacedObjects(value);
+  if (errors.length > 0) throw new MutationError(`type mismatch: ${errors.join("\n")}`);
 }
 
 function configurationOf(value: CelValue): Readonly<Record<string, unknown>> {
-  checkPlaces(value);
-  return jsonValue(value, misfit) as Record<string, unknown>;
+  checkObjectTypes(value);
+  return jsonValue(value, unsupportedValue) as Record<string, unknown>;
 }
 
 function operationOf(value: CelValue): Readonly<Record<string, unknown>> {
   const { op = "", path = "", from = "", value: content } = value as PlainMap;
-  if (content !== undefined && typeOfMessage(content)) checkPlaces(content);
+  if (content !== undefined && typeOfMessage(content)) checkObjectTypes(content);
   try {
     return {
       op,

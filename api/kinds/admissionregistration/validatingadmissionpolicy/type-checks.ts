@@ -16,7 +16,7 @@ import type {
   ValidatingAdmissionPolicySpec,
 } from "../../schema/api/admissionregistration.v1.js";
 import { variableType } from "../variables.js";
-import { declaredObject } from "./declared.js";
+import { declaredObject } from "./declared-types.js";
 
 /** The limit of one rule. */
 const MAX_TYPES = 10;
@@ -37,14 +37,14 @@ const kindsFor = (kinds: KindCatalogue, group: string, version: string, resource
   );
 
 /** Undefined for a list that does not name its items. */
-const named = (items: readonly string[] | undefined): readonly string[] | undefined =>
+const withoutWildcards = (items: readonly string[] | undefined): readonly string[] | undefined =>
   items?.some((item) => item.includes("*")) ? undefined : items?.toSorted();
 
 function kindsOfRule(
   { apiGroups, apiVersions, resources }: NamedRuleWithOperations,
   kinds: KindCatalogue,
 ): readonly Kind[] {
-  const [groups = [], versions = []] = [named(apiGroups), named(apiVersions)];
+  const [groups = [], versions = []] = [withoutWildcards(apiGroups), withoutWildcards(apiVersions)];
   const plain = (resources ?? []).filter((resource) => !/[*/]/.test(resource)).toSorted();
   return groups.flatMap((group) =>
     versions.flatMap((version) => plain.flatMap((resource) => kindsFor(kinds, group, version, resource))),
@@ -60,9 +60,9 @@ const byName = (a: Kind, b: Kind): number => {
 function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds: KindCatalogue): readonly Kind[] {
   const found = new Set<Kind>();
   for (const rule of matchConstraints?.resourceRules ?? []) {
-    const own = kindsOfRule(rule, kinds);
-    for (const kind of own.slice(0, MAX_TYPES)) found.add(kind);
-    if (own.length >= MAX_TYPES) break;
+    const ruleKinds = kindsOfRule(rule, kinds);
+    for (const kind of ruleKinds.slice(0, MAX_TYPES)) found.add(kind);
+    if (ruleKinds.length >= MAX_TYPES) break;
   }
   return [...found].sort(byName);
 }
@@ -100,19 +100,19 @@ export function typeWarnings(
   id: number,
 ): ExpressionWarning[] {
   const length = [...(spec.validations ?? []), ...(spec.variables ?? [])].reduce(
-    (sum, each) => sum + JSON.stringify(each).length,
+    (sum, item) => sum + JSON.stringify(item).length,
     1,
   );
-  const most = Math.max(1, Math.floor(MAX_CHECKED / length));
+  const maxKinds = Math.max(1, Math.floor(MAX_CHECKED / length));
   const environments = kindsToCheck(spec, kinds)
-    .slice(0, most)
+    .slice(0, maxKinds)
     .map((kind) => [kind, environmentFor(kind, spec, kinds, id)] as const);
   const check = (fieldRef: string, expression: string): ExpressionWarning[] => {
-    const findings = environments.flatMap(([{ group, version, kind }, environment]) => {
+    const errors = environments.flatMap(([{ group, version, kind }, environment]) => {
       const compiled = environment.compile(expression);
       return "error" in compiled ? [`${group}/${version}, Kind=${kind}: ${compiled.error}\n`] : [];
     });
-    return findings.length > 0 ? [{ fieldRef, warning: findings.join("\n") }] : [];
+    return errors.length > 0 ? [{ fieldRef, warning: errors.join("\n") }] : [];
   };
   return (spec.validations ?? []).flatMap(({ expression, messageExpression }, i) => [
     ...check(`spec.validations[${i}].expression`, expression),

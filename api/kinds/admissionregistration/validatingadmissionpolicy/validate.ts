@@ -75,11 +75,11 @@ function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): F
   for (const [i, validation] of validations.entries())
     out.push(...validateValidation(validation, compiler, `spec.validations[${i}]`));
   if (auditAnnotations.length > MAX_AUDIT_ANNOTATIONS) {
-    const shown = new PrintedValue(
+    const badValue = new PrintedValue(
       goJson(auditAnnotations.map((a) => ({ Key: a.key ?? "", ValueExpression: a.valueExpression ?? "" }))),
     );
     out.push(
-      invalid("spec.auditAnnotations", shown, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
+      invalid("spec.auditAnnotations", badValue, `must not have more than ${MAX_AUDIT_ANNOTATIONS} auditAnnotations`),
     );
   }
   const keys = new Set<string>();

@@ -19,7 +19,7 @@ import {
 export const BUDGET = 10_000_000;
 const MAX_MESSAGE = 5 * 1024;
 /** The highest possible cost of one expression: the step that exceeds the limit ends it. */
-const MOST = 1.5 * CALL_LIMIT;
+const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
 
 /** Why an object is refused, and by which validation. */
 export interface PolicyViolation {
@@ -37,7 +37,7 @@ export interface PolicyResult {
   readonly faults: readonly string[];
 }
 
-const SILENT: PolicyResult = { refusals: [], annotations: [], faults: [] };
+const EMPTY_RESULT: PolicyResult = { refusals: [], annotations: [], faults: [] };
 
 interface PolicyValidation {
   readonly validation: Validation;
@@ -46,11 +46,11 @@ interface PolicyValidation {
 }
 
 export class PolicyValidator {
-  readonly #isStrict: boolean;
+  readonly #failsClosed: boolean;
   readonly #expressions: Expressions;
   readonly #conditions: MatchConditions | undefined;
   readonly #rules: readonly PolicyValidation[];
-  readonly #mostForMessages: number;
+  readonly #maxMessageCost: number;
   readonly #annotations: readonly (readonly [key: string, value: PolicyExpression])[];
 
   constructor({
@@ -61,7 +61,7 @@ export class PolicyValidator {
     validations,
     auditAnnotations,
   }: ValidatingAdmissionPolicySpec) {
-    this.#isStrict = failurePolicy !== "Ignore";
+    this.#failsClosed = failurePolicy !== "Ignore";
     const expressions = new Expressions({ params: Boolean(paramKind) });
     for (const { name, expression } of variables ?? []) expressions.define(name, expression);
     this.#expressions = expressions;
@@ -74,7 +74,7 @@ export class PolicyValidator {
         : undefined,
     }));
     const messages = this.#rules.filter(({ message }) => message).length;
-    this.#mostForMessages = messages && (messages + (variables?.length ?? 0)) * MOST;
+    this.#maxMessageCost = messages && (messages + (variables?.length ?? 0)) * MAX_EXPRESSION_COST;
     this.#annotations = (auditAnnotations ?? []).map(({ key, valueExpression }) => [
       key,
       expressions.compile(valueExpression),
@@ -83,34 +83,34 @@ export class PolicyValidator {
 
   /** The failurePolicy decides what an error means. */
   #failed(message: string, index = 0): readonly PolicyViolation[] {
-    return this.#isStrict ? [{ index, message, reason: "" }] : [];
+    return this.#failsClosed ? [{ index, message, reason: "" }] : [];
   }
 
   /**
    * `early`: the scope of the match conditions, which have fewer variables. Expressions for messages and annotations
    * have no authorizer.
    */
-  judge(scope: ExpressionScope, early: ExpressionScope): PolicyResult {
-    const wanted = this.#conditions?.judge(early) ?? true;
-    if (wanted === false) return SILENT;
-    if (wanted !== true) return { ...SILENT, refusals: this.#failed(wanted) };
+  judge(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
+    const matches = this.#conditions?.judge(conditionScope) ?? true;
+    if (matches === false) return EMPTY_RESULT;
+    if (matches !== true) return { ...EMPTY_RESULT, refusals: this.#failed(matches) };
     try {
       const refusals = this.#validate(scope);
       return { ...this.#annotate(scope), refusals };
     } catch (error) {
-      if (error instanceof OutOfBudget) return { ...SILENT, refusals: this.#failed(error.message) };
+      if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, refusals: this.#failed(error.message) };
       throw error;
     }
   }
 
   #validate(scope: ExpressionScope): readonly PolicyViolation[] {
     const round = this.#expressions.round(scope, BUDGET);
-    const outcomes = this.#rules.map(({ expression }) => round.evaluate(expression));
-    const messages = this.#messages(scope, round, (i) => (outcomes[i] as { value?: unknown }).value === false);
-    return outcomes.flatMap((outcome, index) => {
-      if ("error" in outcome) return this.#failed(outcome.error, index);
+    const results = this.#rules.map(({ expression }) => round.evaluate(expression));
+    const messages = this.#messages(scope, round, (i) => (results[i] as { value?: unknown }).value === false);
+    return results.flatMap((result, index) => {
+      if ("error" in result) return this.#failed(result.error, index);
       if (messages instanceof OutOfBudget) return this.#failed(`failed messageExpression: ${messages.message}`, index);
-      if (outcome.value === true) return [];
+      if (result.value === true) return [];
       const { validation } = this.#rules[index];
       return [{ index, message: messageOf(validation, messages[index]), reason: validation.reason ?? "Invalid" }];
     });
@@ -122,15 +122,15 @@ export class PolicyValidator {
    */
   #messages(
     scope: ExpressionScope,
-    { left }: Round,
-    isWanted: (index: number) => boolean,
+    { remaining }: Round,
+    isNeeded: (index: number) => boolean,
   ): readonly (Evaluated | undefined)[] | OutOfBudget {
-    const isAmple = this.#mostForMessages <= left;
-    if (this.#mostForMessages === 0 || (isAmple && !this.#rules.some((_, i) => isWanted(i)))) return [];
-    const round = this.#expressions.round(scope, left);
+    const hasEnoughBudget = this.#maxMessageCost <= remaining;
+    if (this.#maxMessageCost === 0 || (hasEnoughBudget && !this.#rules.some((_, i) => isNeeded(i)))) return [];
+    const round = this.#expressions.round(scope, remaining);
     try {
       return this.#rules.map(({ message }, i) =>
-        message && (!isAmple || isWanted(i)) ? round.evaluate(message) : undefined,
+        message && (!hasEnoughBudget || isNeeded(i)) ? round.evaluate(message) : undefined,
       );
     } catch (error) {
       if (error instanceof OutOfBudget) return error;
@@ -139,16 +139,16 @@ export class PolicyValidator {
   }
 
   #annotate(scope: ExpressionScope): PolicyResult {
-    if (this.#annotations.length === 0) return SILENT;
+    if (this.#annotations.length === 0) return EMPTY_RESULT;
     const round = this.#expressions.round(scope, BUDGET);
-    const outcomes = this.#annotations.map(([key, expression]) => [key, round.evaluate(expression)] as const);
+    const results = this.#annotations.map(([key, expression]) => [key, round.evaluate(expression)] as const);
     return {
       refusals: [],
-      annotations: outcomes.flatMap(([key, outcome]) => {
-        const value = "value" in outcome && typeof outcome.value === "string" ? outcome.value.trim() : "";
+      annotations: results.flatMap(([key, result]) => {
+        const value = "value" in result && typeof result.value === "string" ? result.value.trim() : "";
         return value === "" ? [] : [[key, value] as const];
       }),
-      faults: this.#isStrict ? outcomes.flatMap(([, outcome]) => ("error" in outcome ? [outcome.error] : [])) : [],
+      faults: this.#failsClosed ? results.flatMap(([, result]) => ("error" in result ? [result.error] : [])) : [],
     };
   }
 }

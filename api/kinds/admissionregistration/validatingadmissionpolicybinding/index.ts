@@ -17,10 +17,10 @@ const ACTIONS: readonly string[] = ["Audit", "Deny", "Warn"];
 
 function validateActions(actions: readonly string[], path: string): FieldError[] {
   if (actions.length === 0) return [required(path, "at least one validation action is required")];
-  const again = repeats(actions);
+  const isDuplicate = repeats(actions);
   const out = actions.flatMap((action, i) => [
     ...(ACTIONS.includes(action) ? [] : [notSupported(`${path}[${i}]`, action, ACTIONS)]),
-    ...(again[i] ? [duplicate(`${path}[${i}]`, typed(action))] : []),
+    ...(isDuplicate[i] ? [duplicate(`${path}[${i}]`, typed(action))] : []),
   ]);
   const both =
     "must not contain both Deny and Warn (repeating the same validation failure information in the API response and headers serves no purpose)";

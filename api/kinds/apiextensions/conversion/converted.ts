@@ -4,7 +4,7 @@
  */
 
 import { goJson } from "../../../machinery/go-json.js";
-import { aggregateFindings, goTypeOf, jsonKind } from "../../go-fmt.js";
+import { aggregateFieldErrors, goTypeOf, jsonKind } from "../../go-fmt.js";
 import type { ApiObject, ObjectMeta } from "../../object.js";
 import { kindText } from "../../reviews.js";
 import { validateAnnotations, validateLabels } from "../../validation/metadata.js";
@@ -14,7 +14,7 @@ import { ConversionReviewError } from "./review.js";
 const text = (value: unknown): string => (typeof value === "string" ? value : "");
 
 /** Reads a value as an object with apiVersion and kind. Source: unstructured.Unstructured UnmarshalJSON. */
-function typed(value: unknown): JsonMap {
+function asTypedObject(value: unknown): JsonMap {
   if (value === null || value === undefined) throw new ConversionReviewError("unexpected end of JSON input");
   if (!isMap(value))
     throw new ConversionReviewError(
@@ -31,41 +31,41 @@ const RULES = {
 };
 
 /** Labels or annotations as the webhook returned them; undefined for none. */
-function changed(
+function readStringMap(
   name: keyof typeof RULES,
-  given: unknown,
+  converted: unknown,
   before: Readonly<Record<string, string>> = {},
 ): Record<string, string> | undefined {
-  if (given === undefined || given === null) return undefined;
-  if (!isMap(given))
-    throw new ConversionReviewError(`invalid metadata.${name} of type ${goTypeOf(given)} in converted object`);
-  for (const [key, value] of Object.entries(given))
+  if (converted === undefined || converted === null) return undefined;
+  if (!isMap(converted))
+    throw new ConversionReviewError(`invalid metadata.${name} of type ${goTypeOf(converted)} in converted object`);
+  for (const [key, value] of Object.entries(converted))
     if (typeof value !== "string")
       throw new ConversionReviewError(
         `metadata.${name}[${key}] must be a string, but is ${goTypeOf(value) ?? "<nil>"} in converted object`,
       );
-  const map = given as Record<string, string>;
+  const map = converted as Record<string, string>;
   const keys = Object.keys(map);
   const same =
     keys.length === Object.keys(before).length &&
     keys.every((key) => Object.hasOwn(before, key) && before[key] === map[key]);
   const errors = same ? [] : RULES[name](map);
-  if (errors.length > 0) throw new ConversionReviewError(aggregateFindings(errors));
+  if (errors.length > 0) throw new ConversionReviewError(aggregateFieldErrors(errors));
   return map;
 }
 
 /** The metadata of the original: a webhook may change only labels and annotations. */
-function restored(original: ObjectMeta, given: unknown): ObjectMeta {
-  if (given === undefined) throw new ConversionReviewError("missing metadata in converted object");
-  if (!isMap(given))
-    throw new ConversionReviewError(`invalid metadata of type ${goTypeOf(given) ?? "<nil>"} in converted object`);
+function restoreObjectMeta(original: ObjectMeta, converted: unknown): ObjectMeta {
+  if (converted === undefined) throw new ConversionReviewError("missing metadata in converted object");
+  if (!isMap(converted))
+    throw new ConversionReviewError(`invalid metadata of type ${goTypeOf(converted) ?? "<nil>"} in converted object`);
   const { labels: _, annotations: __, ...rest } = original;
-  const labels = changed("labels", given.labels, original.labels);
-  const annotations = changed("annotations", given.annotations, original.annotations);
+  const labels = readStringMap("labels", converted.labels, original.labels);
+  const annotations = readStringMap("annotations", converted.annotations, original.annotations);
   return { ...rest, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) };
 }
 
-const SAME = [
+const IMMUTABLE_FIELDS = [
   ["name", "name"],
   ["namespace", "namespace"],
   ["uid", "UID"],
@@ -77,22 +77,22 @@ export function readConvertedObject(original: ApiObject, objects: readonly unkno
   const webhook = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;
   if (objects.length !== 1)
     throw new ConversionReviewError(`${webhook} returned ${objects.length} objects, expected 1`);
-  const object = typed(objects[0]);
-  const invalid = (why: string): ConversionReviewError =>
-    new ConversionReviewError(`${webhook} returned invalid ${why}`);
+  const object = asTypedObject(objects[0]);
+  const invalid = (reason: string): ConversionReviewError =>
+    new ConversionReviewError(`${webhook} returned invalid ${reason}`);
   if (text(object.apiVersion) !== apiVersion)
     throw invalid(
       `object at index 0: invalid groupVersion (expected ${apiVersion}, received ${text(object.apiVersion)})`,
     );
   if (object.kind !== kind)
     throw invalid(`object at index 0: invalid kind (expected ${kind}, received ${text(object.kind)})`);
-  const given = isMap(object.metadata) ? object.metadata : {};
-  for (const [field, name] of SAME) {
-    const [was, is] = [metadata[field] ?? "", text(given[field])];
-    if (was !== is) throw invalid(`object: must have the same ${name}: ${was} != ${is}`);
+  const converted = isMap(object.metadata) ? object.metadata : {};
+  for (const [field, name] of IMMUTABLE_FIELDS) {
+    const [expected, actual] = [metadata[field] ?? "", text(converted[field])];
+    if (expected !== actual) throw invalid(`object: must have the same ${name}: ${expected} != ${actual}`);
   }
   try {
-    return { ...object, metadata: restored(metadata, object.metadata) };
+    return { ...object, metadata: restoreObjectMeta(metadata, object.metadata) };
   } catch (error) {
     throw error instanceof ConversionReviewError ? invalid(`metadata: ${error.message}`) : error;
   }

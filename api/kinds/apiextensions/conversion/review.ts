@@ -53,11 +53,11 @@ const at = (value: unknown, path: readonly string[]): unknown =>
 const textAt = (value: unknown, path: readonly string[]): string => (at(value, path) ?? "") as string;
 
 /** Checks that an answer is a ConversionReview of the version that was sent. */
-function checkType(answer: unknown, version: ReviewVersion): void {
-  const fault = validateReviewType(answer, GROUP, KIND, version);
-  if (fault !== undefined) throw new ConversionReviewError(fault);
+function checkType(review: unknown, version: ReviewVersion): void {
+  const error = validateReviewType(review, GROUP, KIND, version);
+  if (error !== undefined) throw new ConversionReviewError(error);
   for (const { path, json, field, type } of TYPES) {
-    const value = at(answer, path);
+    const value = at(review, path);
     if (value === undefined || value === null || jsonKind(value) === json) continue;
     throw new ConversionReviewError(
       `json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`,
@@ -66,9 +66,9 @@ function checkType(answer: unknown, version: ReviewVersion): void {
 }
 
 /** The objects in an answer. Throws ConversionFault with what is wrong, or with the webhook's own error message. */
-export function convertedObjects(answer: unknown, version: ReviewVersion, uid: string): readonly unknown[] {
-  checkType(answer, version);
-  const { kind = "", apiVersion = "", response } = answer as { kind?: string; apiVersion?: string; response?: unknown };
+export function convertedObjects(review: unknown, version: ReviewVersion, uid: string): readonly unknown[] {
+  checkType(review, version);
+  const { kind = "", apiVersion = "", response } = review as { kind?: string; apiVersion?: string; response?: unknown };
   // v1beta1 was never strict
   const strict = version === "v1";
   if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
@@ -76,9 +76,9 @@ export function convertedObjects(answer: unknown, version: ReviewVersion, uid: s
       `expected webhook response of ${kindText(`${GROUP}/v1`, KIND)}, got ${kindText(apiVersion, kind)}`,
     );
   if (!response) throw new ConversionReviewError("no response provided");
-  const answered = textAt(response, ["uid"]);
-  if (strict && answered !== uid)
-    throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(answered)}`);
+  const responseUid = textAt(response, ["uid"]);
+  if (strict && responseUid !== uid)
+    throw new ConversionReviewError(`expected response.uid=${quote(uid)}, got ${quote(responseUid)}`);
   const status = textAt(response, ["result", "status"]);
   if (status !== "Success")
     throw new ConversionReviewError(

@@ -9,13 +9,13 @@ import { isConditionTrue } from "../definition/conditions.js";
 import { unknownFormats } from "../definition/formats.js";
 import { validateNames } from "../definition/names.js";
 import { specOf } from "../definition/spec.js";
-import { ON_CREATE, onUpdate } from "../definition/tolerance.js";
 import { validateSpec } from "../definition/validate.js";
+import { CREATE_OPTIONS, optionsForUpdate } from "../definition/validation-options.js";
 
 export function definitionName(name: string, prefix: boolean, object?: CustomResourceDefinition): string[] {
   const { group = "", names } = object?.spec ?? {};
-  const fits = name === `${names?.plural ?? ""}.${group}`;
-  return [...nameIsDNSSubdomain(name, prefix), ...(fits ? [] : ['must be spec.names.plural+"."+spec.group'])];
+  const isValid = name === `${names?.plural ?? ""}.${group}`;
+  return [...nameIsDNSSubdomain(name, prefix), ...(isValid ? [] : ['must be spec.names.plural+"."+spec.group'])];
 }
 
 const versionsOf = (object: CustomResourceDefinition): readonly CustomResourceDefinitionVersion[] =>
@@ -23,8 +23,8 @@ const versionsOf = (object: CustomResourceDefinition): readonly CustomResourceDe
 
 /** Versions in which objects may be stored: the earlier ones, and the current storage version. */
 export function storedVersions(object: CustomResourceDefinition, before: string[]): string[] | null {
-  const now = versionsOf(object).find(({ storage }) => storage)?.name;
-  const all = now === undefined || before.includes(now) ? before : [...before, now];
+  const storageVersion = versionsOf(object).find(({ storage }) => storage)?.name;
+  const all = storageVersion === undefined || before.includes(storageVersion) ? before : [...before, storageVersion];
   return all.length > 0 ? all : null;
 }
 
@@ -34,14 +34,14 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   if (!stored?.length) return [invalid(at, stored, "must have at least one stored version")];
   const versions = versionsOf(object);
   const [known, names] = [new Set(stored), versions.map(({ name }) => name)];
-  const [again, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
-  const missing = versions.filter(({ name, storage }, i) => storage && (!known.has(name) || again[i]));
-  const gone = stored
+  const [isDuplicate, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
+  const missing = versions.filter(({ name, storage }, i) => storage && (!known.has(name) || isDuplicate[i]));
+  const removed = stored
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => last.get(name) === i && !served.has(name));
   return [
     ...missing.map(({ name }) => invalid(at, stored, `must have the storage version ${name}`)),
-    ...gone.map(({ name, i }) => {
+    ...removed.map(({ name, i }) => {
       const until = `must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
       return invalid(
         `${at}[${i}]`,
@@ -74,28 +74,28 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
  */
 const MAX_TEXT = 4 * 1024 * 1024;
 
-function withinReason(errors: readonly FieldError[]): FieldError[] {
-  let left = MAX_TEXT;
+function truncateErrors(errors: readonly FieldError[]): FieldError[] {
+  let remaining = MAX_TEXT;
   const end = errors.findIndex(({ field, message }) => {
-    left -= field.length + message.length;
-    return left < 0;
+    remaining -= field.length + message.length;
+    return remaining < 0;
   });
   return errors.slice(0, end < 0 ? errors.length : Math.max(1, end));
 }
 
 export const validateDefinition = (object: CustomResourceDefinition): FieldError[] =>
-  withinReason([...validateSpec(specOf(object.spec), ON_CREATE), ...validateRest(object)]);
+  truncateErrors([...validateSpec(specOf(object.spec), CREATE_OPTIONS), ...validateRest(object)]);
 
 export function validateDefinitionUpdate(
   object: CustomResourceDefinition,
   old: CustomResourceDefinition,
 ): FieldError[] {
   const [spec, before] = [specOf(object.spec), specOf(old.spec)];
-  const demands = onUpdate(spec, before, isConditionTrue(old, "Established"));
-  return withinReason([
+  const options = optionsForUpdate(spec, before, isConditionTrue(old, "Established"));
+  return truncateErrors([
     ...validateObjectMetaUpdate(object.metadata, old.metadata),
-    ...validateSpec(spec, demands),
-    ...(demands.fixedNames
+    ...validateSpec(spec, options),
+    ...(options.requireImmutableNames
       ? [
           ...validateImmutableType(spec.scope, before.scope, "spec.scope"),
           ...validateImmutableField(spec.names.kind, before.names.kind, "spec.names.kind"),

@@ -29,11 +29,11 @@ export const conditionOf = (
 export const isConditionTrue = (definition: CustomResourceDefinition, type: ConditionType): boolean =>
   conditionOf(definition, type)?.status === "True";
 
-export const saysSame = (
+export const isEquivalentCondition = (
   condition: CustomResourceDefinitionCondition | undefined,
-  said: DefinitionCondition,
+  desired: DefinitionCondition,
 ): boolean =>
-  condition?.status === said.status && condition.reason === said.reason && condition.message === said.message;
+  condition?.status === desired.status && condition.reason === desired.reason && condition.message === desired.message;
 
 /**
  * The conditions with this one in its place, or at the end when it is new. Its transition time changes only with its
@@ -41,10 +41,10 @@ export const saysSame = (
  */
 export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
-  said: DefinitionCondition,
+  desired: DefinitionCondition,
   now: number,
 ): CustomResourceDefinitionCondition[] {
-  const { type, status, reason, message } = said;
+  const { type, status, reason, message } = desired;
   const at = conditions.findIndex((condition) => condition.type === type);
   const old = conditions[at];
   const lastTransitionTime =

@@ -55,8 +55,8 @@ export function validateConversion(
   else {
     const { caBundle } = client;
     out.push(...validateWebhookClient(client, at));
-    const fault = readableBundle ? validateCABundle(caBundle) : undefined;
-    if (fault) out.push(invalid(`${at}.caBundle`, caBundle, fault));
+    const error = readableBundle ? validateCABundle(caBundle) : undefined;
+    if (error) out.push(invalid(`${at}.caBundle`, caBundle, error));
   }
   return [...out, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
 }

@@ -10,7 +10,7 @@ import {
   conditionsOf,
   type DefinitionCondition,
   isConditionTrue,
-  saysSame,
+  isEquivalentCondition,
   withCondition,
 } from "./conditions.js";
 
@@ -25,11 +25,11 @@ const terminating = (status: "True" | "False", reason: string, message: string):
 
 const withTerminating = (
   definition: CustomResourceDefinition,
-  said: DefinitionCondition,
+  condition: DefinitionCondition,
   now: number,
 ): CustomResourceDefinition => ({
   ...definition,
-  status: { ...definition.status, conditions: withCondition(conditionsOf(definition), said, now) },
+  status: { ...definition.status, conditions: withCondition(conditionsOf(definition), condition, now) },
 });
 
 /** The definition after the first DELETE; undefined when it is being deleted already. */
@@ -69,8 +69,10 @@ export function markDeletionInProgress(
     reason: "InstanceDeletionInProgress",
     message: "CustomResource deletion is in progress",
   };
-  const said = terminating("True", reason, message);
-  return saysSame(conditionOf(definition, "Terminating"), said) ? undefined : withTerminating(definition, said, now);
+  const condition = terminating("True", reason, message);
+  return isEquivalentCondition(conditionOf(definition, "Terminating"), condition)
+    ? undefined
+    : withTerminating(definition, condition, now);
 }
 
 /** Whether there can be custom objects to delete. A definition that repeats a built-in kind owns none. */
@@ -85,12 +87,12 @@ const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
 
 /** The definition without its finalizer. */
 export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
-  const said = isBuiltIn(definition)
+  const condition = isBuiltIn(definition)
     ? terminating("False", "OverlappingBuiltInResource", "instances overlap with built-in resources in storage")
     : isConditionTrue(definition, "Established")
       ? terminating("False", "InstanceDeletionCompleted", "removed all instances")
       : terminating("False", "NeverEstablished", "resource was never established");
   const { metadata } = definition;
   const finalizers = (metadata.finalizers ?? []).filter((finalizer) => finalizer !== CLEANUP);
-  return withTerminating({ ...definition, metadata: { ...metadata, finalizers } }, said, now);
+  return withTerminating({ ...definition, metadata: { ...metadata, finalizers } }, condition, now);
 }

@@ -13,11 +13,11 @@ import {
 } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
-import { shownItems } from "./shown.js";
+import { printItems } from "./error-values.js";
 import { itemOf } from "./walk.js";
 
 /** The type that an extension needs. */
-function needsType(
+function requireType(
   { type = "" }: JSONSchemaProps,
   path: string,
   wanted: string,
@@ -31,32 +31,32 @@ function needsType(
 export function validateMapType(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
   const mapType = schema["x-kubernetes-map-type"];
   if (mapType === undefined) return;
-  needsType(schema, path, "object", "x-kubernetes-map-type", out);
+  requireType(schema, path, "object", "x-kubernetes-map-type", out);
   const known = ["atomic", "granular"];
   if (!known.includes(mapType)) out.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
 }
 
 /** Why the items of a set cannot be compared as a whole: the extension that would have to be atomic. */
-function looseItem(item: JSONSchemaProps | undefined): string | undefined {
+function nonAtomicExtension(item: JSONSchemaProps | undefined): string | undefined {
   const { type, "x-kubernetes-list-type": listType = "atomic", "x-kubernetes-map-type": mapType } = item ?? {};
   if (type === "array" && listType !== "atomic") return "x-kubernetes-list-type";
   return type === "object" && mapType !== "atomic" ? "x-kubernetes-map-type" : undefined;
 }
 
-export const hasLooseSet = (schema: JSONSchemaProps): boolean =>
-  schema["x-kubernetes-list-type"] === "set" && looseItem(itemOf(schema)) !== undefined;
+export const hasNonAtomicSet = (schema: JSONSchemaProps): boolean =>
+  schema["x-kubernetes-list-type"] === "set" && nonAtomicExtension(itemOf(schema)) !== undefined;
 
 export function validateListType(schema: JSONSchemaProps, path: string, atomicSets: boolean, out: FieldError[]): void {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [], type } = schema;
   const item = itemOf(schema);
   if (listType !== undefined) {
-    needsType(schema, path, "array", "x-kubernetes-list-type", out);
-    const loose = atomicSets && type === "array" && listType === "set" ? looseItem(item) : undefined;
-    if (loose) {
+    requireType(schema, path, "array", "x-kubernetes-list-type", out);
+    const extension = atomicSets && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
+    if (extension) {
       // upstream prints the list type in both cases
-      const shown = item?.["x-kubernetes-list-type"];
+      const badValue = item?.["x-kubernetes-list-type"];
       const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
-      out.push(invalid(`${path}.items.${loose}`, shown === undefined ? null : typed(shown), text));
+      out.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));
     }
     const known = ["atomic", "set", "map"];
     if (!known.includes(listType)) out.push(notSupportedText(`${path}.x-kubernetes-list-type`, listType, known));
@@ -82,7 +82,7 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
     out.push(
       invalid(
         `${path}.items`,
-        shownItems(schema.items),
+        printItems(schema.items),
         "must only have a single schema if x-kubernetes-list-type is map",
       ),
     );
@@ -92,10 +92,10 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
     );
   if (item?.type !== "object") return;
   const seen = new Set<string>();
-  const shown = new PrintedValue(goJson(keys));
+  const badValue = new PrintedValue(goJson(keys));
   for (const key of keys) {
     const { type } = item.properties?.[key] ?? {};
-    if (!item.properties?.[key]) out.push(invalid(at, shown, "entries must all be names of item properties"));
+    if (!item.properties?.[key]) out.push(invalid(at, badValue, "entries must all be names of item properties"));
     else if (type === "array" || type === "object")
       out.push(
         invalid(
@@ -104,7 +104,7 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       );
-    if (seen.has(key)) out.push(invalid(at, shown, "must not contain duplicate entries"));
+    if (seen.has(key)) out.push(invalid(at, badValue, "must not contain duplicate entries"));
     seen.add(key);
   }
 }

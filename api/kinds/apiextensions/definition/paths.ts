@@ -63,10 +63,10 @@ export function validateSelectableFields(
 ): FieldError[] {
   const out: FieldError[] = [];
   const seen = new Set<string>();
-  const fault = findUnsupportedField(schema);
+  const error = findUnsupportedField(schema);
   // upstream panics on a schema that cannot be read; here the paths are not found
-  const root = structuralOf(fault === undefined ? schema : {});
-  if (fault !== undefined) out.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", fault));
+  const root = structuralOf(error === undefined ? schema : {});
+  if (error !== undefined) out.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
   for (const [i, { jsonPath = "" }] of fields.entries()) {
     const at = `${path}[${i}].jsonPath`;
     if (jsonPath === "") {

@@ -19,8 +19,8 @@ export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: Fi
     rules.some((rule) => rule.fieldPath) && findUnsupportedField(schema) === undefined
       ? structuralOf(schema)
       : undefined;
-  for (const [i, each] of rules.entries()) {
-    const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = each;
+  for (const [i, item] of rules.entries()) {
+    const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = item;
     const at = `${path}.x-kubernetes-validations[${i}]`;
     const shortMessage = message.trim();
     if (rule.trim() === "") out.push(required(`${at}.rule`, "rule is not specified"));

@@ -5,7 +5,7 @@
 import { cloneJson } from "../../../machinery/exact.js";
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { coerceEmbedded, validateEmbedded } from "../objects/embedded.js";
-import { shownValue } from "../objects/go-text.js";
+import { printValue } from "../objects/go-text.js";
 import { readTypedMetadata } from "../objects/metadata.js";
 import { defaultsSchema } from "../objects/openapi/for-defaults.js";
 import { hasDefault, unknownFields } from "../objects/prune.js";
@@ -32,7 +32,7 @@ const asResource = (schema: Structural): Structural =>
     : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
 
 /** The finding with the path of the value before its field. */
-const placed = (error: FieldError, path: string): FieldError => {
+const withPathPrefix = (error: FieldError, path: string): FieldError => {
   const below = error.field === "<nil>" ? "" : error.field;
   return {
     ...error,
@@ -42,13 +42,13 @@ const placed = (error: FieldError, path: string): FieldError => {
 
 /** Findings on the metadata of objects in a value; `path` is the value's. */
 function metadataErrors(value: unknown, schema: Structural, path: string): FieldError[] {
-  const { fault } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
-  return (fault ? [fault] : validateEmbedded(value as JsonMap, schema)).map((error) => placed(error, path));
+  const { fault: error } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
+  return (error ? [error] : validateEmbedded(value as JsonMap, schema)).map((error) => withPathPrefix(error, path));
 }
 
 /** Rules that a default breaks. */
-const brokenRules = (value: unknown, schema: Structural, path: string): FieldError[] =>
-  validateDefault(schema, value).map((error) => placed(error, path));
+const ruleErrors = (value: unknown, schema: Structural, path: string): FieldError[] =>
+  validateDefault(schema, value).map((error) => withPathPrefix(error, path));
 
 function defaultErrors(
   schema: Structural,
@@ -66,18 +66,18 @@ function defaultErrors(
       return [
         invalid(
           path,
-          shownValue(value),
+          printValue(value),
           `must result in valid metadata: ${texts.length === 1 ? texts[0] : `[${texts.join(", ")}]`}`,
         ),
       ];
   } else {
     if (pruned && unknownFields(cloneJson(value), schema).length > 0)
-      out.push(invalid(path, shownValue(value), "must not have unknown fields"));
+      out.push(invalid(path, printValue(value), "must not have unknown fields"));
     const errors = metadataErrors(value, schema, path);
     if (errors.length > 0) return [...out, ...errors];
   }
   const errors = validateSchema(value, { ...schema, props: defaultsSchema(schema.props) }, undefined, path);
-  return [...out, ...(errors.length > 0 ? errors : brokenRules(value, schema, path))];
+  return [...out, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
 }
 
 /** Findings on all defaults of a structural schema. `pruned`: defaults may contain only fields of the schema. */
@@ -91,7 +91,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
     inMetadata: boolean,
   ): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
-    const [own, wrap] = isResource ? [schema, typed] : [resource, around];
+    const [own, wrap] = isResource ? [schema, withTypeMeta] : [resource, around];
     const inside = inMetadata && !isResource;
     if (hasDefault(schema))
       out.push(...defaultErrors(schema, `${at}.default`, pruned, inside ? { schema: own, around: wrap } : undefined));
@@ -107,11 +107,15 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
           inside || (isResource && IN_METADATA.has(name)),
         );
   };
-  visit(asResource(root), path, root, typed, false);
+  visit(asResource(root), path, root, withTypeMeta, false);
   return out;
 }
 
-const typed = (value: unknown): unknown => ({ kind: "Validation", apiVersion: "validation/v1", ...(value as JsonMap) });
+const withTypeMeta = (value: unknown): unknown => ({
+  kind: "Validation",
+  apiVersion: "validation/v1",
+  ...(value as JsonMap),
+});
 
 /** Whether a default contains fields that the schema does not have. */
 export function hasUnprunedDefaults(schema: Structural): boolean {

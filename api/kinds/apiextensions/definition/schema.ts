@@ -30,7 +30,7 @@ interface SchemaPosition {
 export const KNOWN_TYPES = ["array", "boolean", "integer", "number", "object", "string"];
 const METADATA = ["metadata", "kind", "apiVersion"];
 
-const filled = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
+const isNonEmpty = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
 
 /** Findings on one node alone. Source: specStandardValidatorV3. */
 function validateNode(
@@ -48,8 +48,8 @@ function validateNode(
   if (schema.default !== undefined && noDefault !== undefined) unsupported("default", `must not be set ${noDefault}`);
   if (schema.id) unsupported("id");
   if (schema.additionalItems !== undefined) unsupported("additionalItems");
-  if (filled(schema.patternProperties)) unsupported("patternProperties");
-  if (filled(schema.definitions)) unsupported("definitions");
+  if (isNonEmpty(schema.patternProperties)) unsupported("patternProperties");
+  if (isNonEmpty(schema.definitions)) unsupported("definitions");
   if (schema.dependencies !== undefined) unsupported("dependencies");
   if (schema.$ref !== undefined) unsupported("$ref");
   if (type === "null") unsupported("type", "type cannot be set to null, use nullable as an alternative");
@@ -63,9 +63,9 @@ function validateNode(
 /** All findings on a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
   const out: FieldError[] = [];
-  const visit = (schema: JSONSchemaProps, at: string, place: SchemaPosition): void => {
-    const inner: SchemaPosition = { ...place, root: false };
-    validateNode(schema, at, place, strict, out);
+  const visit = (schema: JSONSchemaProps, at: string, position: SchemaPosition): void => {
+    const inner: SchemaPosition = { ...position, root: false };
+    validateNode(schema, at, position, strict, out);
 
     const {
       additionalProperties: additional,
@@ -76,29 +76,32 @@ export function validateSchema(root: JSONSchemaProps, path: string, strict: Sche
       oneOf = [],
       anyOf = [],
     } = schema;
-    if (additional !== undefined && additional !== true && filled(properties))
+    if (additional !== undefined && additional !== true && isNonEmpty(properties))
       out.push(forbidden(`${at}.additionalProperties`, "additionalProperties and properties are mutual exclusive"));
     if (typeof additional === "object") {
-      const noDefault = place.inMetadata ? "inside additionalProperties applying to object metadata" : place.noDefault;
+      const noDefault = position.inMetadata
+        ? "inside additionalProperties applying to object metadata"
+        : position.noDefault;
       visit(additional, `${at}.additionalProperties`, { ...inner, noDefault });
     }
-    const resource = place.root || schema["x-kubernetes-embedded-resource"] === true;
+    const resource = position.root || schema["x-kubernetes-embedded-resource"] === true;
     for (const [name, property] of Object.entries(properties)) {
       if (isPlain(property)) continue;
       const meta = resource && METADATA.includes(name);
-      const noDefault = meta && place.root ? `in top-level ${name}` : place.noDefault;
-      visit(property, `${at}.properties[${name}]`, { root: false, inMetadata: place.inMetadata || meta, noDefault });
+      const noDefault = meta && position.root ? `in top-level ${name}` : position.noDefault;
+      visit(property, `${at}.properties[${name}]`, { root: false, inMetadata: position.inMetadata || meta, noDefault });
     }
     if (not) visit(not, `${at}.not`, inner);
-    for (const [i, each] of allOf.entries()) visit(each, `${at}.allOf[${i}]`, inner);
-    for (const [i, each] of oneOf.entries()) visit(each, `${at}.oneOf[${i}]`, inner);
-    for (const [i, each] of anyOf.entries()) visit(each, `${at}.anyOf[${i}]`, inner);
-    for (const [name, each] of Object.entries(schema.definitions ?? {}))
-      visit(each, `${at}.definitions[${name}]`, inner);
-    if (Array.isArray(items)) for (const [i, each] of items.entries()) visit(each, `${at}.items[${i}]`, inner);
+    for (const [i, subschema] of allOf.entries()) visit(subschema, `${at}.allOf[${i}]`, inner);
+    for (const [i, subschema] of oneOf.entries()) visit(subschema, `${at}.oneOf[${i}]`, inner);
+    for (const [i, subschema] of anyOf.entries()) visit(subschema, `${at}.anyOf[${i}]`, inner);
+    for (const [name, subschema] of Object.entries(schema.definitions ?? {}))
+      visit(subschema, `${at}.definitions[${name}]`, inner);
+    if (Array.isArray(items))
+      for (const [i, subschema] of items.entries()) visit(subschema, `${at}.items[${i}]`, inner);
     else if (items) visit(items, `${at}.items`, inner);
-    for (const [name, each] of Object.entries(schema.dependencies ?? {}))
-      if (each && !Array.isArray(each)) visit(each, `${at}.dependencies[${name}]`, inner);
+    for (const [name, subschema] of Object.entries(schema.dependencies ?? {}))
+      if (subschema && !Array.isArray(subschema)) visit(subschema, `${at}.dependencies[${name}]`, inner);
 
     if (schema["x-kubernetes-preserve-unknown-fields"] === false)
       out.push(invalid(`${at}.x-kubernetes-preserve-unknown-fields`, false, "must be true or undefined"));

@@ -54,18 +54,18 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
   readonly hasVersions: boolean;
 }
 
-export function specOf(given: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
-  const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = given ?? {};
-  const versions = given?.versions ?? [];
+export function specOf(spec: Partial<CustomResourceDefinitionSpec> | undefined): DefinitionSpec {
+  const { group = "", names, scope = "", conversion, preserveUnknownFields = false } = spec ?? {};
+  const versions = spec?.versions ?? [];
   const [first, ...others] = versions;
-  const alike = first
+  const sharedFields = first
     ? PER_VERSION.filter((field) => others.every((version) => isSame(version[field], first[field])))
     : [];
   const pick = (version: PerVersion, fields: readonly string[]): PerVersion =>
     Object.fromEntries(Object.entries(version).filter(([key]) => fields.includes(key)));
-  const own = (version: CustomResourceDefinitionVersion): DefinitionVersion =>
+  const withoutShared = (version: CustomResourceDefinitionVersion): DefinitionVersion =>
     Object.fromEntries(
-      Object.entries(version).filter(([key]) => !(alike as string[]).includes(key)),
+      Object.entries(version).filter(([key]) => !(sharedFields as string[]).includes(key)),
     ) as unknown as DefinitionVersion;
   return {
     group,
@@ -73,9 +73,9 @@ export function specOf(given: Partial<CustomResourceDefinitionSpec> | undefined)
     scope,
     ...(conversion ? { conversion } : {}),
     preserveUnknownFields,
-    shared: first ? pick(first, alike) : {},
-    versions: versions.map(own),
-    hasVersions: Boolean(given?.versions),
+    shared: first ? pick(first, sharedFields) : {},
+    versions: versions.map(withoutShared),
+    hasVersions: Boolean(spec?.versions),
   };
 }
 

@@ -6,23 +6,23 @@
 
 import { aggregate } from "../../go-fmt.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionStatus } from "../../schema/api/apiextensions.v1.js";
-import { nameDefinition } from "./accepted.js";
 import { approvalOf } from "./approval.js";
 import {
   conditionOf,
   conditionsOf,
   type DefinitionCondition,
   isConditionTrue,
-  saysSame,
+  isEquivalentCondition,
   withCondition,
 } from "./conditions.js";
 import { validateCABundle } from "./conversion.js";
+import { nameDefinition } from "./naming.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 
 /** Whether the kind is served. An established definition stays established, even when its names conflict later. */
 function established(definition: CustomResourceDefinition, namesAccepted: boolean): DefinitionCondition | undefined {
   if (isConditionTrue(definition, "Established")) return undefined;
-  const said = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
+  const condition = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
     type: "Established",
     status,
     reason,
@@ -31,11 +31,11 @@ function established(definition: CustomResourceDefinition, namesAccepted: boolea
   if (!namesAccepted)
     return conditionOf(definition, "Established")
       ? undefined
-      : said("False", "NotAccepted", "not all names are accepted");
+      : condition("False", "NotAccepted", "not all names are accepted");
   const bundle = definition.spec.conversion?.webhook?.clientConfig?.caBundle;
   if (validateCABundle(bundle) !== undefined)
-    return said("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
-  return said("True", "InitialNamesAccepted", "the initial names have been accepted");
+    return condition("False", "InvalidCABundle", "The conversion webhook CABundle is invalid");
+  return condition("True", "InitialNamesAccepted", "the initial names have been accepted");
 }
 
 /**
@@ -48,9 +48,9 @@ function nonStructural({ spec }: CustomResourceDefinition): DefinitionCondition 
   const texts = ["spec.preserveUnknownFields: Invalid value: true: must be false"];
   for (const [i, { name, schema }] of (versions ?? []).entries()) {
     if (!schema?.openAPIV3Schema) continue;
-    const fault = findUnsupportedField(schema.openAPIV3Schema);
-    if (fault !== undefined) {
-      const message = `failed to check validation schema for version ${name}: ${fault}`;
+    const error = findUnsupportedField(schema.openAPIV3Schema);
+    if (error !== undefined) {
+      const message = `failed to check validation schema for version ${name}: ${error}`;
       return { type: "NonStructuralSchema", status: "Unknown", reason: "StructuralError", message };
     }
     for (const error of structuralErrors(schema.openAPIV3Schema, `spec.versions[${i}].schema.openAPIV3Schema`))
@@ -84,10 +84,11 @@ export function planStatus(
   const schemas = nonStructural(definition);
   const before = conditionsOf(definition);
   // the condition of a schema that was corrected is removed
-  const isRight = !schemas && conditionOf(definition, "NonStructuralSchema") !== undefined;
-  let conditions = isRight ? before.filter(({ type }) => type !== "NonStructuralSchema") : before;
-  for (const said of [naming?.condition, established(definition, accepted), approved(definition), schemas])
-    if (said && !saysSame(conditionOf(definition, said.type), said)) conditions = withCondition(conditions, said, now);
+  const wasFixed = !schemas && conditionOf(definition, "NonStructuralSchema") !== undefined;
+  let conditions = wasFixed ? before.filter(({ type }) => type !== "NonStructuralSchema") : before;
+  for (const condition of [naming?.condition, established(definition, accepted), approved(definition), schemas])
+    if (condition && !isEquivalentCondition(conditionOf(definition, condition.type), condition))
+      conditions = withCondition(conditions, condition, now);
   if (!naming && conditions === before) return undefined;
   return {
     ...definition.status,

@@ -5,16 +5,16 @@
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { regExpError } from "../../../regexp/index.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
-import { validateNestedValueValidation } from "./counterparts.js";
+import { validateNestedValueValidation } from "./completeness.js";
 import { isPlain, itemOf } from "./walk.js";
 
 /** The position of a schema, in the words that errors use for a missing type. */
-const PLACES = {
+const LEVEL_DESCRIPTIONS = {
   root: "at the root",
   item: "for specified array items",
   field: "for specified object fields",
 } as const;
-type SchemaLevel = keyof typeof PLACES;
+type SchemaLevel = keyof typeof LEVEL_DESCRIPTIONS;
 
 const isSet = (value: unknown): boolean =>
   value !== undefined &&
@@ -54,22 +54,23 @@ export function findUnsupportedField(schema: JSONSchemaProps): string | undefine
     if (unsupported(field, schema[field as keyof JSONSchemaProps]))
       return `OpenAPIV3Schema '${field === "$schema" ? "schema" : field}' is not supported`;
   const { not, allOf, anyOf, oneOf, items, properties, additionalProperties } = schema;
-  let fault = not && findUnsupportedField(not);
-  for (const list of [allOf, anyOf, oneOf]) for (const each of list ?? []) fault ??= findUnsupportedField(each);
-  if (fault) return fault;
+  let error = not && findUnsupportedField(not);
+  for (const list of [allOf, anyOf, oneOf])
+    for (const subschema of list ?? []) error ??= findUnsupportedField(subschema);
+  if (error) return error;
   if (schema["x-kubernetes-preserve-unknown-fields"] === false)
     return "internal error: 'x-kubernetes-preserve-unknown-fields' must be true or undefined";
   if (Array.isArray(items))
     return items.length > 0 ? "OpenAPIV3Schema 'items' must be a schema, but is an array" : undefined;
-  if (items) fault = findUnsupportedField(items);
-  for (const name in properties) fault ??= findUnsupportedField(properties[name]);
-  return fault ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
+  if (items) error = findUnsupportedField(items);
+  for (const name in properties) error ??= findUnsupportedField(properties[name]);
+  return error ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
 }
 
 /** All findings, sorted by their text. The schema is readable. */
 export function structuralErrors(schema: JSONSchemaProps, path: string): FieldError[] {
   const out: FieldError[] = [];
-  invariants(schema, "root", path, out);
+  validateInvariants(schema, "root", path, out);
   validateNestedValueValidation(schema, schema, path, path, out);
   const text = (error: FieldError): string => `${error.field}: ${error.message}`;
   return out.length < 2
@@ -80,23 +81,23 @@ export function structuralErrors(schema: JSONSchemaProps, path: string): FieldEr
         .map(([, error]) => error);
 }
 
-function invariants(schema: JSONSchemaProps, place: SchemaLevel, path: string, out: FieldError[]): void {
-  if (place !== "root" && isPlain(schema)) return;
+function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: string, out: FieldError[]): void {
+  if (level !== "root" && isPlain(schema)) return;
   const { type = "", properties = {}, additionalProperties: additional } = schema;
   const items = itemOf(schema);
   const embedded = schema["x-kubernetes-embedded-resource"] === true;
-  const either = schema["x-kubernetes-int-or-string"] === true;
-  const open = schema["x-kubernetes-preserve-unknown-fields"] === true;
+  const intOrString = schema["x-kubernetes-int-or-string"] === true;
+  const preservesUnknown = schema["x-kubernetes-preserve-unknown-fields"] === true;
 
-  if (items) invariants(items, "item", `${path}.items`, out);
+  if (items) validateInvariants(items, "item", `${path}.items`, out);
   else if (type === "array") out.push(required(`${path}.items`, "must be specified"));
   for (const [name, property] of Object.entries(properties))
-    invariants(property, "field", `${path}.properties[${name}]`, out);
-  if (additional !== undefined && place === "root")
+    validateInvariants(property, "field", `${path}.properties[${name}]`, out);
+  if (additional !== undefined && level === "root")
     out.push(forbidden(`${path}.additionalProperties`, "must not be used at the root"));
-  if (typeof additional === "object") invariants(additional, "field", `${path}.additionalProperties`, out);
+  if (typeof additional === "object") validateInvariants(additional, "field", `${path}.additionalProperties`, out);
 
-  if (either && open)
+  if (intOrString && preservesUnknown)
     out.push(
       invalid(
         `${path}.x-kubernetes-preserve-unknown-fields`,
@@ -104,29 +105,30 @@ function invariants(schema: JSONSchemaProps, place: SchemaLevel, path: string, o
         "must be false if x-kubernetes-int-or-string is true",
       ),
     );
-  if (either && embedded)
+  if (intOrString && embedded)
     out.push(
       invalid(`${path}.x-kubernetes-embedded-resource`, true, "must be false if x-kubernetes-int-or-string is true"),
     );
-  valueRules(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, out);
+  validateValueValidation(schema, isIntOrString(schema.anyOf), isIntOrString(schema.allOf?.[0]?.anyOf), path, out);
 
   if (embedded && type !== "object") {
     const text = "must be object if x-kubernetes-embedded-resource is true";
     out.push(type === "" ? required(`${path}.type`, text) : invalid(`${path}.type`, type, text));
-  } else if (type === "" && !either && !open) out.push(required(`${path}.type`, `must not be empty ${PLACES[place]}`));
+  } else if (type === "" && !intOrString && !preservesUnknown)
+    out.push(required(`${path}.type`, `must not be empty ${LEVEL_DESCRIPTIONS[level]}`));
   if (embedded && additional !== undefined)
     out.push(forbidden(`${path}.additionalProperties`, "must not be used if x-kubernetes-embedded-resource is set"));
-  if (place === "root" && type !== "" && type !== "object")
+  if (level === "root" && type !== "" && type !== "object")
     out.push(invalid(`${path}.type`, type, "must be object at the root"));
 
-  const resource = place === "root" || embedded;
+  const resource = level === "root" || embedded;
   for (const name of ["kind", "apiVersion"]) {
     const found = resource ? properties[name] : undefined;
     if (found && found.type !== "string")
       out.push(invalid(`${path}.properties[${name}].type`, found.type ?? "", "must be string"));
   }
-  if (properties.metadata) metadata(properties.metadata, resource, place, `${path}.properties[metadata]`, out);
-  if (embedded && !open && Object.keys(properties).length === 0)
+  if (properties.metadata) validateMetadata(properties.metadata, resource, level, `${path}.properties[metadata]`, out);
+  if (embedded && !preservesUnknown && Object.keys(properties).length === 0)
     out.push(
       required(
         `${path}.properties`,
@@ -136,15 +138,15 @@ function invariants(schema: JSONSchemaProps, place: SchemaLevel, path: string, o
 }
 
 /** Metadata needs no schema; a schema can only restrict its names, and only at the root. */
-function metadata(
+function validateMetadata(
   schema: JSONSchemaProps,
   resource: boolean,
-  place: SchemaLevel,
+  level: SchemaLevel,
   path: string,
   out: FieldError[],
 ): void {
   if (resource && schema.type !== "object") out.push(invalid(`${path}.type`, schema.type ?? "", "must be object"));
-  if (place !== "root") return;
+  if (level !== "root") return;
   const onlyNames = Object.keys(schema.properties ?? {}).every((name) => name === "name" || name === "generateName");
   const others = fieldsOf(schema).filter(
     (field) => !["type", "default"].includes(field) && !(field === "properties" && onlyNames),
@@ -174,7 +176,7 @@ const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
       KEPT_EMPTY.every((field) => schema[field] === undefined),
   );
 
-function valueRules(
+function validateValueValidation(
   schema: JSONSchemaProps,
   skipAnyOf: boolean,
   skipFirstAnyOf: boolean,
@@ -182,12 +184,14 @@ function valueRules(
   out: FieldError[],
 ): void {
   const { anyOf = [], allOf = [], oneOf = [], not, pattern = "" } = schema;
-  if (!skipAnyOf) for (const [i, each] of anyOf.entries()) nested(each, false, `${path}.anyOf[${i}]`, out);
-  for (const [i, each] of allOf.entries()) nested(each, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, out);
-  for (const [i, each] of oneOf.entries()) nested(each, false, `${path}.oneOf[${i}]`, out);
-  if (not) nested(not, false, `${path}.not`, out);
-  const fault = pattern === "" ? undefined : regExpError(pattern);
-  if (fault) out.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${fault}`));
+  if (!skipAnyOf)
+    for (const [i, subschema] of anyOf.entries()) validateNested(subschema, false, `${path}.anyOf[${i}]`, out);
+  for (const [i, subschema] of allOf.entries())
+    validateNested(subschema, skipFirstAnyOf && i === 0, `${path}.allOf[${i}]`, out);
+  for (const [i, subschema] of oneOf.entries()) validateNested(subschema, false, `${path}.oneOf[${i}]`, out);
+  if (not) validateNested(not, false, `${path}.not`, out);
+  const error = pattern === "" ? undefined : regExpError(pattern);
+  if (error) out.push(invalid(`${path}.pattern`, pattern, `must be a valid regular expression, but isn't: ${error}`));
 }
 
 /**
@@ -210,19 +214,19 @@ const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined
   ["x-kubernetes-validations", "empty"],
 ];
 
-function nested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, out: FieldError[]): void {
-  valueRules(schema, skipAnyOf, false, path, out);
+function validateNested(schema: JSONSchemaProps, skipAnyOf: boolean, path: string, out: FieldError[]): void {
+  validateValueValidation(schema, skipAnyOf, false, path, out);
   const items = itemOf(schema);
-  if (items) nested(items, false, `${path}.items`, out);
+  if (items) validateNested(items, false, `${path}.items`, out);
   for (const [name, property] of Object.entries(schema.properties ?? {}))
-    nested(property, false, `${path}.properties[${name}]`, out);
+    validateNested(property, false, `${path}.properties[${name}]`, out);
   for (const [field, must] of STRUCTURE) {
     const value = schema[field];
-    const stands =
+    const isPresent =
       must === "undefined"
         ? value !== undefined && value !== null && !(field === "additionalProperties" && value === false)
         : isSet(value);
-    if (stands) out.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
+    if (isPresent) out.push(forbidden(`${path}.${field}`, `must be ${must} to be structural`));
   }
   if (schema.properties?.metadata)
     out.push(forbidden(`${path}.properties[metadata]`, "must not be specified in a nested context"));

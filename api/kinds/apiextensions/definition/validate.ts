@@ -12,21 +12,21 @@ import type {
 import { ruleErrors } from "../rules/definition.js";
 import { structuralOf } from "../structural.js";
 import { validateConversion } from "./conversion.js";
+import { printSchema, printVersions, SCHEMA_FIELDS } from "./error-values.js";
 import { validateNames } from "./names.js";
 import { validateColumn, validateSelectableFields, validateSubresources } from "./paths.js";
 import { type SchemaStrictness, validateSchema } from "./schema.js";
 import { validateDefaults } from "./schema-defaults.js";
-import { SCHEMA_FIELDS, shownSchema, shownVersions } from "./shown.js";
-import { findingsOnce } from "./sound.js";
 import { type DefinitionSpec, type PerVersion, schemasOf } from "./spec.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
-import type { Demands } from "./tolerance.js";
+import { validateCached } from "./validation-cache.js";
+import type { DefinitionValidationOptions } from "./validation-options.js";
 import { someSchema } from "./walk.js";
 
 const SCOPES = ["Cluster", "Namespaced"];
 
 /** Fields that may stand beside `properties` at the root when there is a status subresource, by their names in Go. */
-const AT_ROOT =
+const ALLOWED_AT_ROOT =
   "Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations".split(
     " ",
   );
@@ -38,12 +38,12 @@ const hasExtensions = (schema: JSONSchemaProps): boolean =>
   schema["x-kubernetes-list-type"] !== undefined ||
   Boolean(schema["x-kubernetes-list-map-keys"]?.length || schema["x-kubernetes-validations"]?.length);
 
-export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError[] {
+export function validateSpec(spec: DefinitionSpec, options: DefinitionValidationOptions): FieldError[] {
   const { group, names, scope, shared, versions, conversion, preserveUnknownFields } = spec;
   const out: FieldError[] = [];
-  const groupTexts = isDNS1123Subdomain(group);
+  const groupErrors = isDNS1123Subdomain(group);
   if (group === "") out.push(required("spec.group"));
-  else if (groupTexts.length > 0) out.push(invalid("spec.group", group, groupTexts.join(",")));
+  else if (groupErrors.length > 0) out.push(invalid("spec.group", group, groupErrors.join(",")));
   else if (!group.includes(".")) out.push(invalid("spec.group", group, "should be a domain with at least one dot"));
   if (scope === "") out.push(required("spec.scope"));
   else if (!SCOPES.includes(scope)) out.push(notSupportedText("spec.scope", scope, SCOPES));
@@ -52,7 +52,7 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
     for (const [i, version] of versions.entries()) {
       if (version.schema?.openAPIV3Schema) continue;
       const at = `spec.versions[${i}].schema.openAPIV3Schema`;
-      if (demands.schemas) out.push(required(at));
+      if (options.schemas) out.push(required(at));
       else if (!preserveUnknownFields && version.served)
         out.push(required(at, "because otherwise all fields are pruned"));
     }
@@ -60,16 +60,16 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
   const hasDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
   if (hasDefaults)
     out.push(invalid("spec.preserveUnknownFields", true, "must be false in order to use defaults in the schema"));
-  const structural = demands.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
-  const all = { ...demands, structural };
+  const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
+  const all = { ...options, structural };
 
   // of two versions with the same name the first counts
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
   const ownSubresources = versions.some(({ subresources }) => subresources);
   for (const [i, version] of versions.entries()) {
     const at = `spec.versions[${i}]`;
-    const texts = isDNS1035Label(version.name ?? "");
-    if (texts.length > 0) out.push(invalid(`${at}.name`, version.name ?? "", texts.join(",")));
+    const messages = isDNS1035Label(version.name ?? "");
+    if (messages.length > 0) out.push(invalid(`${at}.name`, version.name ?? "", messages.join(",")));
     out.push(
       ...deprecationTexts(version).map((text) =>
         invalid(`${at}.deprecationWarning`, typed(version.deprecationWarning), text),
@@ -82,13 +82,13 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
         `${at}.schema`,
         status !== undefined,
         all,
-        demands.unchanged.has(version.name),
+        options.unchanged.has(version.name),
       ),
     );
     out.push(...validateSubresources(version.subresources, `${at}.subresources`), ...validateColumns(version, at));
     if (version.selectableFields?.length) {
       if (version.schema?.openAPIV3Schema)
-        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, at, version.name, demands));
+        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, at, version.name, options));
       else
         out.push(
           invalid(
@@ -100,25 +100,26 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
     }
   }
 
-  const listed = (text: string): number =>
-    out.push(invalid("spec.versions", spec.hasVersions ? shownVersions(versions) : null, text));
-  if (new Set(versions.map(({ name }) => name)).size < versions.length) listed("must contain unique version names");
+  const rejectVersions = (text: string): number =>
+    out.push(invalid("spec.versions", spec.hasVersions ? printVersions(versions) : null, text));
+  if (new Set(versions.map(({ name }) => name)).size < versions.length)
+    rejectVersions("must contain unique version names");
   if (versions.filter(({ storage }) => storage).length !== 1)
-    listed("must have exactly one version marked as storage version");
+    rejectVersions("must have exactly one version marked as storage version");
   const first = versions[0]?.name ?? "";
-  const firstTexts = first === "" ? [] : isDNS1035Label(first);
-  if (firstTexts.length > 0) out.push(invalid("spec.version", first, firstTexts.join(",")));
+  const firstErrors = first === "" ? [] : isDNS1035Label(first);
+  if (firstErrors.length > 0) out.push(invalid("spec.version", first, firstErrors.join(",")));
 
   for (const field of ["plural", "singular", "kind", "listKind"] as const)
     if (!names[field]) out.push(required(`spec.names.${field}`));
   out.push(...validateNames(names, "spec.names"));
 
   const anyStatus = [shared, ...versions].some(({ subresources }) => subresources?.status !== undefined);
-  out.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, demands.unchanged.has(first)));
+  out.push(...validateSchemaOf(shared.schema, "spec.validation", anyStatus, all, options.unchanged.has(first)));
   out.push(...validateSubresources(shared.subresources, "spec.subresources"), ...validateColumns(shared, "spec"));
   if (shared.selectableFields?.length) {
     if (shared.schema)
-      out.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", demands));
+      out.push(...validateSelectable(shared, shared.schema.openAPIV3Schema ?? {}, "spec", "", options));
     else out.push(invalid("spec.selectableFields", "", "may only be set when validations.schema is included"));
   }
   if (conversion && conversion.strategy !== "None" && preserveUnknownFields)
@@ -129,7 +130,15 @@ export function validateSpec(spec: DefinitionSpec, demands: Demands): FieldError
         "must be None if spec.preserveUnknownFields is true",
       ),
     );
-  return [...out, ...validateConversion(conversion, "spec.conversion", demands.knownReview, demands.readableBundle)];
+  return [
+    ...out,
+    ...validateConversion(
+      conversion,
+      "spec.conversion",
+      options.requireKnownReviewVersion,
+      options.requireValidCABundle,
+    ),
+  ];
 }
 
 const validateColumns = ({ additionalPrinterColumns }: PerVersion, path: string): FieldError[] =>
@@ -142,9 +151,9 @@ const validateSelectable = (
   schema: JSONSchemaProps,
   path: string,
   version: string,
-  { manySelectable }: Demands,
+  { tooManySelectable }: DefinitionValidationOptions,
 ): FieldError[] =>
-  validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, manySelectable.has(version));
+  validateSelectableFields(selectableFields ?? [], schema, `${path}.selectableFields`, tooManySelectable.has(version));
 
 function deprecationTexts({
   deprecated,
@@ -154,59 +163,69 @@ function deprecationTexts({
   if (!deprecated) return ["can only be set for deprecated versions"];
   const out = byteLength(text) > 256 ? ["must be <= 256 characters long"] : [];
   if (text === "") out.push("must not be an empty string");
-  const odd = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
-  if (odd)
+  const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.exec(text);
+  if (unprintable)
     out.push(
-      `must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, odd.index))}`,
+      `must only contain printable UTF-8 characters; non-printable character found at index ${byteLength(text.slice(0, unprintable.index))}`,
     );
   return out;
 }
 
 /** Everything that the findings on a schema depend on. */
-interface SchemaDemands extends Pick<Demands, keyof SchemaStrictness | "structural" | "prunedDefaults"> {
+interface SchemaValidationOptions
+  extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults"> {
   /** Whether there is a status subresource. */
   readonly status: boolean;
   /** The schema has not changed, so the cost of single rules is not limited. */
-  readonly tried: boolean;
+  readonly unchanged: boolean;
 }
 
 function validateSchemaOf(
   validation: CustomResourceValidation | undefined,
   path: string,
   status: boolean,
-  demands: Demands,
-  tried: boolean,
+  options: DefinitionValidationOptions,
+  unchanged: boolean,
 ): FieldError[] {
   const schema = validation?.openAPIV3Schema;
   if (!schema) return [];
-  const { types, atomicSets, mergeKeys, structural, prunedDefaults } = demands;
-  const own: SchemaDemands = { types, atomicSets, mergeKeys, structural, prunedDefaults, status, tried };
-  return findingsOnce([own, schema], () => judgeSchema(schema, `${path}.openAPIV3Schema`, own));
+  const { types, atomicSets, mergeKeys, structural, prunedDefaults } = options;
+  const schemaOptions: SchemaValidationOptions = {
+    types,
+    atomicSets,
+    mergeKeys,
+    structural,
+    prunedDefaults,
+    status,
+    unchanged,
+  };
+  return validateCached([schemaOptions, schema], () => schemaErrors(schema, `${path}.openAPIV3Schema`, schemaOptions));
 }
 
-function judgeSchema(schema: JSONSchemaProps, at: string, demands: SchemaDemands): FieldError[] {
-  const out = demands.status ? besideStatus(schema, at) : [];
+function schemaErrors(schema: JSONSchemaProps, at: string, options: SchemaValidationOptions): FieldError[] {
+  const out = options.status ? validateRootWithStatus(schema, at) : [];
   if (schema.nullable) out.push(forbidden(`${at}.nullable`, "nullable cannot be true at the root"));
-  const findings = validateSchema(schema, at, demands);
-  const fault = demands.structural ? findUnsupportedField(schema) : undefined;
-  if (!demands.structural || fault !== undefined) {
-    out.push(...findings);
-    return out.length === 0 && fault !== undefined ? [invalid(at, "", fault)] : out;
+  const nodeErrors = validateSchema(schema, at, options);
+  const error = options.structural ? findUnsupportedField(schema) : undefined;
+  if (!options.structural || error !== undefined) {
+    out.push(...nodeErrors);
+    return out.length === 0 && error !== undefined ? [invalid(at, "", error)] : out;
   }
   const errors = structuralErrors(schema, at);
-  if (errors.length > 0) return [...out, ...errors, ...findings];
+  if (errors.length > 0) return [...out, ...errors, ...nodeErrors];
   const structural = structuralOf(schema);
-  errors.push(...validateDefaults(structural, at, demands.prunedDefaults));
+  errors.push(...validateDefaults(structural, at, options.prunedDefaults));
   // rules can only be checked against a schema without errors
-  const rules = errors.length === 0 ? ruleErrors(structural, at, { findings, anyCost: demands.tried }) : [];
-  return [...out, ...errors, ...findings, ...rules];
+  const rules =
+    errors.length === 0 ? ruleErrors(structural, at, { findings: nodeErrors, anyCost: options.unchanged }) : [];
+  return [...out, ...errors, ...nodeErrors, ...rules];
 }
 
 /**
  * With a status subresource, the schema of the status is also used alone: fields at the root that would then be lost
  * are forbidden.
  */
-function besideStatus(schema: JSONSchemaProps, path: string): FieldError[] {
+function validateRootWithStatus(schema: JSONSchemaProps, path: string): FieldError[] {
   for (const [go, json, zero] of SCHEMA_FIELDS) {
     const value = (schema as Record<string, unknown>)[json];
     if (go === "Type" && value && value !== "object") {
@@ -214,9 +233,9 @@ function besideStatus(schema: JSONSchemaProps, path: string): FieldError[] {
         'only "object" is allowed as the type at the root of the schema if the status subresource is enabled';
       return [invalid(`${path}.type`, value, text)];
     }
-    if (value === undefined || value === zero || AT_ROOT.includes(go)) continue;
-    const text = `only [${AT_ROOT.join(" ")}] fields are allowed at the root of the schema if the status subresource is enabled`;
-    return [invalid(path, shownSchema(schema), text)];
+    if (value === undefined || value === zero || ALLOWED_AT_ROOT.includes(go)) continue;
+    const text = `only [${ALLOWED_AT_ROOT.join(" ")}] fields are allowed at the root of the schema if the status subresource is enabled`;
+    return [invalid(path, printSchema(schema), text)];
   }
   return [];
 }

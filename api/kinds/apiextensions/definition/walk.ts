@@ -2,12 +2,12 @@
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 
 const SCALARS = new Set<unknown>(["string", "integer", "number", "boolean"]);
-const HARMLESS = new Set("description type format title enum minimum maximum minLength maxLength".split(" "));
+const UNVALIDATED_FIELDS = new Set("description type format title enum minimum maximum minLength maxLength".split(" "));
 
 /** A scalar whose schema has nothing to validate. Most schemas are, so validation can skip them. */
 export function isPlain(schema: JSONSchemaProps): boolean {
   if (!SCALARS.has(schema.type)) return false;
-  for (const field in schema) if (!HARMLESS.has(field)) return false;
+  for (const field in schema) if (!UNVALIDATED_FIELDS.has(field)) return false;
   return true;
 }
 
@@ -25,8 +25,9 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
   if (test(schema)) return true;
   if (isPlain(schema)) return false;
   const { items } = schema;
-  if (Array.isArray(items) ? items.some((each) => hasSchema(each, test)) : items && hasSchema(items, test)) return true;
-  for (const field of LISTS) if (schema[field]?.some((each) => hasSchema(each, test))) return true;
+  if (Array.isArray(items) ? items.some((subschema) => hasSchema(subschema, test)) : items && hasSchema(items, test))
+    return true;
+  for (const field of LISTS) if (schema[field]?.some((subschema) => hasSchema(subschema, test))) return true;
   for (const field of SINGLE) {
     const each = schema[field];
     if (typeof each === "object" && each !== null && hasSchema(each, test)) return true;

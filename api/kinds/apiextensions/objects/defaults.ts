@@ -24,7 +24,7 @@ const planOf = compiled(({ properties, additional, items }: Structural): Default
   };
 });
 
-const isRefusedNull = (value: unknown, schema: Structural): boolean => value === null && !schema.props.nullable;
+const isNonNullableNull = (value: unknown, schema: Structural): boolean => value === null && !schema.props.nullable;
 
 /**
  * Adds the schema's defaults, in place: for missing fields, and for nulls that are not allowed. Runs on writes and on
@@ -39,19 +39,19 @@ export function applyDefaults(value: unknown, schema: Structural | undefined): v
   if (Array.isArray(value)) {
     if (!items) return;
     for (let i = 0; i < value.length; i++) {
-      if (isRefusedNull(value[i], items)) value[i] = defaultOf(items);
+      if (isNonNullableNull(value[i], items)) value[i] = defaultOf(items);
       applyDefaults(value[i], items);
     }
     return;
   }
   if (!isMap(value)) return;
   for (const [name, property] of plan.own)
-    if (!has(value, name) || isRefusedNull(value[name], property)) define(value, name, defaultOf(property));
+    if (!has(value, name) || isNonNullableNull(value[name], property)) define(value, name, defaultOf(property));
   for (const key in value) {
     const property = properties.get(key);
     if (property) applyDefaults(value[key], property);
     else if (typeof additional === "object") {
-      if (isRefusedNull(value[key], additional)) define(value, key, defaultOf(additional));
+      if (isNonNullableNull(value[key], additional)) define(value, key, defaultOf(additional));
       applyDefaults(value[key], additional);
     }
   }

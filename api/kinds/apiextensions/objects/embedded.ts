@@ -10,7 +10,7 @@ import { isDNS1035Label, nameIsPathSegment } from "../../../machinery/names.js";
 import type { ObjectMeta } from "../../object.js";
 import { validateObjectMeta } from "../../validation/metadata.js";
 import { type Structural, someNode } from "../structural.js";
-import { shownValue } from "./go-text.js";
+import { printValue } from "./go-text.js";
 import { validateMetadataTypes } from "./metadata.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
@@ -69,7 +69,7 @@ export function coerceEmbedded(
     visitEmbedded(object, schema, "", (resource, path) => {
       for (const key of ["apiVersion", "kind"] as const)
         if (has(resource, key) && typeof resource[key] !== "string")
-          throw new EmbeddedFieldError(invalid(child(path, key), shownValue(resource[key]), "must be a string"));
+          throw new EmbeddedFieldError(invalid(child(path, key), printValue(resource[key]), "must be a string"));
       if (!has(resource, "metadata")) return;
       const at = child(path, "metadata");
       try {
@@ -78,7 +78,7 @@ export function coerceEmbedded(
         resource.metadata = creationTimestamp ? metadata : rest;
         for (const error of errors) strictErrors.push(error);
       } catch (error) {
-        throw new EmbeddedFieldError(invalid(at, shownValue(resource.metadata), expectedMessage(error)));
+        throw new EmbeddedFieldError(invalid(at, printValue(resource.metadata), expectedMessage(error)));
       }
     });
   } catch (error) {
@@ -100,20 +100,20 @@ export function validateEmbedded(object: JsonMap, schema: Structural | undefined
       const value = resource[key];
       if (value === undefined) continue;
       const at = child(path, key);
-      if (typeof value !== "string") errors.push(invalid(at, shownValue(value), "must be a string"));
+      if (typeof value !== "string") errors.push(invalid(at, printValue(value), "must be a string"));
       else if (value === "") errors.push(invalid(at, value, "must not be empty"));
       else if (key === "apiVersion") {
         if (value.split("/").length > 2) errors.push(invalid(at, value, `unexpected GroupVersion string: ${value}`));
       } else {
-        const faults = isDNS1035Label(value.toLowerCase());
-        if (faults.length > 0)
-          errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${faults.join(",")}`));
+        const messages = isDNS1035Label(value.toLowerCase());
+        if (messages.length > 0)
+          errors.push(invalid(at, value, `may have mixed case, but should otherwise match: ${messages.join(",")}`));
       }
     }
     if (!has(resource, "metadata")) return;
-    const fault = validateMetadataTypes(resource.metadata);
-    if (fault !== undefined) errors.push(invalid(child(path, "metadata"), shownValue(resource.metadata), fault));
-    if (fault !== undefined || resource.metadata === null) return;
+    const error = validateMetadataTypes(resource.metadata);
+    if (error !== undefined) errors.push(invalid(child(path, "metadata"), printValue(resource.metadata), error));
+    if (error !== undefined || resource.metadata === null) return;
     const metadata = resource.metadata as ObjectMeta;
     errors.push(
       ...validateObjectMeta(

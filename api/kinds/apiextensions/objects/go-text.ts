@@ -15,14 +15,14 @@ export function sorted(value: unknown): unknown {
 }
 
 /** JSON text that is equal for equal values only. */
-export const keyText = (value: unknown): string => goJson(sorted(value));
+export const canonicalJson = (value: unknown): string => goJson(sorted(value));
 
 /** Numbers as `%v` prints them, all other values as JSON. */
-export function shownValue(value: unknown): PrintedValue {
+export function printValue(value: unknown): PrintedValue {
   if (typeof value === "string") return new PrintedValue(quote(value));
   return new PrintedValue(
     typeof value === "number" || typeof value === "bigint" || value instanceof NumberText
       ? goPlain(value)
-      : keyText(value),
+      : canonicalJson(value),
   );
 }

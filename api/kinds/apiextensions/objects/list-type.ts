@@ -1,8 +1,8 @@
 /** Lists that are sets or maps contain no duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype. */
 import { define } from "../../../machinery/exact.js";
-import { duplicate, type FieldError, invalid, MAX_FINDINGS } from "../../../machinery/field.js";
+import { duplicate, type FieldError, invalid, MAX_FIELD_ERRORS } from "../../../machinery/field.js";
 import { type Structural, someNode } from "../structural.js";
-import { keyText, shownValue } from "./go-text.js";
+import { canonicalJson, printValue } from "./go-text.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
 const listType = ({ props }: Structural): string | undefined => props["x-kubernetes-list-type"];
@@ -17,10 +17,12 @@ export function validateListTypes(value: unknown, schema: Structural | undefined
 }
 
 function validateValue(value: unknown, schema: Structural, path: string, errors: FieldError[]): void {
-  if (typeof value !== "object" || value === null || errors.length >= MAX_FINDINGS || !hasUniqueLists(schema)) return;
+  if (typeof value !== "object" || value === null || errors.length >= MAX_FIELD_ERRORS || !hasUniqueLists(schema))
+    return;
   if (Array.isArray(value)) {
     const type = listType(schema);
-    if (type === "set") for (const i of repeated(value)) errors.push(duplicate(`${path}[${i}]`, shownValue(value[i])));
+    if (type === "set")
+      for (const i of duplicateIndexes(value)) errors.push(duplicate(`${path}[${i}]`, printValue(value[i])));
     else if (type === "map") validateMapList(value, schema.props["x-kubernetes-list-map-keys"] ?? [], path, errors);
     const { items } = schema;
     if (items) for (const [i, item] of value.entries()) validateValue(item, items, `${path}[${i}]`, errors);
@@ -35,14 +37,14 @@ function validateValue(value: unknown, schema: Structural, path: string, errors:
 }
 
 /** Indexes of duplicate values; each value is reported once. */
-function repeated(values: readonly unknown[]): number[] {
+function duplicateIndexes(values: readonly unknown[]): number[] {
   const scalars = new Map<unknown, number>();
   const texts = new Map<unknown, number>();
   const found: number[] = [];
-  for (let i = 0; i < values.length && found.length < MAX_FINDINGS; i++) {
+  for (let i = 0; i < values.length && found.length < MAX_FIELD_ERRORS; i++) {
     const value = values[i];
     const isScalar = typeof value !== "object" || value === null;
-    const [seen, key] = isScalar ? [scalars, value] : [texts, keyText(value)];
+    const [seen, key] = isScalar ? [scalars, value] : [texts, canonicalJson(value)];
     const times = seen.get(key) ?? 0;
     seen.set(key, times + 1);
     if (times === 1) found.push(i);
@@ -51,9 +53,15 @@ function repeated(values: readonly unknown[]): number[] {
 }
 
 function validateMapList(items: readonly unknown[], keys: readonly string[], path: string, errors: FieldError[]): void {
-  const odd = items.findIndex((item) => item !== null && !isMap(item));
-  if (odd >= 0) {
-    errors.push(invalid(`${path}[${odd}]`, shownValue(items[odd]), "must be an object for an array of list-type map"));
+  const invalidIndex = items.findIndex((item) => item !== null && !isMap(item));
+  if (invalidIndex >= 0) {
+    errors.push(
+      invalid(
+        `${path}[${invalidIndex}]`,
+        printValue(items[invalidIndex]),
+        "must be an object for an array of list-type map",
+      ),
+    );
     return;
   }
   const keysOf = (item: unknown): JsonMap => {
@@ -67,5 +75,5 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     others.length > 0
       ? items.map(keysOf)
       : items.map((item) => (item === null || !has(item as JsonMap, only) ? undefined : (item as JsonMap)[only]));
-  for (const i of repeated(identities)) errors.push(duplicate(`${path}[${i}]`, shownValue(keysOf(items[i]))));
+  for (const i of duplicateIndexes(identities)) errors.push(duplicate(`${path}[${i}]`, printValue(keysOf(items[i]))));
 }

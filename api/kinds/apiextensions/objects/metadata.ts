@@ -39,7 +39,7 @@ export function validateMetadataTypes(metadata: unknown): string | undefined {
 
 /** Returns metadata unchanged, if its types are right. */
 export const readTypedMetadata: ReadMetadata = (metadata) => {
-  const fault = validateMetadataTypes(metadata);
-  if (fault !== undefined) throw new Error(fault);
+  const error = validateMetadataTypes(metadata);
+  if (error !== undefined) throw new Error(error);
   return { metadata: metadata ?? {}, strictErrors: [] };
 };

@@ -3,7 +3,7 @@ import type { PrintContext, Printer, TableColumn } from "../../kind.js";
 import { AGE_COLUMN, NAME_COLUMN, printer, translateTimestampSince } from "../../printing.js";
 import type { CustomResourceColumnDefinition } from "../../schema/api/apiextensions.v1.js";
 import { canonicalTime, TimeError } from "../../time.js";
-import { keyText } from "./go-text.js";
+import { canonicalJson } from "./go-text.js";
 import { jsonPath, printed } from "./jsonpath.js";
 import { toInt64 } from "./openapi/numbers.js";
 
@@ -43,7 +43,7 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
 
 /** Only the first value is shown. String columns show every value, other columns only values of their type. */
 function cellOf(value: unknown, type: string, ctx: PrintContext): TableCell {
-  if (type === "string") return typeof value === "object" && value !== null ? keyText(value) : printed(value);
+  if (type === "string") return typeof value === "object" && value !== null ? canonicalJson(value) : printed(value);
   if (typeof value === "number" || typeof value === "bigint")
     return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
   if (typeof value === "boolean") return type === "boolean" ? value : null;

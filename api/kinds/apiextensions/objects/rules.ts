@@ -4,7 +4,7 @@ import { hasRules, validateRules } from "../rules/index.js";
 import type { Structural } from "../structural.js";
 
 /** Broken rules that were tolerated when an object was validated; the client gets them as warnings. */
-const forgiven = new WeakMap<ApiObject, readonly string[]>();
+const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
 /** The CEL rules of a schema, as a validation of objects; undefined where it has none. */
 export const rulesOf = (
@@ -13,7 +13,7 @@ export const rulesOf = (
   hasRules(schema)
     ? (object, old) => {
         const { errors, warnings } = validateRules(schema, object, old);
-        if (warnings.length > 0) forgiven.set(object, warnings);
+        if (warnings.length > 0) ratcheted.set(object, warnings);
         return errors;
       }
     : undefined;
@@ -22,4 +22,4 @@ export const rulesOf = (
  * Rules that an object breaks as it did before the update. Source: apiextensions-apiserver
  * pkg/apiserver/schema/cel/validation.go.
  */
-export const forgivenRules = (object: ApiObject): readonly string[] => forgiven.get(object) ?? [];
+export const ratchetedWarnings = (object: ApiObject): readonly string[] => ratcheted.get(object) ?? [];

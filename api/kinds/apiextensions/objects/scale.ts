@@ -18,15 +18,15 @@ function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested
   let value: unknown = object;
   for (const [i, part] of parts.entries()) {
     if (value === null || value === undefined) return { value: undefined };
-    if (!isMap(value)) return { fault: wrong(parts.slice(0, i + 1), value, "map[string]interface{}") };
+    if (!isMap(value)) return { fault: accessorError(parts.slice(0, i + 1), value, "map[string]interface{}") };
     if (!has(value, part)) return { value: undefined };
     value = value[part];
   }
   const fits = type === "string" ? typeof value === "string" : isInt(value);
-  return fits ? { value } : { fault: wrong(parts, value, type) };
+  return fits ? { value } : { fault: accessorError(parts, value, type) };
 }
 
-const wrong = (parts: readonly string[], value: unknown, type: string): string =>
+const accessorError = (parts: readonly string[], value: unknown, type: string): string =>
   `.${parts.join(".")} accessor error: ${goPlain(value)} is of the type ${goTypeOf(value) ?? "<nil>"}, expected ${type}`;
 
 export const nestedNumber = (object: JsonMap, path: string): Nested => nested(object, path, "int64");

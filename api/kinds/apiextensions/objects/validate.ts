@@ -8,10 +8,10 @@ import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensi
 import type { Structural } from "../structural.js";
 import { validateEmbedded } from "./embedded.js";
 import { validateListTypes } from "./list-type.js";
-import { Before } from "./openapi/correlation.js";
+import { CorrelatedValue } from "./openapi/correlation.js";
+import { fieldError } from "./openapi/errors.js";
 import { SchemaReport } from "./openapi/report.js";
 import { validatorOf } from "./openapi/validator.js";
-import { fieldError } from "./openapi/words.js";
 import { validateScaleSpec, validateScaleStatus } from "./scale.js";
 
 /** The rules for objects of one version of a definition. */
@@ -23,7 +23,11 @@ export interface ObjectRules {
 }
 
 /** Findings on a new object, except for its metadata, whose findings are given. */
-export function validateObject(rules: ObjectRules, object: ApiObject, found: readonly FieldError[] = []): FieldError[] {
+export function validateObject(
+  rules: ObjectRules,
+  object: ApiObject,
+  metadataErrors: readonly FieldError[] = [],
+): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
     ...validateSchema(object, schema),
@@ -32,7 +36,7 @@ export function validateObject(rules: ObjectRules, object: ApiObject, found: rea
     ...validateEmbedded(object, schema),
     ...validateListTypes(object, schema),
   ];
-  return withRules(errors, rules, found, object);
+  return withRules(errors, rules, metadataErrors, object);
 }
 
 /** Findings on a changed object. Errors in unchanged values are tolerated. */
@@ -40,7 +44,7 @@ export function validateObjectUpdate(
   rules: ObjectRules,
   object: ApiObject,
   old: ApiObject,
-  found: readonly FieldError[] = [],
+  metadataErrors: readonly FieldError[] = [],
 ): FieldError[] {
   const { schema, scale } = rules;
   const errors = [
@@ -48,9 +52,9 @@ export function validateObjectUpdate(
     ...validateScaleSpec(object, scale),
     ...validateScaleStatus(object, scale),
     ...validateEmbedded(object, schema),
-    ...newlyRepeated(object, old, schema),
+    ...newDuplicates(object, old, schema),
   ];
-  return withRules(errors, rules, found, object, old);
+  return withRules(errors, rules, metadataErrors, object, old);
 }
 
 /** Findings on a change through `/status`: only the status is validated with the schema. */
@@ -58,27 +62,27 @@ export function validateStatusUpdate(
   rules: ObjectRules,
   object: Unstructured,
   old: Unstructured,
-  found: readonly FieldError[] = [],
+  metadataErrors: readonly FieldError[] = [],
 ): FieldError[] {
   const { schema, scale } = rules;
   const status = schema.properties.get("status");
   const errors = [
     ...(status && object.status !== undefined ? validateSchema(object.status, status, old.status, "status") : []),
     ...validateScaleStatus(object, scale),
-    ...newlyRepeated(object, old, schema),
+    ...newDuplicates(object, old, schema),
   ];
-  return withRules(errors, rules, found, object, old);
+  return withRules(errors, rules, metadataErrors, object, old);
 }
 
 /** Findings of the OpenAPI schema alone. `base` is the path of the value in its object. */
 export function validateSchema(value: unknown, { props }: Structural, old?: unknown, base?: string): FieldError[] {
   const report = new SchemaReport();
-  validatorOf(props).run(value, "", report, old === undefined ? undefined : new Before(old, props));
-  return report.findings.map((finding) => fieldError(finding, base));
+  validatorOf(props).run(value, "", report, old === undefined ? undefined : new CorrelatedValue(old, props));
+  return report.errors.map((violation) => fieldError(violation, base));
 }
 
 /** Duplicates in lists, unless the old lists had duplicates too. */
-const newlyRepeated = (object: ApiObject, old: ApiObject, schema: Structural): FieldError[] => {
+const newDuplicates = (object: ApiObject, old: ApiObject, schema: Structural): FieldError[] => {
   const errors = validateListTypes(object, schema);
   return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;
 };
@@ -98,12 +102,12 @@ const BLOCKING: ReadonlySet<FieldErrorType> = new Set([
 function withRules(
   errors: FieldError[],
   { validateRules }: ObjectRules,
-  found: readonly FieldError[],
+  metadataErrors: readonly FieldError[],
   object: ApiObject,
   old?: ApiObject,
 ): FieldError[] {
   if (!validateRules) return errors;
-  if ([...found, ...errors].some(({ type }) => BLOCKING.has(type)))
+  if ([...metadataErrors, ...errors].some(({ type }) => BLOCKING.has(type)))
     errors.push(
       invalid(
         "<nil>",

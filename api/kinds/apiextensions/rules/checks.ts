@@ -9,8 +9,8 @@ import { compiled } from "../../schema/schema.js";
 import { type Structural, structuralOf } from "../structural.js";
 import { type CompiledRule, compileRules, type Runnable } from "./compile.js";
 import { escapeName } from "./escape.js";
-import { findSchemasWithRules, type Ruled } from "./ruled.js";
-import { type Declared, declaredType, isEmbedded } from "./types.js";
+import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
+import { type DeclType, declaredType, isEmbedded } from "./types.js";
 import { usesOf } from "./uses.js";
 import { plainValue, reader } from "./values.js";
 
@@ -28,11 +28,11 @@ const COMPARING = new Set(["_==_", "_!=_", "_+_"]);
 const runnable = (expression: Runnable | undefined): Runnable | undefined =>
   expression && "program" in expression ? { program: expression.program } : expression;
 
-function rulesOf(from: Structural, node: Structural, declared: Declared, isResource: boolean): SchemaRules {
+function rulesOf(from: Structural, node: Structural, declared: DeclType, isResource: boolean): SchemaRules {
   const list = compileRules(from.props["x-kubernetes-validations"] ?? [], node, declared);
   const checked = list
     .flatMap(({ rule, message }) => [rule, message])
-    .flatMap((each) => (each && "checked" in each ? [each.checked] : []));
+    .flatMap((item) => (item && "checked" in item ? [item.checked] : []));
   const comparesLists = checked.some(({ facts }) =>
     Array.from(facts.calls).some(
       ([call, { name }]) =>
@@ -46,7 +46,7 @@ function rulesOf(from: Structural, node: Structural, declared: Declared, isResou
   const readValue = (reader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
     value: CelValue,
   ) => CelValue;
-  const kept = list.map((each) => ({ ...each, rule: runnable(each.rule), message: runnable(each.message) }));
+  const kept = list.map((item) => ({ ...item, rule: runnable(item.rule), message: runnable(item.message) }));
   return {
     list: kept,
     usesOld: list.some(({ usesOld }) => usesOld),
@@ -86,7 +86,7 @@ export class RuleChecks implements ChecksBelow {
   constructor(
     private readonly from: Structural,
     readonly node: Structural,
-    private readonly declared: Declared | undefined,
+    private readonly declared: DeclType | undefined,
     private readonly isResource: boolean,
     below: ChecksBelow,
   ) {
@@ -108,14 +108,14 @@ export class RuleChecks implements ChecksBelow {
 function build(
   from: Structural,
   node: Structural,
-  declared: Declared | undefined,
+  declared: DeclType | undefined,
   isResource: boolean,
-  nodes: Ruled["nodes"],
+  nodes: SchemasWithRules["nodes"],
 ): RuleChecks | undefined {
   const below = (
     child: Structural | boolean | undefined,
     own: Structural | boolean | undefined,
-    type: Declared | undefined,
+    type: DeclType | undefined,
   ): RuleChecks | undefined =>
     typeof child === "object" && typeof own === "object" && nodes.has(child)
       ? build(child, own, type, isEmbedded(own), nodes)

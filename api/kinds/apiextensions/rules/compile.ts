@@ -9,7 +9,7 @@ import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
 import { fieldPath } from "../field-path.js";
 import type { Structural } from "../structural.js";
 import { unescapeName } from "./escape.js";
-import { type Declared, TypeNames } from "./types.js";
+import { type DeclType, TypeNames } from "./types.js";
 
 /** An expression that can be run, or why not. */
 export type Runnable = { readonly program: CelProgram } | { readonly error: string };
@@ -32,7 +32,7 @@ export interface CompiledRule<E extends Runnable = Runnable> {
 /** The type name of `self`. Upstream puts the current time in it, so that no rule depends on the name. */
 const SELF_TYPE = "selfType";
 
-function environmentOf(declared: Declared, optionalOld: boolean): CelEnvironment {
+function environmentOf(declared: DeclType, optionalOld: boolean): CelEnvironment {
   const names = new TypeNames();
   const self = formatType(names.at(SELF_TYPE, declared));
   return new CelEnvironment({
@@ -44,13 +44,13 @@ function environmentOf(declared: Declared, optionalOld: boolean): CelEnvironment
 /**
  * Makes a program read fields by their JSON names, so that objects need not be copied with the escaped names of CEL.
  */
-function useOwnNames({ tree, facts }: CheckedExpression): void {
+function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
   const seen = new Set<Expr>();
-  const open = [tree];
-  for (let e = open.pop(); e; e = open.pop()) {
+  const stack = [tree];
+  for (let e = stack.pop(); e; e = stack.pop()) {
     if (seen.has(e)) continue;
     seen.add(e);
-    open.push(...children(e));
+    stack.push(...children(e));
     const [operand, name] =
       e.kind === "select"
         ? [e.operand, e.field]
@@ -58,10 +58,10 @@ function useOwnNames({ tree, facts }: CheckedExpression): void {
           ? [e.args[0], literalText(e.args[1])]
           : [];
     if (!operand || !name?.includes("__") || unwrapOptional(facts.typeOf(operand))[0].kind !== "struct") continue;
-    const own = unescapeName(name);
-    if (own === undefined) continue;
-    if (e.kind === "select") Object.assign(e, { field: own, written: name });
-    else if (e.kind === "call") (e.args[1] as { value: string }).value = own;
+    const unescaped = unescapeName(name);
+    if (unescaped === undefined) continue;
+    if (e.kind === "select") Object.assign(e, { field: unescaped, written: name });
+    else if (e.kind === "call") (e.args[1] as { value: string }).value = unescaped;
   }
 }
 
@@ -78,7 +78,7 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
     return {
       error: isMessage ? "messageExpression must evaluate to a string" : "cel expression must evaluate to a bool",
     };
-  useOwnNames(checked);
+  unescapeFieldNames(checked);
   const program = programOf(checked);
   return "error" in program
     ? { error: `${isMessage ? "messageExpression" : "program"} instantiation failed: ${program.error}` }
@@ -97,7 +97,7 @@ function fieldOf(path: string | undefined, node: Structural): string {
 export function compileRules(
   rules: readonly ValidationRule[],
   node: Structural,
-  declared: Declared,
+  declared: DeclType,
 ): CompiledRule<RuleExpression>[] {
   const environments = new Map<boolean, CelEnvironment>();
   return rules.map((source) => {

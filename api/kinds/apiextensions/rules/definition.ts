@@ -6,12 +6,12 @@
 import { estimateCost } from "../../../cel/cost/estimate.js";
 import { fixed } from "../../../cel/library/numbers.js";
 import { type FieldError, forbidden, internal, invalid } from "../../../machinery/field.js";
-import { shownRule } from "../definition/shown.js";
+import { printRule } from "../definition/error-values.js";
 import type { Structural } from "../structural.js";
 import { type CompiledRule, compileRules, type RuleExpression } from "./compile.js";
 import { escapeName } from "./escape.js";
-import { findSchemasWithRules, type Ruled } from "./ruled.js";
-import { type Declared, declaredType, isEmbedded, MAX_REQUEST_BYTES, sizesOf } from "./types.js";
+import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
+import { type DeclType, declaredType, isEmbedded, MAX_REQUEST_BYTES, sizesOf } from "./types.js";
 
 /** The limit for the cost of one expression, times the number of values that it may have to validate. */
 const EXPRESSION_LIMIT = 10_000_000;
@@ -27,119 +27,119 @@ export interface RuleOptions {
 
 interface CelSchemaContext {
   /** The type of the values, where a node above has rules. */
-  readonly declared: Declared | undefined;
+  readonly declared: DeclType | undefined;
   readonly isRoot: boolean;
   /** How many values there can be; Infinity where nothing limits them. */
-  readonly count: number;
+  readonly cardinality: number;
   /** The list or map that makes it impossible to find the old value. */
-  readonly lost: string | undefined;
+  readonly uncorrelatablePath: string | undefined;
 }
 
 /** How many values a node can have below each of its own. */
-function mostBelow({ props }: Structural): number {
+function maxElements({ props }: Structural): number {
   const { type, maxItems, maxProperties, additionalProperties } = props;
   const limit =
     type === "array" ? maxItems : type === "object" && additionalProperties !== undefined ? maxProperties : 1;
   return limit === undefined ? Number.POSITIVE_INFINITY : Math.max(0, limit);
 }
 
-const isEndless = (count: number): boolean => count === Number.POSITIVE_INFINITY;
-const times = (a: number, b: number): number => (isEndless(a) || isEndless(b) ? Number.POSITIVE_INFINITY : a * b);
+const isUnbounded = (cardinality: number): boolean => cardinality === Number.POSITIVE_INFINITY;
+const times = (a: number, b: number): number => (isUnbounded(a) || isUnbounded(b) ? Number.POSITIVE_INFINITY : a * b);
 
 const HINT =
   "(try simplifying the rule, or adding maxItems, maxProperties, and maxLength where arrays, maps, and strings are declared)";
 
-function tooMuch(what: string, cost: number, limit: number): string {
+function costExceededMessage(what: string, cost: number, limit: number): string {
   const factor = cost / limit;
-  const shown = factor > 100 ? "more than 100x" : `${fixed(factor, factor < 1.5 ? 6 : 1, false)}x`;
-  return `${what} exceeds budget by factor of ${shown} ${HINT}`;
+  const factorText = factor > 100 ? "more than 100x" : `${fixed(factor, factor < 1.5 ? 6 : 1, false)}x`;
+  return `${what} exceeds budget by factor of ${factorText} ${HINT}`;
 }
 
-class RuleReview {
+class RuleValidator {
   readonly errors: FieldError[] = [];
   private total = 0;
   private readonly expensive: { readonly path: string; readonly cost: number }[] = [];
 
   constructor(
     private readonly options: RuleOptions,
-    private readonly nodes: Ruled["nodes"],
+    private readonly nodes: SchemasWithRules["nodes"],
   ) {}
 
   private charge(path: string, cost: number, what: string): void {
     if (!this.options.anyCost && cost > EXPRESSION_LIMIT)
-      this.errors.push(forbidden(path, tooMuch(what, cost, EXPRESSION_LIMIT)));
+      this.errors.push(forbidden(path, costExceededMessage(what, cost, EXPRESSION_LIMIT)));
     this.total += cost;
     if (cost >= TOTAL_LIMIT / 100) this.expensive.push({ path, cost });
   }
 
-  private isFaulty(path: string): boolean {
+  private hasErrors(path: string): boolean {
     return this.options.findings?.some(({ field }) => field === path || field.startsWith(`${path}.`)) ?? false;
   }
 
-  visit(node: Structural, path: string, place: CelSchemaContext): void {
+  visit(node: Structural, path: string, context: CelSchemaContext): void {
     if (!this.nodes.has(node)) return;
     const { props, properties, additional, items } = node;
     const rules = props["x-kubernetes-validations"] ?? [];
-    const inScope = rules.length > 0 || place.declared !== undefined;
-    const declared = inScope ? (place.declared ?? declaredType(node, place.isRoot || isEmbedded(node))) : undefined;
-    const count = times(place.count, mostBelow(node));
-    const isLost = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
-      place.lost ?? (known.includes(type) ? undefined : path);
-    const inner = { isRoot: false, count, lost: place.lost };
+    const inScope = rules.length > 0 || context.declared !== undefined;
+    const declared = inScope ? (context.declared ?? declaredType(node, context.isRoot || isEmbedded(node))) : undefined;
+    const cardinality = times(context.cardinality, maxElements(node));
+    const findUncorrelatable = (type: string | undefined, known: readonly (string | undefined)[]): string | undefined =>
+      context.uncorrelatablePath ?? (known.includes(type) ? undefined : path);
+    const inner = { isRoot: false, cardinality: cardinality, uncorrelatablePath: context.uncorrelatablePath };
     if (typeof additional === "object")
       this.visit(additional, `${path}.additionalProperties`, { ...inner, declared: declared?.element });
-    const lostFields = isLost(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
+    const uncorrelatableFields = findUncorrelatable(props["x-kubernetes-map-type"], [undefined, "granular", "atomic"]);
     for (const [name, property] of properties)
       if (this.nodes.has(property))
         this.visit(property, `${path}.properties[${name}]`, {
           ...inner,
-          lost: lostFields,
+          uncorrelatablePath: uncorrelatableFields,
           declared: declared?.fields?.get(escapeName(name) ?? ""),
         });
     if (items)
       this.visit(items, `${path}.items`, {
         ...inner,
-        lost: isLost(props["x-kubernetes-list-type"], ["map"]),
+        uncorrelatablePath: findUncorrelatable(props["x-kubernetes-list-type"], ["map"]),
         declared: declared?.element,
       });
-    if (rules.length === 0 || this.isFaulty(path)) return;
+    if (rules.length === 0 || this.hasErrors(path)) return;
     const at = `${path}.x-kubernetes-validations`;
     if (declared)
       for (const [i, compiled] of compileRules(rules, node, declared).entries())
-        this.judge(compiled, `${at}[${i}]`, declared, place);
+        this.validateRule(compiled, `${at}[${i}]`, declared, context);
     else {
-      const why =
+      const reason =
         "failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
-      this.errors.push(internal(at, `internal error: ${why}`));
+      this.errors.push(internal(at, `internal error: ${reason}`));
     }
   }
 
-  private judge(
+  private validateRule(
     { source, rule, message, usesOld }: CompiledRule<RuleExpression>,
     at: string,
-    declared: Declared,
-    { count, lost }: CelSchemaContext,
+    declared: DeclType,
+    { cardinality, uncorrelatablePath }: CelSchemaContext,
   ): void {
     if (!rule) return;
     const sizes = sizesOf(declared);
     // Without a limit in the schema, the size of a request limits the number of values.
-    const most = isEndless(count) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : count;
-    if ("error" in rule) this.errors.push(invalid(`${at}.rule`, shownRule(source), rule.error));
-    else this.charge(`${at}.rule`, times(estimateCost(rule.checked, sizes).max, most), "estimated rule cost");
+    const maxValues = isUnbounded(cardinality) ? Math.floor(MAX_REQUEST_BYTES / (declared.minSize + 1)) : cardinality;
+    if ("error" in rule) this.errors.push(invalid(`${at}.rule`, printRule(source), rule.error));
+    else this.charge(`${at}.rule`, times(estimateCost(rule.checked, sizes).max, maxValues), "estimated rule cost");
     if (message && "error" in message)
-      this.errors.push(invalid(`${at}.messageExpression`, shownRule(source), message.error));
+      this.errors.push(invalid(`${at}.messageExpression`, printRule(source), message.error));
     else if (message)
       this.charge(
         `${at}.messageExpression`,
         estimateCost(message.checked, sizes).max,
         "estimated messageExpression cost",
       );
-    if (usesOld && lost !== undefined)
+    if (usesOld && uncorrelatablePath !== undefined)
       this.errors.push(
         invalid(
           `${at}.rule`,
           source.rule,
-          `oldSelf cannot be used on the uncorrelatable portion of the schema within ${lost}`,
+          `oldSelf cannot be used on the uncorrelatable portion of the schema within ${uncorrelatablePath}`,
         ),
       );
     if (!usesOld && source.optionalOldSelf !== undefined)
@@ -150,18 +150,18 @@ class RuleReview {
 
   finish(path: string): FieldError[] {
     if (this.total <= TOTAL_LIMIT) return this.errors;
-    const most = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);
+    const mostExpensive = this.expensive.sort((a, b) => b.cost - a.cost).slice(0, 4);
     const contributed = "contributed to estimated rule cost total exceeding cost limit for entire OpenAPIv3 schema";
-    this.errors.push(...most.map((each) => forbidden(each.path, contributed)));
+    this.errors.push(...mostExpensive.map((item) => forbidden(item.path, contributed)));
     const what = "x-kubernetes-validations estimated rule cost total for entire OpenAPIv3 schema";
-    this.errors.push(forbidden(path, tooMuch(what, this.total, TOTAL_LIMIT)));
+    this.errors.push(forbidden(path, costExceededMessage(what, this.total, TOTAL_LIMIT)));
     return this.errors;
   }
 }
 
 /** Findings on the rules of a structural schema, which stands at `path`: `spec.validation.openAPIV3Schema`. */
 export function ruleErrors(schema: Structural, path: string, options: RuleOptions = {}): FieldError[] {
-  const review = new RuleReview(options, findSchemasWithRules(schema).nodes);
-  review.visit(schema, path, { declared: undefined, isRoot: true, count: 1, lost: undefined });
-  return review.finish(path);
+  const validator = new RuleValidator(options, findSchemasWithRules(schema).nodes);
+  validator.visit(schema, path, { declared: undefined, isRoot: true, cardinality: 1, uncorrelatablePath: undefined });
+  return validator.finish(path);
 }

@@ -7,7 +7,7 @@ import type { Structural } from "../structural.js";
 import { checksOf } from "./checks.js";
 
 export { type RuleOptions, ruleErrors } from "./definition.js";
-export { type RuleFindings as Judgement, validateDefault, validateRules } from "./validate.js";
+export { type RuleValidationResult as Judgement, validateDefault, validateRules } from "./validate.js";
 
 /** Whether a schema has rules for its objects. */
 export const hasRules = (schema: Structural): boolean => checksOf(schema) !== undefined;

@@ -14,13 +14,13 @@ import { withObjectMeta } from "./metadata.js";
 /** The largest request, in bytes. Source: apiserver pkg/apis/cel/config.go. */
 export const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
 
-export interface Declared {
+export interface DeclType {
   /** For objects, maps and lists only the kind of type is set: the names of their types depend on the position. */
   readonly type: CelType;
   /** Only for objects: the properties, by their names in CEL. */
-  readonly fields?: ReadonlyMap<string, Declared>;
+  readonly fields?: ReadonlyMap<string, DeclType>;
   /** Only for lists and maps. */
-  readonly element?: Declared;
+  readonly element?: DeclType;
   /** The maximum number of items, entries or bytes. */
   readonly maxElements: number;
   /** The minimum size as JSON, in bytes. */
@@ -30,44 +30,44 @@ export interface Declared {
 const OBJECT = structType("object");
 const LIST = listType(DYN);
 const MAP = mapType(STRING, DYN);
-const BOOLEAN: Declared = { type: simpleType("bool"), maxElements: 0, minSize: 4 };
-const NUMBER: Declared = { type: simpleType("double"), maxElements: 0, minSize: 1 };
-const INTEGER: Declared = { type: INT, maxElements: 0, minSize: 1 };
-const KEY: Declared = { type: STRING, maxElements: 0, minSize: 2 };
+const BOOLEAN: DeclType = { type: simpleType("bool"), maxElements: 0, minSize: 4 };
+const NUMBER: DeclType = { type: simpleType("double"), maxElements: 0, minSize: 1 };
+const INTEGER: DeclType = { type: INT, maxElements: 0, minSize: 1 };
+const KEY: DeclType = { type: STRING, maxElements: 0, minSize: 2 };
 
 /** Sizes of formats that have a CEL type of their own, with their quotes. */
-const TIMES: Readonly<Record<string, Declared>> = {
+const TIMES: Readonly<Record<string, DeclType>> = {
   duration: { type: simpleType("duration"), maxElements: 32, minSize: 3 },
   date: { type: simpleType("timestamp"), maxElements: 12, minSize: 12 },
   "date-time": { type: simpleType("timestamp"), maxElements: 32, minSize: 21 },
 };
 
-const LONGEST_TEXT = MAX_REQUEST_BYTES - 2;
+const MAX_STRING_BYTES = MAX_REQUEST_BYTES - 2;
 const atLeastZero = (n: number): number => Math.max(0, n);
 /** Lengths count characters, which take up to four bytes. */
-const longest = (maxLength: number | undefined): number =>
-  maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength) * 4;
+const maxBytes = (maxLength: number | undefined): number =>
+  maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength) * 4;
 
-function stringType({ format, maxLength, enum: values }: Structural["props"]): Declared {
+function stringType({ format, maxLength, enum: values }: Structural["props"]): DeclType {
   if (format !== undefined && Object.hasOwn(TIMES, format)) return TIMES[format];
   if (format === "byte")
     return {
       type: simpleType("bytes"),
-      maxElements: maxLength === undefined ? LONGEST_TEXT : atLeastZero(maxLength),
+      maxElements: maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength),
       minSize: 2,
     };
   const texts =
     maxLength === undefined && values?.length ? values.filter((v): v is string => typeof v === "string") : undefined;
   return {
     type: STRING,
-    maxElements: texts ? Math.max(0, ...texts.map((v) => Buffer.byteLength(v))) : longest(maxLength),
+    maxElements: texts ? Math.max(0, ...texts.map((v) => Buffer.byteLength(v))) : maxBytes(maxLength),
     minSize: 2,
   };
 }
 
-function objectType(node: Structural): Declared {
+function objectType(node: Structural): DeclType {
   const required = new Set(node.props.required);
-  const fields = new Map<string, Declared>();
+  const fields = new Map<string, DeclType>();
   let minSize = 2;
   for (const [name, property] of node.properties) {
     const declared = declaredType(property, isEmbedded(property));
@@ -86,35 +86,35 @@ export const isEmbedded = (node: Structural): boolean => node.props["x-kubernete
  * The type of a node; undefined when expressions cannot read its values. `isResource` for the root of a custom or an
  * embedded object.
  */
-export const declaredType = (node: Structural, isResource: boolean): Declared | undefined =>
+export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
   (isResource ? typeOfResource : typeOfValue)(node);
 const typeOfResource = compiled((node: Structural) => read(node, true));
 const typeOfValue = compiled((node: Structural) => read(node, false));
 
-function read(schema: Structural, isResource: boolean): Declared | undefined {
+function read(schema: Structural, isResource: boolean): DeclType | undefined {
   const { props } = schema;
-  if (props["x-kubernetes-int-or-string"]) return { type: DYN, maxElements: longest(props.maxLength), minSize: 1 };
+  if (props["x-kubernetes-int-or-string"]) return { type: DYN, maxElements: maxBytes(props.maxLength), minSize: 1 };
   const node = isResource ? withObjectMeta(schema) : schema;
   switch (props.type) {
     case "array": {
       const element = node.items && declaredType(node.items, isEmbedded(node.items));
       if (!element) return undefined;
-      const most =
+      const maxElements =
         props.maxItems === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 1))
           : atLeastZero(props.maxItems);
-      return { type: LIST, element, maxElements: most, minSize: 2 };
+      return { type: LIST, element, maxElements: maxElements, minSize: 2 };
     }
     case "object": {
       if (typeof node.additional === "boolean") return objectType(node);
       const element = declaredType(node.additional, isEmbedded(node.additional));
       if (!element) return undefined;
       // An entry takes its quotes, colon, comma and a key of two characters.
-      const most =
+      const maxElements =
         props.maxProperties === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6))
           : atLeastZero(props.maxProperties);
-      return { type: MAP, element, maxElements: most, minSize: 2 };
+      return { type: MAP, element, maxElements: maxElements, minSize: 2 };
     }
     case "string":
       return stringType(props);
@@ -131,9 +131,9 @@ function read(schema: Structural, isResource: boolean): Declared | undefined {
 
 /** The maximum sizes of the values at a path below a declared one. */
 export const sizesOf =
-  (declared: Declared): Sizes =>
+  (declared: DeclType): Sizes =>
   ([, ...steps]) => {
-    let at: Declared | undefined = declared;
+    let at: DeclType | undefined = declared;
     for (const step of steps) {
       if (step === "@items" || step === "@values") at = at?.element;
       else if (step === "@keys") at = at?.type.kind === "map" ? KEY : undefined;
@@ -147,10 +147,10 @@ export const sizesOf =
  * than the types that it uses.
  */
 export class TypeNames {
-  private readonly known = new Map<string, Declared>();
+  private readonly known = new Map<string, DeclType>();
 
   /** The type of the value at a path. */
-  at(path: string, declared: Declared): CelType {
+  at(path: string, declared: DeclType): CelType {
     const { element, fields } = declared;
     if (fields) {
       this.known.set(path, declared);

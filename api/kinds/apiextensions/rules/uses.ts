@@ -15,9 +15,9 @@ class FieldUses implements Use {
   at(name: string): FieldUses {
     const known = this.fields.get(name);
     if (known) return known;
-    const made = new FieldUses();
-    this.fields.set(name, made);
-    return made;
+    const child = new FieldUses();
+    this.fields.set(name, child);
+    return child;
   }
 }
 
@@ -25,18 +25,18 @@ class FieldUses implements Use {
 export function usesOf(trees: readonly Expr[], variables: readonly string[]): Use {
   const root = new FieldUses();
   /** The part that a chain of field selections leads to. */
-  const placeOf = (e: Expr): FieldUses | undefined => {
+  const useOf = (e: Expr): FieldUses | undefined => {
     if (e.kind === "ident") return variables.includes(e.name) ? root : undefined;
-    return e.kind === "select" ? placeOf(e.operand)?.at(e.field) : undefined;
+    return e.kind === "select" ? useOf(e.operand)?.at(e.field) : undefined;
   };
   const seen = new Set<Expr>();
-  const open = [...trees];
-  for (let e = open.pop(); e; e = open.pop()) {
+  const stack = [...trees];
+  for (let e = stack.pop(); e; e = stack.pop()) {
     if (seen.has(e)) continue;
     seen.add(e);
-    const place = placeOf(e);
-    if (place) place.whole = true;
-    else open.push(...children(e));
+    const use = useOf(e);
+    if (use) use.whole = true;
+    else stack.push(...children(e));
   }
   return root;
 }

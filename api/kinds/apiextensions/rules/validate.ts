@@ -15,8 +15,8 @@ import {
 } from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
 import type { ValidationRule } from "../../schema/api/apiextensions.v1.js";
-import { shownValue } from "../objects/go-text.js";
-import { Before } from "../objects/openapi/correlation.js";
+import { printValue } from "../objects/go-text.js";
+import { CorrelatedValue } from "../objects/openapi/correlation.js";
 import { has, isMap } from "../objects/values.js";
 import type { Structural } from "../structural.js";
 import { checksOf, type RuleChecks } from "./checks.js";
@@ -24,9 +24,9 @@ import type { CompiledRule } from "./compile.js";
 
 /** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
 export const OBJECT_BUDGET = 10_000_000;
-const LONGEST_MESSAGE = 5 * 1024;
+const MAX_MESSAGE_BYTES = 5 * 1024;
 
-export interface RuleFindings {
+export interface RuleValidationResult {
   readonly errors: readonly FieldError[];
   /** Findings on values that have not changed since they were stored: they become warnings. */
   readonly warnings: readonly string[];
@@ -35,17 +35,21 @@ export interface RuleFindings {
 }
 
 /** Thrown to end the validation early. */
-const ENOUGH = Symbol();
+const STOP_VALIDATION = Symbol();
 
 /** The old value, if it can be found, and the old value of the nearest node above that has one. */
 interface ValueHistory {
-  readonly own?: Before;
-  readonly around?: { readonly before: Before; readonly now: unknown };
+  readonly own?: CorrelatedValue;
+  readonly around?: { readonly before: CorrelatedValue; readonly now: unknown };
 }
 
-const NEW: ValueHistory = {};
+const NO_HISTORY: ValueHistory = {};
 
-function below({ own, around }: ValueHistory, now: unknown, find: (own: Before) => Before | undefined): ValueHistory {
+function childHistory(
+  { own, around }: ValueHistory,
+  now: unknown,
+  find: (own: CorrelatedValue) => CorrelatedValue | undefined,
+): ValueHistory {
   return own ? { own: find(own), around: { before: own, now } } : { around };
 }
 
@@ -56,7 +60,7 @@ const ruleErrorText = ({ rule, message }: ValidationRule): string => trimSpace(m
 const defaultMessage = (rule: ValidationRule): string =>
   rule.message ? trimSpace(rule.message) : `failed rule: ${ruleErrorText(rule)}`;
 
-function finding(
+function ruleError(
   path: string,
   node: Structural,
   value: unknown,
@@ -64,22 +68,22 @@ function finding(
   reason: string | undefined,
 ): FieldError {
   const { type } = node.props;
-  const isWhole = type === "object" || type === "array";
+  const isComposite = type === "object" || type === "array";
   switch (reason) {
     case "FieldValueForbidden":
       return forbidden(path, detail);
     case "FieldValueRequired":
       return required(path, detail);
     case "FieldValueDuplicate":
-      return isWhole
+      return isComposite
         ? { type: "FieldValueDuplicate", field: path, message: "Duplicate value" }
-        : duplicate(path, shownValue(value));
+        : duplicate(path, printValue(value));
     default:
-      return isWhole ? invalidWithoutValue(path, detail) : invalid(path, shownValue(value), detail);
+      return isComposite ? invalidWithoutValue(path, detail) : invalid(path, printValue(value), detail);
   }
 }
 
-interface JudgedValue {
+interface ValidatedValue {
   readonly node: Structural;
   readonly path: string;
   readonly value: unknown;
@@ -93,11 +97,11 @@ class Evaluation {
 
   private stop(): never {
     this.budget = -1;
-    throw ENOUGH;
+    throw STOP_VALIDATION;
   }
 
   /** Subtracts the cost of an evaluation from the budget; false when the budget is exceeded. */
-  private pay({ cost }: EvaluationResult): boolean {
+  private charge({ cost }: EvaluationResult): boolean {
     if (cost > this.budget) return false;
     this.budget -= cost;
     return true;
@@ -105,9 +109,9 @@ class Evaluation {
 
   walk(checks: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
     if (value === null || value === undefined) return;
-    this.judge(checks, path, value, old ?? undefined, history);
+    this.evaluateRules(checks, path, value, old ?? undefined, history);
     // Whatever stands in an `allOf` is not forgiven by itself.
-    for (const each of checks.all) this.walk(each, path, value, old, { around: history.around });
+    for (const item of checks.all) this.walk(item, path, value, old, { around: history.around });
     if (Array.isArray(value)) this.walkList(checks, path, value, old, history);
     else if (isMap(value)) this.walkMap(checks, path, value, old, history);
   }
@@ -120,9 +124,9 @@ class Evaluation {
     history: ValueHistory,
   ): void {
     if (!items) return;
-    const before = Array.isArray(old) ? new Before(old, node.props) : undefined;
+    const before = Array.isArray(old) ? new CorrelatedValue(old, node.props) : undefined;
     value.forEach((item, i) => {
-      const around = below(history, value, (own) => own.item(item));
+      const around = childHistory(history, value, (own) => own.item(item));
       this.walk(items, `${path}[${i}]`, item, before?.item(item)?.value, around);
     });
   }
@@ -138,8 +142,8 @@ class Evaluation {
     const around = (key: string): ValueHistory => {
       // Objects are converted to one version before they are compared, so apiVersion and kind say nothing about a
       // change.
-      if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NEW;
-      return below(history, value, (own) => own.field(value, key));
+      if (history.own && !history.around && (key === "apiVersion" || key === "kind")) return NO_HISTORY;
+      return childHistory(history, value, (own) => own.field(value, key));
     };
     if (additional)
       for (const key in value) this.walk(additional, `${path}[${key}]`, value[key], before(key), around(key));
@@ -147,7 +151,13 @@ class Evaluation {
       if (has(value, key)) this.walk(checks, path ? `${path}.${key}` : key, value[key], before(key), around(key));
   }
 
-  private judge({ node, rules }: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
+  private evaluateRules(
+    { node, rules }: RuleChecks,
+    path: string,
+    value: unknown,
+    old: unknown,
+    history: ValueHistory,
+  ): void {
     if (!rules) return;
     const { list, usesOld, read } = rules;
     const field = path || "<nil>";
@@ -168,15 +178,15 @@ class Evaluation {
       }
       const { optionalOldSelf = false } = source;
       if (compiled.usesOld && old === undefined && !optionalOldSelf) continue;
-      const outcome = rule.program.run(
+      const result = rule.program.run(
         optionalOldSelf ? { self, oldSelf: oldSelf === undefined ? Optional.none : Optional.of(oldSelf) } : plain,
       );
-      if (!this.pay(outcome)) {
+      if (!this.charge(result)) {
         fail("validation failed due to running out of cost budget, no further validation rules will be run");
         this.stop();
       }
-      if ("error" in outcome) {
-        const { error, exceeded } = outcome;
+      if ("error" in result) {
+        const { error, exceeded } = result;
         if (error.startsWith("no such overload"))
           fail(
             `'${error}': call arguments did not match a supported operator, function or macro signature for rule: ${ruleErrorText(source)}`,
@@ -187,22 +197,22 @@ class Evaluation {
           );
           this.stop();
         } else fail(`${error} evaluating rule: ${ruleErrorText(source)}`);
-      } else if (outcome.value !== true)
+      } else if (result.value !== true)
         this.report(compiled, { node, path, value }, plain, !compiled.usesOld && isUnchanged(history, value));
     }
   }
 
-  /** A rule that is not kept. `isOld`: it was not kept before either, and nothing has changed. */
+  /** A rule that is not kept. `isRatcheted`: it was not kept before either, and nothing has changed. */
   private report(
     compiled: CompiledRule,
-    { node, path, value }: JudgedValue,
+    { node, path, value }: ValidatedValue,
     variables: Readonly<Record<string, CelValue>>,
-    isOld: boolean,
+    isRatcheted: boolean,
   ): void {
     const { source, field } = compiled;
     const at = field === "" ? path || "<nil>" : path ? `${path}.${field}` : field;
     const add = (error: FieldError): void => {
-      if (isOld) this.warnings.push(`${error.field}: ${error.message}`);
+      if (isRatcheted) this.warnings.push(`${error.field}: ${error.message}`);
       else this.errors.push(error);
     };
     const message = this.message(compiled, variables);
@@ -210,7 +220,7 @@ class Evaluation {
       add(invalid(at, node.props.type ?? "", message.error));
       this.stop();
     }
-    add(finding(at, node, value, message ?? defaultMessage(source), source.reason));
+    add(ruleError(at, node, value, message ?? defaultMessage(source), source.reason));
   }
 
   /**
@@ -222,33 +232,39 @@ class Evaluation {
     variables: Readonly<Record<string, CelValue>>,
   ): string | undefined | { readonly error: string } {
     if (!message || "error" in message) return undefined;
-    const outcome = message.program.run(variables);
-    if (!this.pay(outcome))
+    const result = message.program.run(variables);
+    if (!this.charge(result))
       return {
         error:
           "messageExpression evaluation failed due to running out of cost budget, no further validation rules will be run",
       };
-    if ("error" in outcome) {
+    if ("error" in result) {
       const expression = quote(source.messageExpression ?? "");
-      return outcome.exceeded
+      return result.exceeded
         ? {
             error: `no further validation rules will be run due to call cost exceeds limit for messageExpression: ${expression}`,
           }
         : undefined;
     }
-    const text = typeof outcome.value === "string" ? trimSpace(outcome.value) : "";
-    return text === "" || text.includes("\n") || byteLength(text) > LONGEST_MESSAGE ? undefined : text;
+    const text = typeof result.value === "string" ? trimSpace(result.value) : "";
+    return text === "" || text.includes("\n") || byteLength(text) > MAX_MESSAGE_BYTES ? undefined : text;
   }
 }
 
-function judge(schema: Structural, object: unknown, old: unknown, history: ValueHistory, budget: number): RuleFindings {
+function evaluate(
+  schema: Structural,
+  object: unknown,
+  old: unknown,
+  history: ValueHistory,
+  budget: number,
+): RuleValidationResult {
   const checks = checksOf(schema);
   const evaluation = new Evaluation(budget);
   if (checks) {
     try {
       evaluation.walk(checks, "", object, old, history);
     } catch (e) {
-      if (e !== ENOUGH) throw e;
+      if (e !== STOP_VALIDATION) throw e;
     }
   }
   return evaluation;
@@ -263,13 +279,20 @@ export const validateRules = (
   object: unknown,
   old?: unknown,
   budget = OBJECT_BUDGET,
-): RuleFindings => judge(schema, object, old, old === undefined ? NEW : { own: new Before(old, schema.props) }, budget);
+): RuleValidationResult =>
+  evaluate(
+    schema,
+    object,
+    old,
+    old === undefined ? NO_HISTORY : { own: new CorrelatedValue(old, schema.props) },
+    budget,
+  );
 
 /**
  * Findings on a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver
  * pkg/apiserver/schema/defaulting.
  */
 export function validateDefault(schema: Structural, value: unknown): readonly FieldError[] {
-  const { errors } = judge(schema, value, value, NEW, OBJECT_BUDGET);
-  return errors.length > 0 ? errors : judge(schema, value, undefined, NEW, OBJECT_BUDGET).errors;
+  const { errors } = evaluate(schema, value, value, NO_HISTORY, OBJECT_BUDGET);
+  return errors.length > 0 ? errors : evaluate(schema, value, undefined, NO_HISTORY, OBJECT_BUDGET).errors;
 }

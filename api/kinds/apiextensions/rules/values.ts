@@ -3,7 +3,7 @@
  * uses needs one.
  * Source: apiserver pkg/cel/common/valuesunstructured.go.
  */
-import { ListOf } from "../../../cel/evaluate/lists.js";
+import { UnorderedList } from "../../../cel/evaluate/lists.js";
 import { parseDuration, parseTimestamp } from "../../../cel/evaluate/time.js";
 import {
   CelDuration,
@@ -81,11 +81,11 @@ const unlessNull =
   (value) =>
     value === null ? undefined : read ? read(value) : value;
 
-function objectReader(node: Structural, use: Use, exact: boolean): ValueReader | undefined {
+function objectReader(node: Structural, use: Use, keepListTypes: boolean): ValueReader | undefined {
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
     const part = use.whole ? WHOLE : use.fields.get(name);
-    const read = part && reader(property, part, exact);
+    const read = part && reader(property, part, keepListTypes);
     if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
   }
   if (parts.length === 0) return undefined;
@@ -104,12 +104,12 @@ function objectReader(node: Structural, use: Use, exact: boolean): ValueReader |
   };
 }
 
-function mapReader(values: Structural, exact: boolean): ValueReader | undefined {
-  const read = reader(values, WHOLE, exact);
+function mapReader(values: Structural, keepListTypes: boolean): ValueReader | undefined {
+  const read = reader(values, WHOLE, keepListTypes);
   if (!read) return undefined;
   return (value) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
-      ? (Object.fromEntries(Object.entries(value as PlainMap).map(([key, each]) => [key, read(each)])) as PlainMap)
+      ? (Object.fromEntries(Object.entries(value as PlainMap).map(([key, item]) => [key, read(item)])) as PlainMap)
       : value;
 }
 
@@ -126,14 +126,14 @@ function identityOf({ props }: Structural): ((element: CelValue) => unknown) | u
   return (element) => keys.map((key) => `${typeof part(element, key)} ${part(element, key)}`).join("\0");
 }
 
-function listReader(node: Structural, exact: boolean): ValueReader | undefined {
-  const read = node.items && reader(node.items, WHOLE, exact);
-  const identity = exact ? identityOf(node) : undefined;
+function listReader(node: Structural, keepListTypes: boolean): ValueReader | undefined {
+  const read = node.items && reader(node.items, WHOLE, keepListTypes);
+  const identity = keepListTypes ? identityOf(node) : undefined;
   if (!read && !identity) return undefined;
   return (value) => {
     if (!Array.isArray(value)) return value;
     const elements = read ? (value.map(read) as CelValue[]) : value;
-    return identity ? ListOf.make(elements, identity) : elements;
+    return identity ? UnorderedList.make(elements, identity) : elements;
   };
 }
 
@@ -144,17 +144,17 @@ function listReader(node: Structural, exact: boolean): ValueReader | undefined {
 export function reader(
   schema: Structural,
   use: Use,
-  exact: boolean,
+  keepListTypes: boolean,
   isResource = isEmbedded(schema),
 ): ValueReader | undefined {
   const { props } = schema;
   if (props["x-kubernetes-int-or-string"]) return undefined;
   switch (props.type) {
     case "object":
-      if (typeof schema.additional === "object") return mapReader(schema.additional, exact);
-      return objectReader(isResource ? withObjectMeta(schema) : schema, use, exact);
+      if (typeof schema.additional === "object") return mapReader(schema.additional, keepListTypes);
+      return objectReader(isResource ? withObjectMeta(schema) : schema, use, keepListTypes);
     case "array":
-      return listReader(schema, exact);
+      return listReader(schema, keepListTypes);
     case "string":
       return props.format === undefined || !Object.hasOwn(FORMATS, props.format) ? undefined : FORMATS[props.format];
     case "number":
@@ -164,15 +164,15 @@ export function reader(
   }
 }
 
-const isOdd = (value: unknown): boolean =>
+const isExactWrapper = (value: unknown): boolean =>
   value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
 
 /** Whether a value has parts that JSON.parse would not make. */
-function hasOdd(value: unknown): boolean {
+function hasExactWrapper(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
-  if (Array.isArray(value)) return value.some(hasOdd);
-  if (isOdd(value)) return true;
-  for (const key in value) if (hasOdd((value as Record<string, unknown>)[key])) return true;
+  if (Array.isArray(value)) return value.some(hasExactWrapper);
+  if (isExactWrapper(value)) return true;
+  for (const key in value) if (hasExactWrapper((value as Record<string, unknown>)[key])) return true;
   return false;
 }
 
@@ -182,12 +182,12 @@ function plain(value: unknown): unknown {
   if (value instanceof NumberText) return /^-?\d{1,40}$/.test(value.text) ? int64(BigInt(value.text)) : value.value;
   if (value instanceof RawText) return JSON.parse(value.text);
   const entries = value instanceof ExactEntries ? value.list : Object.entries(value);
-  return Object.fromEntries(entries.map(([key, each]) => [key, plain(each)]));
+  return Object.fromEntries(entries.map(([key, item]) => [key, plain(item)]));
 }
 
-function usesOdd(value: unknown, { whole, fields }: Use): boolean {
-  if (whole || typeof value !== "object" || value === null || isOdd(value)) return hasOdd(value);
-  for (const [name, use] of fields) if (usesOdd((value as Record<string, unknown>)[name], use)) return true;
+function usesExactWrapper(value: unknown, { whole, fields }: Use): boolean {
+  if (whole || typeof value !== "object" || value === null || isExactWrapper(value)) return hasExactWrapper(value);
+  for (const [name, use] of fields) if (usesExactWrapper((value as Record<string, unknown>)[name], use)) return true;
   return false;
 }
 
@@ -195,4 +195,4 @@ function usesOdd(value: unknown, { whole, fields }: Use): boolean {
  * A value as JSON.parse would make it, except that large integers are bigints. Only the used fields are converted, and
  * most values need no conversion.
  */
-export const plainValue = (value: unknown, use: Use): unknown => (usesOdd(value, use) ? plain(value) : value);
+export const plainValue = (value: unknown, use: Use): unknown => (usesExactWrapper(value, use) ? plain(value) : value);

@@ -8,8 +8,8 @@ const specOf = (object: APIService | undefined): Partial<APIServiceSpec> => obje
 
 /** An APIService is named after its version and group, so a generated name is never valid. */
 export function apiServiceName(name: string, _prefix: boolean, object?: APIService): string[] {
-  const texts = nameIsPathSegment(name, false);
-  if (texts.length > 0) return texts;
+  const messages = nameIsPathSegment(name, false);
+  if (messages.length > 0) return messages;
   const { version = "", group = "" } = specOf(object);
   return name === `${version}.${group}`
     ? []
@@ -45,8 +45,8 @@ export function validateAPIService(object: APIService): FieldError[] {
   if (!service.namespace) out.push(required("spec.service.namespace"));
   if (!service.name) out.push(required("spec.service.name"));
   const port = service.port ?? 0;
-  const texts = isValidPortNum(port);
-  if (texts.length > 0) out.push(invalid("spec.service.port", port, `port is not valid: ${texts.join(", ")}`));
+  const messages = isValidPortNum(port);
+  if (messages.length > 0) out.push(invalid("spec.service.port", port, `port is not valid: ${messages.join(", ")}`));
   if (insecureSkipTLSVerify && caBundle)
     out.push(invalid("spec.insecureSkipTLSVerify", true, "may not be true if caBundle is present"));
   return out;

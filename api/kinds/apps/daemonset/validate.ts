@@ -9,8 +9,8 @@ import {
   templateOptions,
   validateCollisionCount,
   validateImmutableSelector,
+  validateLongRunningTemplate,
   validateTemplateLabels,
-  validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
 import type { DaemonSet, DaemonSetSpec, DaemonSetUpdateStrategy } from "../../schema/api/apps.v1.js";
 import {
@@ -60,7 +60,7 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
     out.push(invalid("spec.selector", showInternal("j", selector), "empty selector is invalid for daemonset"));
   out.push(
     ...validatePodTemplateSpec(spec.template, "spec.template", options),
-    ...validateTemplateRuns(spec.template, "DaemonSet", "spec.template"),
+    ...validateLongRunningTemplate(spec.template, "DaemonSet", "spec.template"),
     ...validateNonnegative(spec.minReadySeconds ?? 0, "spec.minReadySeconds"),
     ...validateStrategy(spec.updateStrategy ?? {}, "spec.updateStrategy"),
   );

@@ -26,8 +26,8 @@ export const deployment: Kind<Deployment> = {
   defaults: defaultDeployment,
   conversionFault(object) {
     const text = object.metadata.annotations?.[ROLLBACK_TO] || undefined;
-    const fault = text === undefined ? undefined : validateInt64(text);
-    return fault && `failed to parse annotation[${ROLLBACK_TO}]=${text} as int64: ${fault}`;
+    const error = text === undefined ? undefined : validateInt64(text);
+    return error && `failed to parse annotation[${ROLLBACK_TO}]=${text} as int64: ${error}`;
   },
   hiddenAnnotations: [ROLLBACK_TO],
   ...workloadStrategy({}),

@@ -10,9 +10,9 @@ import {
   compileSelector,
   templateOptions,
   validateCollisionCount,
+  validateLongRunningTemplate,
   validateReplicaCounters,
   validateTemplateLabels,
-  validateTemplateRuns,
 } from "../../core/podtemplate/workload.js";
 import type { RollingUpdateStatefulSetStrategy, StatefulSet, StatefulSetSpec } from "../../schema/api/apps.v1.js";
 import type { PodTemplateSpec, Volume } from "../../schema/api/core.v1.js";
@@ -143,13 +143,13 @@ function validateSpec(
       ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${at}.annotations`, options),
     );
   }
-  return [...out, ...validateTemplateRuns(spec.template, "StatefulSet", `${path}.template`)];
+  return [...out, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];
 }
 
 export const validateStatefulSet = (object: StatefulSet): FieldError[] =>
   validateSpec(object.spec, "spec", templateOptions(), {});
 
-const CHANGEABLE = [
+const MUTABLE_FIELDS = [
   "replicas",
   "ordinals",
   "template",
@@ -162,7 +162,7 @@ const IMMUTABLE =
   "updates to statefulset spec for fields other than 'replicas', 'ordinals', 'template', 'updateStrategy', 'revisionHistoryLimit', 'persistentVolumeClaimRetentionPolicy' and 'minReadySeconds' are forbidden";
 
 const immutablePart = (spec: StatefulSetSpec): object =>
-  Object.fromEntries(Object.entries(spec).filter(([field]) => !CHANGEABLE.includes(field)));
+  Object.fromEntries(Object.entries(spec).filter(([field]) => !MUTABLE_FIELDS.includes(field)));
 
 export function validateStatefulSetUpdate(object: StatefulSet, old: StatefulSet): FieldError[] {
   const options = templateOptions(old.spec?.template);

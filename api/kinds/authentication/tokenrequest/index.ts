@@ -8,8 +8,8 @@ import type { TokenRequest } from "../../schema/api/authentication.v1.js";
 import { builtIn } from "../../schema/schema.js";
 
 const HOUR = 3600;
-const SHORTEST = 600;
-const LONGEST = 2 ** 32;
+const MIN_EXPIRATION_SECONDS = 600;
+const MAX_EXPIRATION_SECONDS = 2 ** 32;
 
 /** It has no path of its own: it is a subresource of service accounts. */
 export const tokenRequest: Kind<TokenRequest> = {
@@ -26,10 +26,10 @@ export const tokenRequest: Kind<TokenRequest> = {
   },
   validate(object): FieldError[] {
     const { expirationSeconds = 0 } = object.spec;
-    const wrong = (detail: string): FieldError[] => [
+    const reject = (detail: string): FieldError[] => [
       invalid("spec.expirationSeconds", expirationSeconds, `may not specify a duration ${detail}`),
     ];
-    if (expirationSeconds < SHORTEST) return wrong("less than 10 minutes");
-    return expirationSeconds > LONGEST ? wrong("larger than 2^32 seconds") : [];
+    if (expirationSeconds < MIN_EXPIRATION_SECONDS) return reject("less than 10 minutes");
+    return expirationSeconds > MAX_EXPIRATION_SECONDS ? reject("larger than 2^32 seconds") : [];
   },
 };

@@ -25,7 +25,7 @@ const CURRENT_METRICS = `${PREFIX}current-metrics`;
 const CONDITIONS = `${PREFIX}conditions`;
 const BEHAVIOR = `${PREFIX}behavior`;
 /** Annotations that hold fields of v2 in v1 objects, now or in earlier releases. */
-export const CARRIERS: readonly string[] = [
+export const ROUND_TRIP_ANNOTATIONS: readonly string[] = [
   METRICS,
   CURRENT_METRICS,
   CONDITIONS,
@@ -40,12 +40,14 @@ export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
 ];
 
 /** Metadata without these annotations; the same object where it has none. */
-export function withoutCarriers(metadata: ObjectMeta): ObjectMeta {
+export function dropRoundTripAnnotations(metadata: ObjectMeta): ObjectMeta {
   const { annotations } = metadata;
-  if (!annotations || !Object.keys(annotations).some((key) => CARRIERS.includes(key))) return metadata;
+  if (!annotations || !Object.keys(annotations).some((key) => ROUND_TRIP_ANNOTATIONS.includes(key))) return metadata;
   return {
     ...metadata,
-    annotations: Object.fromEntries(Object.entries(annotations).filter(([key]) => !CARRIERS.includes(key))),
+    annotations: Object.fromEntries(
+      Object.entries(annotations).filter(([key]) => !ROUND_TRIP_ANNOTATIONS.includes(key)),
+    ),
   };
 }
 
@@ -86,18 +88,18 @@ const rulesFromText = (r: JsonObjectReader | undefined): HPAScalingRules | undef
 export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
   const { spec = emptyStruct<HorizontalPodAutoscalerSpec>(), status = emptyStruct<HorizontalPodAutoscalerStatus>() } =
     object;
-  const metadata = withoutCarriers(object.metadata);
-  const carried: Record<string, string> = {};
+  const metadata = dropRoundTripAnnotations(object.metadata);
+  const annotations: Record<string, string> = {};
   const others = (spec.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
-  if (others.length) carried[METRICS] = goJson(others.map(specToV1));
-  if (status.currentMetrics?.length) carried[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
+  if (others.length) annotations[METRICS] = goJson(others.map(specToV1));
+  if (status.currentMetrics?.length) annotations[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
   if (spec.behavior)
-    carried[BEHAVIOR] = goJson({
+    annotations[BEHAVIOR] = goJson({
       ScaleUp: rulesToText(spec.behavior.scaleUp),
       ScaleDown: rulesToText(spec.behavior.scaleDown),
     });
   if (status.conditions?.length)
-    carried[CONDITIONS] = goJson(
+    annotations[CONDITIONS] = goJson(
       status.conditions.map((c) => ({
         type: c.type ?? "",
         status: c.status ?? "",
@@ -112,8 +114,8 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
   );
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v1" }),
-    metadata: Object.keys(carried).length
-      ? { ...metadata, annotations: { ...metadata.annotations, ...carried } }
+    metadata: Object.keys(annotations).length
+      ? { ...metadata, annotations: { ...metadata.annotations, ...annotations } }
       : metadata,
     spec: {
       scaleTargetRef: spec.scaleTargetRef,
@@ -137,9 +139,9 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
     spec = emptyStruct<AutoscalerV1["spec"]>(),
     status = emptyStruct<autoscalingV1.HorizontalPodAutoscalerStatus>(),
   } = object;
-  const carried = object.metadata.annotations ?? {};
-  const read = <T>(name: string, how: (text: string) => T | undefined): T | undefined =>
-    carried[name] === undefined ? undefined : how(carried[name]);
+  const annotations = object.metadata.annotations ?? {};
+  const read = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
+    annotations[name] === undefined ? undefined : parse(annotations[name]);
   const utilization = spec.targetCPUUtilizationPercentage ?? undefined;
   let metrics = utilization === undefined ? [] : DEFAULT_METRICS(utilization);
   const others = read(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
@@ -162,7 +164,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
   );
   return {
     ...(object.apiVersion === undefined ? {} : { kind: object.kind, apiVersion: "autoscaling/v2" }),
-    metadata: withoutCarriers(object.metadata),
+    metadata: dropRoundTripAnnotations(object.metadata),
     spec: {
       scaleTargetRef: spec.scaleTargetRef,
       minReplicas: spec.minReplicas,

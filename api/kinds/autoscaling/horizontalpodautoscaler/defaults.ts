@@ -3,7 +3,7 @@
 import { emptyStruct } from "../../object.js";
 import type { HorizontalPodAutoscaler, HPAScalingRules } from "../../schema/api/autoscaling.v2.js";
 import type { AutoscalerV1 } from "./convert.js";
-import { DEFAULT_METRICS, fromV1, toV1, withoutCarriers } from "./convert.js";
+import { DEFAULT_METRICS, dropRoundTripAnnotations, fromV1, toV1 } from "./convert.js";
 
 const PERIOD = 15;
 const SCALE_UP = (): Partial<HPAScalingRules> => ({
@@ -21,18 +21,18 @@ const SCALE_DOWN = (): Partial<HPAScalingRules> => ({
 });
 
 function rules(
-  given: Partial<HPAScalingRules> | null | undefined,
+  specified: Partial<HPAScalingRules> | null | undefined,
   defaults: Partial<HPAScalingRules>,
 ): Partial<HPAScalingRules> {
   const out = { ...defaults };
-  for (const [field, value] of Object.entries(given ?? {}))
+  for (const [field, value] of Object.entries(specified ?? {}))
     if (value !== undefined && value !== null) (out as Record<string, unknown>)[field] = value;
   return out;
 }
 
 /** Scaling rules get defaults only when the object has a behavior. */
 export function defaultV2(object: HorizontalPodAutoscaler): void {
-  object.metadata = withoutCarriers(object.metadata);
+  object.metadata = dropRoundTripAnnotations(object.metadata);
   object.spec ??= emptyStruct();
   const { spec } = object;
   spec.minReplicas ??= 1;

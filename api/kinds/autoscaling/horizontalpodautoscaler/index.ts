@@ -5,11 +5,11 @@
  */
 
 import { builtInKind } from "../../builtin.js";
-import { servedForm } from "../../forms.js";
+import { servedVersion } from "../../forms.js";
 import type { Kind } from "../../kind.js";
 import type { HorizontalPodAutoscaler } from "../../schema/api/autoscaling.v2.js";
 import { emptyStatus, keepStatus, statusView } from "../../status.js";
-import { CARRIERS, fromV1, toV1 } from "./convert.js";
+import { fromV1, ROUND_TRIP_ANNOTATIONS, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";
 import { autoscalerPrinter } from "./printer.js";
 import { validateAutoscaler, validateAutoscalerStatusUpdate, validateAutoscalerUpdate } from "./validate.js";
@@ -29,11 +29,11 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   printer: autoscalerPrinter,
 };
 
-export const horizontalPodAutoscalerV1: Kind = servedForm(
+export const horizontalPodAutoscalerV1: Kind = servedVersion(
   {
     ...builtInKind("autoscaling/v1", "HorizontalPodAutoscaler"),
     defaults: defaultV1,
-    hiddenAnnotations: CARRIERS,
+    hiddenAnnotations: ROUND_TRIP_ANNOTATIONS,
   },
   { kind: horizontalPodAutoscaler, toStored: fromV1, fromStored: toV1 },
 );

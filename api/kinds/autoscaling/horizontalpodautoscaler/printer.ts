@@ -10,7 +10,7 @@ import type {
 } from "../../schema/api/autoscaling.v2.js";
 
 const UNKNOWN = "<unknown>";
-const SHOWN = 2;
+const MAX_PRINTED_METRICS = 2;
 
 /** A quantity; Go prints a nil pointer as `<nil>`. */
 const quantity = (text: string | undefined): string => text ?? "<nil>";
@@ -53,7 +53,9 @@ function metricCell(spec: MetricSpec, status: MetricStatus | undefined): string 
 function metricCells(specs: readonly MetricSpec[], statuses: readonly MetricStatus[]): string {
   if (specs.length === 0) return "<none>";
   const list = specs.map((spec, i) => metricCell(spec, statuses[i]));
-  return list.length > SHOWN ? `${list.slice(0, SHOWN).join(", ")} + ${list.length - SHOWN} more...` : list.join(", ");
+  return list.length > MAX_PRINTED_METRICS
+    ? `${list.slice(0, MAX_PRINTED_METRICS).join(", ")} + ${list.length - MAX_PRINTED_METRICS} more...`
+    : list.join(", ");
 }
 
 const TEXTS = {

@@ -106,7 +106,7 @@ function fieldsOf(v: unknown): JsonFields {
 
 function items<T>(v: unknown, item: (r: JsonObjectReader) => T): T[] {
   if (!Array.isArray(v)) throw new UnmarshalTypeError();
-  return v.map((one) => item(new JsonObjectReader(one === null ? {} : fieldsOf(one))));
+  return v.map((element) => item(new JsonObjectReader(element === null ? {} : fieldsOf(element))));
 }
 
 function attempt<T>(text: string, read: (value: unknown) => T): T | undefined {

@@ -52,11 +52,11 @@ const pathSegment = (value: string | undefined, path: string, missing = ""): Fie
   value ? nameIsPathSegment(value, false).map((text) => invalid(path, value, text)) : [required(path, missing)];
 
 function validateReference(ref: PartialObjectReference, path: string, options: ReferenceOptions): FieldError[] {
-  const fault = validateAPIVersion(ref, options);
+  const error = validateAPIVersion(ref, options);
   return [
     ...pathSegment(ref?.kind, `${path}.kind`),
     ...pathSegment(ref?.name, `${path}.name`),
-    ...(fault === undefined ? [] : [invalid(`${path}.apiVersion`, ref?.apiVersion ?? "", fault)]),
+    ...(error === undefined ? [] : [invalid(`${path}.apiVersion`, ref?.apiVersion ?? "", error)]),
   ];
 }
 
@@ -175,15 +175,15 @@ function validateMetric(metric: Partial<MetricSpec>, path: string, options: Auto
   const expected = Object.hasOwn(FIELD_OF, type) ? FIELD_OF[type] : undefined;
   const unknown = notSupported(`${path}.type`, type, Object.keys(FIELD_OF));
   if (expected === undefined) out.push(unknown);
-  const there = Object.keys(SOURCES).filter((field) => present(metric[field as keyof MetricSpec]));
-  const [first] = there;
+  const presentSources = Object.keys(SOURCES).filter((field) => present(metric[field as keyof MetricSpec]));
+  const [first] = presentSources;
   if (first)
     out.push(...(SOURCES[first]?.(metric[first as keyof MetricSpec] as object, `${path}.${first}`, options) ?? []));
   if (expected === undefined) out.push(unknown);
-  else if (!there.includes(expected))
+  else if (!presentSources.includes(expected))
     out.push(required(`${path}.${expected}`, "must populate information for the given metric source"));
-  if (there.length !== 1)
-    for (const field of there)
+  if (presentSources.length !== 1)
+    for (const field of presentSources)
       if (field !== expected) out.push(forbidden(`${path}.${field}`, "must populate the given metric source only"));
   return out;
 }

@@ -114,14 +114,14 @@ const EVERY = "@every ";
 export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
   if (text === "") throw new ScheduleError("empty spec string");
   let spec = text;
-  let place = zone;
+  let location = zone;
   if (/^(?:CRON_)?TZ=/.test(text)) {
     const space = text.indexOf(" ");
     // upstream panics on a schedule with a zone only, and reports the panic
     if (space < 0) throw new ScheduleError("invalid schedule format: runtime error: slice bounds out of range [:-1]");
     const name = text.slice(text.indexOf("=") + 1, space);
     try {
-      place = loadLocation(name);
+      location = loadLocation(name);
     } catch (error) {
       throw error instanceof ZoneError ? new ScheduleError(`provided bad location ${name}: ${error.message}`) : error;
     }
@@ -144,7 +144,7 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
     month: parseField(month, MONTHS),
     weekday: parseField(weekday, WEEKDAYS),
   };
-  return { next: (at) => nextOf(fields, place, at) };
+  return { next: (at) => nextOf(fields, location, at) };
 }
 
 /** `@every`: a constant delay in whole seconds, at least one, counted from the current second. */
@@ -175,47 +175,47 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
  * local time as a Date whose UTC fields show it.
  */
 function nextOf(fields: CronFields, zone: TimeZone, from: number): number | undefined {
-  const shown = (at: number): Date => new Date(at + zone.offset(at));
+  const localTime = (at: number): Date => new Date(at + zone.offset(at));
   let at = Math.floor(from / 1000) * 1000 + 1000;
   // the smaller fields start again once a larger one has changed
   let moved = false;
-  const limit = shown(at).getUTCFullYear() + 5;
+  const limit = localTime(at).getUTCFullYear() + 5;
   search: for (;;) {
-    let local = shown(at);
+    let local = localTime(at);
     if (local.getUTCFullYear() > limit) return undefined;
     while (!fields.month.values.has(local.getUTCMonth() + 1)) {
       if (!moved) at = fromLocal(zone, Date.UTC(local.getUTCFullYear(), local.getUTCMonth(), 1));
       moved = true;
-      local = shown(at);
+      local = localTime(at);
       at = fromLocal(
         zone,
         Date.UTC(local.getUTCFullYear(), local.getUTCMonth() + 1, local.getUTCDate()) + (local.getTime() % DAY),
       );
-      local = shown(at);
+      local = localTime(at);
       if (local.getUTCMonth() === 0) continue search;
     }
     while (!dayMatches(fields, local)) {
       if (!moved) at = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
       moved = true;
-      at = fromLocal(zone, shown(at).getTime() + DAY);
+      at = fromLocal(zone, localTime(at).getTime() + DAY);
       // on days without midnight, because of a clock change
-      const hour = shown(at).getUTCHours();
+      const hour = localTime(at).getUTCHours();
       if (hour !== 0) at += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
-      local = shown(at);
+      local = localTime(at);
       if (local.getUTCDate() === 1) continue search;
     }
     while (!fields.hour.values.has(local.getUTCHours())) {
       if (!moved) at = fromLocal(zone, local.getTime() - (local.getTime() % HOUR));
       moved = true;
       at += HOUR;
-      local = shown(at);
+      local = localTime(at);
       if (local.getUTCHours() === 0) continue search;
     }
     while (!fields.minute.values.has(local.getUTCMinutes())) {
       if (!moved) at -= at % MINUTE;
       moved = true;
       at += MINUTE;
-      local = shown(at);
+      local = localTime(at);
       if (local.getUTCMinutes() === 0) continue search;
     }
     // these schedules have no seconds: always 0

@@ -18,7 +18,7 @@ function toIndex(text: string): number {
   return Number(text);
 }
 
-function below(text: string, completions: number): number {
+function parseIndex(text: string, completions: number): number {
   const index = toIndex(text);
   if (index >= completions) throw new IndexesError(`too large index: ${quote(text)}`);
   return index;
@@ -30,9 +30,9 @@ function parseInterval(text: string, completions: number): IndexInterval {
     throw new IndexesError(
       `the fragment ${quote(text)} violates the requirement that an index interval can have at most two parts separated by '-'`,
     );
-  const first = below(parts[0], completions);
+  const first = parseIndex(parts[0], completions);
   if (parts.length === 1) return [first, first];
-  const last = below(parts[1], completions);
+  const last = parseIndex(parts[1], completions);
   if (first >= last) throw new IndexesError(`non-increasing order, previous: ${first}, current: ${last}`);
   return [first, last];
 }

@@ -111,9 +111,9 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
   const { completions } = spec;
   const { completedIndexes = "", failedIndexes } = status;
   if (changed.completedIndexes && completions !== undefined) {
-    const fault = validateIndexesFormat(completedIndexes, completions);
-    if (fault)
-      out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${fault}`));
+    const error = validateIndexesFormat(completedIndexes, completions);
+    if (error)
+      out.push(invalid("status.completedIndexes", completedIndexes, `error parsing completedIndexes: ${error}`));
   }
   if (
     changed.failedIndexes &&
@@ -121,8 +121,8 @@ function validateIndexes(spec: JobSpec, status: JobStatus, changed: Changes): Fi
     spec.backoffLimitPerIndex !== undefined &&
     failedIndexes !== undefined
   ) {
-    const fault = validateIndexesFormat(failedIndexes, completions);
-    if (fault) out.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${fault}`));
+    const error = validateIndexesFormat(failedIndexes, completions);
+    if (error) out.push(invalid("status.failedIndexes", typed(failedIndexes), `error parsing failedIndexes: ${error}`));
   }
   if (changed.completedIndexes && completedIndexes !== "" && spec.completionMode !== "Indexed")
     out.push(

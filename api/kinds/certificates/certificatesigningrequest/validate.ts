@@ -64,8 +64,8 @@ const count = (object: CertificateSigningRequest, type: string): number =>
 export function validateCertificateSigningRequest(object: CertificateSigningRequest): FieldError[] {
   const { request, usages, signerName, expirationSeconds } = object.spec ?? {};
   const out: FieldError[] = [];
-  const fault = validateCSR(request);
-  if (fault) out.push(invalid("spec.request", request, fault));
+  const error = validateCSR(request);
+  if (error) out.push(invalid("spec.request", request, error));
   const list: readonly string[] = usages ?? [];
   if (list.length === 0) out.push(required("spec.usages"));
   for (const [i, usage] of list.entries())
@@ -135,7 +135,7 @@ function validateCertificate(certificate: string | undefined): string | undefine
 }
 
 /** Fields that only one of the subresources may set. */
-interface MaySet {
+interface AllowedCsrChanges {
   readonly approval?: boolean;
   readonly certificate?: boolean;
 }
@@ -143,7 +143,7 @@ interface MaySet {
 export function validateCertificateSigningRequestUpdate(
   object: CertificateSigningRequest,
   old: CertificateSigningRequest,
-  may: MaySet,
+  allowed: AllowedCsrChanges,
 ): FieldError[] {
   const out = [
     ...validateKubeObjectMeta(object.metadata, false, () => []),
@@ -151,18 +151,18 @@ export function validateCertificateSigningRequestUpdate(
   ];
   const [certificate, before]: readonly string[] = [object.status?.certificate ?? "", old.status?.certificate ?? ""];
   // an unchanged certificate is not validated again
-  const fault = certificate === before ? undefined : validateCertificate(certificate);
-  if (fault) out.push(invalid("status.certificate", "<certificate data>", fault));
+  const error = certificate === before ? undefined : validateCertificate(certificate);
+  if (error) out.push(invalid("status.certificate", "<certificate data>", error));
   for (const type of FINAL)
     if (count(object, type) < count(old, type))
       out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
   // they cannot have changed: without the right to set them, preserveConditionInstances restored the old ones
-  if (!may.approval)
+  if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
       if (count(object, type) > count(old, type))
         out.push(forbidden(CONDITIONS, `updates may not add a condition of type "${type}"`));
   if (certificate !== before) {
-    if (!may.certificate) out.push(forbidden("status.certificate", "updates may not set certificate content"));
+    if (!allowed.certificate) out.push(forbidden("status.certificate", "updates may not set certificate content"));
     else if (before !== "")
       out.push(forbidden("status.certificate", "updates may not modify existing certificate content"));
   }

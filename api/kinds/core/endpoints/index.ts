@@ -87,8 +87,8 @@ function formatEndpoints(object: Endpoints): string {
       ? addresses.map((a) => a.ip)
       : ports.flatMap((port) => addresses.map((a) => `${a.ip.includes(":") ? `[${a.ip}]` : a.ip}:${port.port ?? 0}`)),
   );
-  const shown = all.slice(0, 3).join(",");
-  return all.length > 3 ? `${shown} + ${all.length - 3} more...` : shown;
+  const printed = all.slice(0, 3).join(",");
+  return all.length > 3 ? `${printed} + ${all.length - 3} more...` : printed;
 }
 
 export const endpoints: Kind<Endpoints> = {

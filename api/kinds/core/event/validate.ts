@@ -16,12 +16,12 @@ export function validateLegacyEvent(
   const namespace = event.metadata.namespace ?? "";
   const involved: string = event.involvedObject?.namespace ?? "";
   const mismatch = (): FieldError => invalid("involvedObject.namespace", involved, "does not match event.namespace");
-  const bounded = (field: string, value: string, limit: number): void => {
+  const checkLength = (field: string, value: string, limit: number): void => {
     if (byteLength(value) > limit) out.push(invalid(field, "", `can have at most ${limit} characters`));
   };
-  const wanted = (field: string, value: string): void => {
+  const checkRequired = (field: string, value: string): void => {
     if (value === "") out.push(required(field));
-    bounded(field, value, LIMIT);
+    checkLength(field, value, LIMIT);
   };
   if (!event.eventTime) {
     // For legacy Events only the namespaces must match; an object without a namespace goes with "default".
@@ -31,10 +31,10 @@ export function validateLegacyEvent(
     const reporter: string = event.reportingComponent ?? "";
     if (reporter === "") out.push(required(component));
     out.push(...validateQualifiedName(reporter, component));
-    wanted("reportingInstance", event.reportingInstance ?? "");
-    wanted("action", event.action ?? "");
-    wanted("reason", event.reason ?? "");
-    bounded("message", event.message ?? "", NOTE_LIMIT);
+    checkRequired("reportingInstance", event.reportingInstance ?? "");
+    checkRequired("action", event.action ?? "");
+    checkRequired("reason", event.reason ?? "");
+    checkLength("message", event.message ?? "", NOTE_LIMIT);
   }
   return [...out, ...isDNS1123Subdomain(namespace).map((text) => invalid("namespace", namespace, text))];
 }

@@ -52,10 +52,10 @@ function validateResource(
   if (ratio !== undefined && compareQuantity(ratio, "1") < 0)
     add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
-    const fine = [ratio, min, max].every((q) => quantityValue(q) < MAX_MILLI);
-    const of = fine ? quantityMilliValue : quantityValue;
+    const fitsMilli = [ratio, min, max].every((q) => quantityValue(q) < MAX_MILLI);
+    const of = fitsMilli ? quantityMilliValue : quantityValue;
     const bound = of(max) / of(min);
-    if ((fine ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
+    if ((fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
       add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
   }
   if (

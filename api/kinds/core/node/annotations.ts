@@ -20,9 +20,10 @@ function lowered(value: unknown): unknown {
 
 const isFields = (value: unknown): value is AnnotationFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
-const word = (value: unknown): string =>
+const jsonTypeName = (value: unknown): string =>
   Array.isArray(value) ? "array" : typeof value === "boolean" ? "bool" : typeof value;
-const mismatch = (value: unknown, where: string): string => `json: cannot unmarshal ${word(value)} into Go ${where}`;
+const mismatch = (value: unknown, where: string): string =>
+  `json: cannot unmarshal ${jsonTypeName(value)} into Go ${where}`;
 
 const TAINT_FIELDS = {
   key: ["Key", "string"],
@@ -38,12 +39,12 @@ function taintsOf(text: string): Taint[] | string {
 
 function validateAvoidPods(text: string): FieldError[] {
   // the error prints the annotation's name as the value
-  const refuse = (problem: string): FieldError[] => [invalid(`${PATH}.AvoidPods`, AVOID_PODS, problem)];
-  const problem = goJSONError(text, "object", "v1.AvoidPods");
-  if (problem) return refuse(problem);
+  const reject = (error: string): FieldError[] => [invalid(`${PATH}.AvoidPods`, AVOID_PODS, error)];
+  const error = goJSONError(text, "object", "v1.AvoidPods");
+  if (error) return reject(error);
   const entries = ((lowered(JSON.parse(text)) ?? {}) as AnnotationFields).preferAvoidPods ?? [];
   if (!Array.isArray(entries))
-    return refuse(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
+    return reject(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
   return entries.flatMap((entry: unknown, i) => {
     const at = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
     const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};

@@ -77,11 +77,11 @@ export function validateNode(object: Node): FieldError[] {
   if (cidrs.length > 1) {
     const bad = cidrs.findIndex((cidr) => !parseCIDRSloppy(cidr));
     if (bad >= 0) {
-      const why = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
-      out.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${why}`));
+      const reason = `invalid CIDR[${bad}]: <nil> (invalid CIDR address: ${cidrs[bad]})`;
+      out.push(internal("spec.podCIDRs", `invalid PodCIDRs. failed to check with dual stack with error:${reason}`));
     }
-    const six = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
-    if (bad >= 0 || six === 0 || six === cidrs.length || cidrs.length > 2)
+    const ipv6Count = cidrs.filter((cidr) => isIPv6String(cidr.split("/")[0])).length;
+    if (bad >= 0 || ipv6Count === 0 || ipv6Count === cidrs.length || cidrs.length > 2)
       out.push(invalid("spec.podCIDRs", cidrs, "may specify no more than one CIDR for each IP family"));
   }
   return out;

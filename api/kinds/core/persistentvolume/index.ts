@@ -85,7 +85,7 @@ function warnings(object: PersistentVolume): string[] {
       warningsForNodeSelectorTerm(term, `spec.nodeAffinity.required.nodeSelectorTerms[${i}]`),
     ),
   );
-  return [...out, ...PLUGINS.filter(([field]) => spec[field]).map(([, shown, text]) => `spec.${shown}: ${text}`)];
+  return [...out, ...PLUGINS.filter(([field]) => spec[field]).map(([, printed, text]) => `spec.${printed}: ${text}`)];
 }
 
 export const persistentVolume: Kind<PersistentVolume> = {

@@ -20,7 +20,7 @@ import { PLAIN_SOURCES, validateCSIDriverName } from "../pod/volume-sources.js";
 
 type PartialVolumeSpec = Partial<PersistentVolumeSpec>;
 
-const need = (value: unknown, path: string): FieldError[] => (value ? [] : [required(path)]);
+const requireField = (value: unknown, path: string): FieldError[] => (value ? [] : [required(path)]);
 
 function secretReference(ref: SecretReference, path: string): FieldError[] {
   return [
@@ -38,7 +38,7 @@ function csi(source: CSIPersistentVolumeSource, path: string): FieldError[] {
   ] as const;
   return [
     ...validateCSIDriverName(source.driver, `${path}.driver`),
-    ...need(source.volumeHandle, `${path}.volumeHandle`),
+    ...requireField(source.volumeHandle, `${path}.volumeHandle`),
     ...refs.flatMap((name) => (source[name] ? secretReference(source[name], `${path}.${name}`) : [])),
   ];
 }
@@ -53,7 +53,7 @@ function iscsiName(name: string, path: string): FieldError[] {
 }
 
 function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string): FieldError[] {
-  const out = need(source.targetPortal, `${path}.targetPortal`);
+  const out = requireField(source.targetPortal, `${path}.targetPortal`);
   const initiator = source.initiatorName ?? undefined;
   if (initiator !== undefined && byteLength(`${name}:${source.targetPortal ?? ""}`) > 64) {
     const text =
@@ -65,12 +65,12 @@ function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string):
   if (lun < 0 || lun > 255) out.push(invalid(`${path}.lun`, lun, inclusiveRange(0, 255)));
   if ((source.chapAuthDiscovery || source.chapAuthSession) && !source.secretRef)
     out.push(required(`${path}.secretRef`));
-  if (source.secretRef) out.push(...need(source.secretRef.name, `${path}.secretRef.name`));
+  if (source.secretRef) out.push(...requireField(source.secretRef.name, `${path}.secretRef.name`));
   return initiator === undefined ? out : [...out, ...iscsiName(initiator, `${path}.initiatorname`)];
 }
 
 function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
-  const out = [...need(source.endpoints, `${path}.endpoints`), ...need(source.path, `${path}.path`)];
+  const out = [...requireField(source.endpoints, `${path}.endpoints`), ...requireField(source.path, `${path}.path`)];
   const namespace = source.endpointsNamespace ?? undefined;
   const at = `${path}.endpointsNamespace`;
   if (namespace === "")
@@ -81,18 +81,18 @@ function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): Field
 }
 
 const cinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [
-  ...need(source.volumeID, `${path}.volumeID`),
+  ...requireField(source.volumeID, `${path}.volumeID`),
   ...(source.secretRef
     ? [
-        ...need(source.secretRef.name, `${path}.secretRef.name`),
-        ...need(source.secretRef.namespace, `${path}.secretRef.namespace`),
+        ...requireField(source.secretRef.name, `${path}.secretRef.name`),
+        ...requireField(source.secretRef.namespace, `${path}.secretRef.namespace`),
       ]
     : []),
 ];
 
 const azureFile = (source: AzureFilePersistentVolumeSource, path: string): FieldError[] => [
-  ...need(source.secretName, `${path}.secretName`),
-  ...need(source.shareName, `${path}.shareName`),
+  ...requireField(source.secretName, `${path}.secretName`),
+  ...requireField(source.shareName, `${path}.shareName`),
   ...(source.secretNamespace === "" ? [required(`${path}.secretNamespace`)] : []),
 ];
 
@@ -104,8 +104,8 @@ function storageos(source: NonNullable<PartialVolumeSpec["storageos"]>, path: st
     ...(source.volumeNamespace ? validateDNS1123Label(source.volumeNamespace, `${path}.volumeNamespace`) : []),
     ...(source.secretRef
       ? [
-          ...need(source.secretRef.name, `${path}.secretRef.name`),
-          ...need(source.secretRef.namespace, `${path}.secretRef.namespace`),
+          ...requireField(source.secretRef.name, `${path}.secretRef.name`),
+          ...requireField(source.secretRef.namespace, `${path}.secretRef.namespace`),
         ]
       : []),
   ];

@@ -44,13 +44,15 @@ const MOUNTABLE: readonly (keyof PersistentVolumeSpec)[] = [
   "photonPersistentDisk",
 ];
 
-function validateCapacity(given: Record<string, string> | undefined): FieldError[] {
-  const capacity = given ?? {};
+function validateCapacity(resources: Record<string, string> | undefined): FieldError[] {
+  const capacity = resources ?? {};
   const entries = Object.entries(capacity).sort(([a], [b]) => (a < b ? -1 : 1));
   const out: FieldError[] = entries.length > 0 ? [] : [required("spec.capacity")];
   if (capacity.storage === undefined || entries.length > 1) {
-    const shown = given ? Object.fromEntries(entries.map(([name, q]) => [name, canonicalQuantity(String(q))])) : null;
-    out.push(notSupported("spec.capacity", shown, ["storage"]));
+    const badValue = resources
+      ? Object.fromEntries(entries.map(([name, q]) => [name, canonicalQuantity(String(q))]))
+      : null;
+    out.push(notSupported("spec.capacity", badValue, ["storage"]));
   }
   for (const [name, q] of entries) {
     const path = `spec.capacity[${name}]`;
@@ -161,25 +163,28 @@ const sourceOf = (spec: PersistentVolume["spec"]): object =>
   Object.fromEntries(SOURCE_FIELDS.map((field) => [field, spec?.[field]]));
 
 /** Whether the affinity is unchanged, except that final label names may replace beta ones. */
-function sameAffinity(now: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
+function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
   const renamed: VolumeNodeAffinity = structuredClone(old);
   const terms: NodeSelectorTerm[] = renamed.required?.nodeSelectorTerms ?? [];
   for (const [i, term] of terms.entries()) {
     for (const list of ["matchExpressions", "matchFields"] as const) {
       for (const [j, requirement] of (term[list] ?? []).entries()) {
-        const key = now?.required?.nodeSelectorTerms?.[i]?.[list]?.[j]?.key;
+        const key = affinity?.required?.nodeSelectorTerms?.[i]?.[list]?.[j]?.key;
         // a label without a successor has an empty one
         if ((BETA_TO_GA[requirement.key] ?? "") === (key ?? "")) requirement.key = key ?? "";
       }
     }
   }
-  return internalEqual("*VolumeNodeAffinity", now, renamed);
+  return internalEqual("*VolumeNodeAffinity", affinity, renamed);
 }
 
 export function validatePersistentVolumeUpdate(object: PersistentVolume, old: PersistentVolume): FieldError[] {
-  const own = [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validateSpec(object, old)];
+  const objectErrors = [
+    ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
+    ...validateSpec(object, old),
+  ];
   // The strategy validates the object, and the validation of the update validates it again.
-  const out = [...own, ...validateMountOptions(object), ...own];
+  const out = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
   const spec = structuredClone(object.spec ?? {});
   // The secret for expansion may be added later, but not changed.
   if (old.spec?.csi && !old.spec.csi.controllerExpandSecretRef && spec.csi) delete spec.csi.controllerExpandSecretRef;

@@ -52,9 +52,11 @@ function movesFromAnnotation(object: PersistentVolumeClaim, old: PersistentVolum
 /** Whether a claim without a class gets one: the default class may be set later. */
 function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): boolean {
   const annotation = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION];
-  const now = object.spec?.storageClassName ?? null;
+  const newClass = object.spec?.storageClassName ?? null;
   return (
-    now !== null && (old.spec?.storageClassName ?? null) === null && (annotation === undefined || annotation === now)
+    newClass !== null &&
+    (old.spec?.storageClassName ?? null) === null &&
+    (annotation === undefined || annotation === newClass)
   );
 }
 
@@ -69,9 +71,10 @@ function comparable(
   if (!before.volumeName) before.volumeName = spec.volumeName;
   if (movesFromAnnotation(object, old)) delete spec.storageClassName;
   else {
-    const now = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-    const was = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
-    if (now !== was) errors.push(invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, now, FIELD_IS_IMMUTABLE));
+    const newClass = object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
+    const oldClass = old.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? "";
+    if (newClass !== oldClass)
+      errors.push(invalid(`metadata.annotations.${STORAGE_CLASS_ANNOTATION}`, newClass, FIELD_IS_IMMUTABLE));
     if (getsClass(object, old)) spec.storageClassName = before.storageClassName;
   }
   if (object.status?.phase === "Bound") {
@@ -83,15 +86,15 @@ function comparable(
 
 function validateClassChange(object: PersistentVolumeClaim, old: PersistentVolumeClaim): FieldError[] {
   const path = "spec.volumeAttributesClassName";
-  const now = object.spec?.volumeAttributesClassName ?? null;
+  const newClass = object.spec?.volumeAttributesClassName ?? null;
   if (
-    now === (old.spec?.volumeAttributesClassName ?? null) ||
+    newClass === (old.spec?.volumeAttributesClassName ?? null) ||
     (old.status?.currentVolumeAttributesClassName ?? null) === null
   )
     return [];
-  if (now === null)
+  if (newClass === null)
     return [forbidden(path, "update to nil is forbidden when status.currentVolumeAttributesClassName is not nil")];
-  return now === ""
+  return newClass === ""
     ? [forbidden(path, "update to empty string is forbidden when status.currentVolumeAttributesClassName is not nil")]
     : [];
 }

@@ -22,7 +22,7 @@ import type {
   EphemeralContainer,
   PodSpec,
 } from "../../schema/api/core.v1.js";
-import { PROTOCOLS, validateDNS1123Label, validateGiven, validateOneOf } from "../../validation/core.js";
+import { PROTOCOLS, validateDNS1123Label, validateOneOf, validateRequired } from "../../validation/core.js";
 import { validateEnv, validateEnvFrom } from "./env.js";
 import { validateVolumeDevices, validateVolumeMounts } from "./mounts.js";
 import type { PodValidationOptions } from "./options.js";
@@ -49,12 +49,12 @@ function validateContainerPorts(ports: readonly ContainerPort[] | undefined, pat
     const at = `${path}[${i}]`;
     const out: FieldError[] = [];
     if (port.name) {
-      const texts = isValidPortName(port.name);
-      if (texts.length > 0) for (const text of texts) out.push(invalid(`${at}.name`, port.name, text));
+      const messages = isValidPortName(port.name);
+      if (messages.length > 0) for (const text of messages) out.push(invalid(`${at}.name`, port.name, text));
       else if (names.has(port.name)) out.push(duplicate(`${at}.name`, port.name));
       else names.add(port.name);
     }
-    out.push(...validateGiven(port.containerPort, isValidPortNum, `${at}.containerPort`));
+    out.push(...validateRequired(port.containerPort, isValidPortNum, `${at}.containerPort`));
     if (port.hostPort)
       for (const text of isValidPortNum(port.hostPort)) out.push(invalid(`${at}.hostPort`, port.hostPort, text));
     out.push(...validateOneOf(port.protocol, PROTOCOLS, `${at}.protocol`));
@@ -153,14 +153,14 @@ function addTo(out: FieldError[], found: readonly FieldError[]): void {
 }
 
 function validateProbes(c: Container, path: string): readonly FieldError[] {
-  if (!c.livenessProbe && !c.readinessProbe && !c.startupProbe) return NOTHING;
+  if (!c.livenessProbe && !c.readinessProbe && !c.startupProbe) return NO_ERRORS;
   return [
     ...validateProbe("livenessProbe", c.livenessProbe, path),
     ...validateProbe("readinessProbe", c.readinessProbe, path),
     ...validateProbe("startupProbe", c.startupProbe, path),
   ];
 }
-const NOTHING: readonly FieldError[] = [];
+const NO_ERRORS: readonly FieldError[] = [];
 
 export function validateContainers(path: string, ctx: ContainerContext): FieldError[] {
   const containers = ctx.spec.containers ?? [];

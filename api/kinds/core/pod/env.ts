@@ -14,7 +14,7 @@ import type {
   ResourceFieldSelector,
   Volume,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Subdomain, validateGiven, validateQualifiedName } from "../../validation/core.js";
+import { validateDNS1123Subdomain, validateQualifiedName, validateRequired } from "../../validation/core.js";
 import { validatePathNoBacksteps } from "./paths.js";
 import { visitContainers } from "./visit.js";
 
@@ -69,8 +69,8 @@ export function validateObjectFieldSelector(
   if (!ref.apiVersion) return [required(`${path}.apiVersion`)];
   const text = ref.fieldPath ?? "";
   if (text === "") return [required(`${path}.fieldPath`)];
-  const conversion = (why: string): FieldError[] => [
-    invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${why}`),
+  const conversion = (reason: string): FieldError[] => [
+    invalid(`${path}.fieldPath`, text, `error converting fieldPath: ${reason}`),
   ];
   if (ref.apiVersion !== "v1") return conversion(`unsupported pod version: ${ref.apiVersion}`);
   const subscripted = /^(.+?)\['(.*)'\]$/s.exec(text);
@@ -121,15 +121,15 @@ export function validateResourceFieldSelector(ref: ResourceFieldSelector, path: 
 function validateKeySelector(ref: { name?: string; key?: string }, path: string): FieldError[] {
   const [name, key] = [ref.name ?? "", ref.key ?? ""];
   const out = validateDNS1123Subdomain(name, `${path}.name`);
-  out.push(...validateGiven(key, isConfigMapKey, `${path}.key`));
+  out.push(...validateRequired(key, isConfigMapKey, `${path}.key`));
   return out;
 }
 
 function validateFileKeyRef(ref: FileKeySelector, path: string): FieldError[] {
   const out: FieldError[] = [];
   const [key, volume, file] = [ref.key ?? "", ref.volumeName ?? "", ref.path ?? ""];
-  out.push(...validateGiven(key, isRelaxedEnvVarName, `${path}.key`));
-  out.push(...validateGiven(volume, isDNS1123Label, `${path}.volumeName`));
+  out.push(...validateRequired(key, isRelaxedEnvVarName, `${path}.key`));
+  out.push(...validateRequired(volume, isDNS1123Label, `${path}.volumeName`));
   if (file === "") out.push(required(`${path}.path`));
   else out.push(...validatePathNoBacksteps(file, `${path}.path`));
   return out;
@@ -167,7 +167,7 @@ export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): 
   const out: FieldError[] = [];
   for (const [i, ev] of (vars ?? []).entries()) {
     const name = ev.name ?? "";
-    out.push(...validateGiven(name, isRelaxedEnvVarName, `${path}[${i}].name`));
+    out.push(...validateRequired(name, isRelaxedEnvVarName, `${path}[${i}].name`));
     if (ev.valueFrom) out.push(...validateValueFrom(ev.valueFrom, ev.value, `${path}[${i}].valueFrom`));
   }
   return out;
@@ -196,7 +196,7 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
   const out: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;
-  for (const [c, at] of visitContainers(spec, path, (each) => each.env))
+  for (const [c, at] of visitContainers(spec, path, (item) => item.env))
     for (const [i, ev] of c.env?.entries() ?? []) {
       const ref = ev.valueFrom?.fileKeyRef;
       if (!ref) continue;

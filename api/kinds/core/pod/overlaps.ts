@@ -19,7 +19,7 @@ function trimmed(path = ""): string {
 }
 
 /** More warnings than the headers of an answer can hold. */
-const ENOUGH = 4096;
+const MAX_WARNINGS = 4096;
 
 type OverlapPair = readonly [later: number, earlier: number];
 
@@ -32,27 +32,27 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
   sorted.sort((a, b) => (a.path < b.path ? -1 : a.path > b.path ? 1 : a.place - b.place));
   /** The number of pairs among the first `limit` paths. */
   const count = (limit: number, visit?: (a: number, b: number) => void): number => {
-    const above: typeof sorted = [];
+    const ancestors: typeof sorted = [];
     let pairs = 0;
     for (const item of sorted) {
       if (item.place >= limit) continue;
-      while (above.length > 0 && !item.path.startsWith((above.at(-1) as typeof item).path)) above.pop();
-      pairs += above.length;
-      if (visit) for (const other of above) visit(item.place, other.place);
-      above.push(item);
+      while (ancestors.length > 0 && !item.path.startsWith((ancestors.at(-1) as typeof item).path)) ancestors.pop();
+      pairs += ancestors.length;
+      if (visit) for (const other of ancestors) visit(item.place, other.place);
+      ancestors.push(item);
     }
     return pairs;
   };
-  let [few, limit] = [0, paths.length];
-  if (count(limit) > ENOUGH)
-    while (limit - few > 1) {
-      const middle = (few + limit) >> 1;
-      if (count(middle) > ENOUGH) limit = middle;
-      else few = middle;
+  let [low, limit] = [0, paths.length];
+  if (count(limit) > MAX_WARNINGS)
+    while (limit - low > 1) {
+      const middle = (low + limit) >> 1;
+      if (count(middle) > MAX_WARNINGS) limit = middle;
+      else low = middle;
     }
   const pairs: OverlapPair[] = [];
   count(limit, (a, b) => pairs.push(a > b ? [a, b] : [b, a]));
-  return pairs.sort(([a, b], [c, d]) => a - c || b - d).slice(0, ENOUGH);
+  return pairs.sort(([a, b], [c, d]) => a - c || b - d).slice(0, MAX_WARNINGS);
 }
 
 /** The text "a with b" for each pair. */

@@ -26,7 +26,7 @@ class PortIndex {
   private count = 0;
 
   /** The earlier ports that conflict with this one, in their order. */
-  rivals({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
+  findConflicts({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
     const names =
       hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];
     return names
@@ -36,18 +36,18 @@ class PortIndex {
 
   add(at: string, port: ContainerPort): void {
     const { containerPort = 0, protocol = "", hostPort = 0, hostIP = "" } = port;
-    const placed = { order: this.count++, at, port };
+    const entry = { order: this.count++, at, port };
     for (const name of hostPort === 0 ? ["all", "0"] : ["all", `${hostPort}`, `${hostPort} ${hostIP}`]) {
       const key = `${containerPort}/${protocol} ${name}`;
       const list = this.lists.get(key);
-      if (list) list.push(placed);
-      else this.lists.set(key, [placed]);
+      if (list) list.push(entry);
+      else this.lists.set(key, [entry]);
     }
   }
 }
 
 /** More warnings than the headers of an answer can hold. */
-const ENOUGH = 4096;
+const MAX_WARNINGS = 4096;
 
 export function portWarnings(spec: PodSpec, path: string): string[] {
   const out: string[] = [];
@@ -57,9 +57,9 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
     for (const [i, port] of (c.ports ?? []).entries()) {
       const at = `${cPath}.ports[${i}]`;
       if (port.hostIP && !port.hostPort) out.push(`${at}: hostIP set without hostPort: ${goPort(port)}`);
-      for (const other of ports.rivals(port)) {
+      for (const other of ports.findConflicts(port)) {
         out.push(`${at}: ${conflict(port, other.port)} port definition with ${other.at}`);
-        if (out.length >= ENOUGH) return out;
+        if (out.length >= MAX_WARNINGS) return out;
       }
       ports.add(at, port);
     }

@@ -44,24 +44,24 @@ export function aggregateContainers(
  * During an in-place resize a container counts with the maximum of its desired, allocated and actual resources.
  * Source: determineEffectiveRequests, determineEffectiveLimits.
  */
-function inFlight(status: PodStatus | undefined, field: ResourceField): (c: Container) => SomeList {
+function resourcesDuringResize(status: PodStatus | undefined, field: ResourceField): (c: Container) => SomeList {
   const reported = new Map<string, ContainerStatus>();
   for (const s of status?.containerStatuses ?? []) reported.set(s.name ?? "", s);
   for (const s of status?.initContainerStatuses ?? []) reported.set(s.name ?? "", s);
   const infeasible = status?.conditions?.find((c) => c.type === "PodResizePending")?.reason === "Infeasible";
   return (c) => {
-    const wanted = c.resources?.[field];
-    const now = reported.get(c.name ?? "");
-    if (!now?.resources) return wanted;
-    const actual = now.resources[field];
-    if (field === "limits") return infeasible ? actual : maxLists(wanted, actual);
-    const held = maxLists(actual, now.allocatedResources);
-    return infeasible ? held : maxLists(wanted, held);
+    const desired = c.resources?.[field];
+    const containerStatus = reported.get(c.name ?? "");
+    if (!containerStatus?.resources) return desired;
+    const actual = containerStatus.resources[field];
+    if (field === "limits") return infeasible ? actual : maxLists(desired, actual);
+    const allocated = maxLists(actual, containerStatus.allocatedResources);
+    return infeasible ? allocated : maxLists(desired, allocated);
   };
 }
 
 /** Of the init containers, only sidecars count with their actual resources. Source: AggregateContainerRequests. */
-const onlyLasting =
+const exceptInitContainers =
   (spec: PodSpec, field: ResourceField, of: (c: Container) => SomeList): ((c: Container) => SomeList) =>
   (c) =>
     (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : of(c);
@@ -72,10 +72,10 @@ const onlyLasting =
  */
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
-  const of = useStatus ? onlyLasting(spec, field, inFlight(pod.status, field)) : undefined;
+  const of = useStatus ? exceptInitContainers(spec, field, resourcesDuringResize(pod.status, field)) : undefined;
   let total: Record<string, string> = { ...aggregateContainers(spec, field, of) };
-  const own = spec.resources?.[field] ?? {};
-  for (const [name, amount] of Object.entries(own)) if (isPodLevelResource(name)) total[name] = String(amount);
+  const podLevel = spec.resources?.[field] ?? {};
+  for (const [name, amount] of Object.entries(podLevel)) if (isPodLevelResource(name)) total[name] = String(amount);
   // Overhead is added to every request, but only to existing limits.
   const overhead = Object.entries(spec.overhead ?? {}).filter(
     ([name]) => field === "requests" || (total[name] !== undefined && !isZeroQuantity(total[name])),

@@ -196,11 +196,11 @@ function validateRequirements(
     const limit = amountOf(limits, name);
     if (limit !== undefined) {
       const order = compareQuantity(quantity, limit);
-      const shown = `${name} limit of ${canonicalQuantity(limit)}`;
+      const printed = `${name} limit of ${canonicalQuantity(limit)}`;
       if (order !== 0 && !isOvercommitAllowed(name))
-        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${shown}`));
+        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be equal to ${printed}`));
       else if (order > 0)
-        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${shown}`));
+        out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${printed}`));
     } else if (!isOvercommitAllowed(name))
       out.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
     hugePages(name, quantity, at);

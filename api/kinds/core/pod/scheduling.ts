@@ -148,9 +148,9 @@ export function validateMatchLabelKeys(
   ];
   if (selector) {
     const seen = new Set(Object.keys(selector.matchLabels ?? {}));
-    const places = new Map(match?.map((key, i) => [key, i]));
+    const indexes = new Map(match?.map((key, i) => [key, i]));
     for (const { key } of selector.matchExpressions ?? []) {
-      const i = places.get(key);
+      const i = indexes.get(key);
       if (i !== undefined && seen.has(key))
         out.push(invalid(`${path}[${i}]`, key, "exists in both matchLabelKeys and labelSelector"));
       seen.add(key);
@@ -265,8 +265,8 @@ export function validateTolerations(
     switch (operator) {
       case "Equal":
       case "": {
-        const texts = isValidLabelValue(value);
-        if (texts.length > 0) out.push(invalid(`${at}.operator`, value, texts.join(";")));
+        const messages = isValidLabelValue(value);
+        if (messages.length > 0) out.push(invalid(`${at}.operator`, value, messages.join(";")));
         break;
       }
       case "Exists":
@@ -298,8 +298,8 @@ export function validateOnlyAddedTolerations(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  const there = new Set((next ?? []).map(tolerationText));
-  if ((old ?? []).some((o) => !there.has(tolerationText(o))))
+  const present = new Set((next ?? []).map(tolerationText));
+  if ((old ?? []).some((o) => !present.has(tolerationText(o))))
     return [forbidden(path, "existing toleration can not be modified except its tolerationSeconds")];
   return validateTolerations(next, path, options);
 }

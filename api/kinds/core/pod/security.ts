@@ -30,7 +30,7 @@ const SYSCTL = /^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[./])*[a-z0-9]([-_a-z0-9]*[a-z0-
 const SYSCTL_TEXT =
   "must have at most 253 characters and match regex ^([a-z0-9]([-_a-z0-9]*[a-z0-9])?[\\./])*[a-z0-9]([-_a-z0-9]*[a-z0-9])?$";
 
-const ids = (path: string, value: number | undefined, rule: (n: number) => string[]): FieldError[] =>
+const validateId = (path: string, value: number | undefined, rule: (n: number) => string[]): FieldError[] =>
   value === undefined ? [] : rule(value).map((text) => invalid(path, value, text));
 
 function validateSeccompProfile(profile: SeccompProfile | undefined, path: string): FieldError[] {
@@ -80,7 +80,7 @@ const NETBIOS = /^[^\\/:*?"<>|.][^\\/:*?"<>|]{0,14}$/;
 const WINDOWS_DNS =
   /^[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?(?:\.[a-zA-Z0-9](?:[a-zA-Z0-9-]{0,61}[a-zA-Z0-9])?)*$/;
 
-function windowsUserFindings(name: string): string[] {
+function validateWindowsUserName(name: string): string[] {
   if (name === "") return ["runAsUserName cannot be an empty string"];
   // biome-ignore lint/suspicious/noControlCharactersInRegex: the rule is about control characters
   if (/[\x00-\x1f\x7f]/.test(name)) return ["runAsUserName cannot contain control characters"];
@@ -111,7 +111,7 @@ function validateWindowsOptions(options: WindowsSecurityContextOptions | undefin
   else if (spec !== undefined && byteLength(spec) > 65536)
     out.push(invalid(`${path}.gmsaCredentialSpec`, typed(spec), "gmsaCredentialSpec size must be under 64 KiB"));
   if (user !== undefined)
-    for (const text of windowsUserFindings(user)) out.push(invalid(`${path}.runAsUserName`, typed(user), text));
+    for (const text of validateWindowsUserName(user)) out.push(invalid(`${path}.runAsUserName`, typed(user), text));
   return out;
 }
 
@@ -126,8 +126,8 @@ export function validateSecurityContext(
 ): FieldError[] {
   if (!sc) return [];
   const out = [
-    ...ids(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
-    ...ids(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
+    ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
+    ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
   ];
   if (sc.procMount !== undefined) {
     if (!["Default", "Unmasked"].includes(sc.procMount))
@@ -137,13 +137,17 @@ export function validateSecurityContext(
   }
   out.push(...validateSeccompProfile(sc.seccompProfile, `${path}.seccompProfile`));
   if (sc.allowPrivilegeEscalation === false) {
-    const shown = showInternal("SecurityContext", sc);
+    const badValue = showInternal("SecurityContext", sc);
     if (sc.privileged)
-      out.push(invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
+      out.push(invalid(path, badValue, "cannot set `allowPrivilegeEscalation` to false and `privileged` to true"));
     for (const cap of sc.capabilities?.add ?? [])
       if (cap === "CAP_SYS_ADMIN")
         out.push(
-          invalid(path, shown, "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN"),
+          invalid(
+            path,
+            badValue,
+            "cannot set `allowPrivilegeEscalation` to false and `capabilities.Add` CAP_SYS_ADMIN",
+          ),
         );
   }
   out.push(...validateWindowsOptions(sc.windowsOptions, `${path}.windowsOptions`));
@@ -170,10 +174,12 @@ function validateSysctls(spec: PodSpec, path: string, options: PodValidationOpti
 export function validatePodSecurityContext(spec: PodSpec, path: string, options: PodValidationOptions): FieldError[] {
   const sc = spec.securityContext ?? {};
   const out = [
-    ...ids(`${path}.fsGroup`, sc.fsGroup, isValidGroupID),
-    ...ids(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
-    ...ids(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
-    ...(sc.supplementalGroups ?? []).flatMap((gid, i) => ids(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID)),
+    ...validateId(`${path}.fsGroup`, sc.fsGroup, isValidGroupID),
+    ...validateId(`${path}.runAsUser`, sc.runAsUser, isValidUserID),
+    ...validateId(`${path}.runAsGroup`, sc.runAsGroup, isValidGroupID),
+    ...(sc.supplementalGroups ?? []).flatMap((gid, i) =>
+      validateId(`${path}.supplementalGroups[${i}]`, gid, isValidGroupID),
+    ),
   ];
   if (spec.hostPID && spec.shareProcessNamespace)
     out.push(
@@ -208,16 +214,16 @@ export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldEr
   const containers = visitContainers(spec, path, (c) => ofPod !== undefined || c.securityContext?.windowsOptions);
   let count = 0;
   for (const [c, at] of containers) {
-    const own = c.securityContext?.windowsOptions?.hostProcess;
-    if (ofPod !== undefined && own !== undefined && ofPod !== own)
+    const ofContainer = c.securityContext?.windowsOptions?.hostProcess;
+    if (ofPod !== undefined && ofContainer !== undefined && ofPod !== ofContainer)
       out.push(
         invalid(
           `${at}.securityContext.windowsOptions.hostProcess`,
-          own,
+          ofContainer,
           `pod hostProcess value must be identical if both are specified, was ${ofPod}`,
         ),
       );
-    if (own ?? ofPod) count++;
+    if (ofContainer ?? ofPod) count++;
   }
   if (count === 0) return out;
   if (count !== visitContainers(spec, path).length)

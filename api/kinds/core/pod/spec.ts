@@ -64,13 +64,13 @@ function validateResourceClaims(
     else out.push(...validateDNS1123Label(claim.name, `${at}.name`));
     seen.add(claim.name ?? "");
     const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
-    const shown = showInternal("PodResourceClaim", claim);
+    const badValue = showInternal("PodResourceClaim", claim);
     if (direct !== undefined && template !== undefined)
       out.push(
-        invalid(at, shown, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
+        invalid(at, badValue, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
       );
     if (direct === undefined && template === undefined)
-      out.push(invalid(at, shown, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
+      out.push(invalid(at, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
     if (direct !== undefined) out.push(...validateDNS1123Subdomain(direct, `${at}.resourceClaimName`));
     if (template !== undefined) out.push(...validateDNS1123Subdomain(template, `${at}.resourceClaimTemplateName`));
     return out;

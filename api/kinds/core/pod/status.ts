@@ -23,8 +23,8 @@ import { statusView } from "../../status.js";
 import {
   validateDNS1123Label,
   validateDNS1123Subdomain,
-  validateGiven,
   validateQualifiedName,
+  validateRequired,
 } from "../../validation/core.js";
 import { validateImmutableType, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validatePodAnnotationsUpdate } from "./annotations.js";
@@ -114,14 +114,14 @@ function validateTransitions(
 ): FieldError[] {
   if (spec && couldRestartAll(spec)) return [];
   return (old ?? []).flatMap((before, i) => {
-    const ended = before.state?.terminated;
-    const going = (next ?? []).filter((s) => (s.name ?? "") === (before.name ?? "") && !s.state?.terminated);
-    if (!ended || going.length === 0) return [];
+    const terminated = before.state?.terminated;
+    const notTerminated = (next ?? []).filter((s) => (s.name ?? "") === (before.name ?? "") && !s.state?.terminated);
+    if (!terminated || notTerminated.length === 0) return [];
     const error = forbidden(`${path}[${i}].state`, "may not be transitioned to non-terminated state");
     // Ephemeral containers never restart; upstream reports every status with such a name.
-    if (!spec) return going.map(() => error);
+    if (!spec) return notTerminated.map(() => error);
     const container = containers?.find((c) => (c.name ?? "") === (before.name ?? ""));
-    return container && restartsAfter(container, spec, ended.exitCode ?? 0) ? [] : [error];
+    return container && restartsAfter(container, spec, terminated.exitCode ?? 0) ? [] : [error];
   });
 }
 
@@ -256,7 +256,7 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
         out.push(duplicate(`${at}.${field}`, m[field] ?? ""));
     triples.add(triple);
   }
-  out.push(...validateGiven(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
+  out.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));
   return out;
 }
 

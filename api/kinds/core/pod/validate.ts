@@ -3,7 +3,6 @@ import { type FieldError, forbidden, invalid, required } from "../../../machiner
 import { inclusiveRange, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import type { Container, NodeAffinity, NodeSelectorTerm, Pod, PodSpec } from "../../schema/api/core.v1.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
-import { onceForAlike } from "./alike.js";
 import {
   validateAppArmorMatch,
   validatePodAnnotations,
@@ -15,6 +14,7 @@ import { internalDiff, internalEqual, showInternal } from "./internal.js";
 import { type PodValidationOptions, podValidationOptions } from "./options.js";
 import { validateOnlyAddedTolerations, validateOnlyDeletedSchedulingGates } from "./scheduling.js";
 import { validatePodSpec } from "./spec.js";
+import { cacheBySpec } from "./spec-cache.js";
 
 const UPDATABLE = [
   "`spec.containers[*].image`",
@@ -49,7 +49,7 @@ function validatePodContent(pod: Pod, options: PodValidationOptions): FieldError
   return out;
 }
 
-export const validatePod = onceForAlike((pod): FieldError[] => {
+export const validatePod = cacheBySpec((pod): FieldError[] => {
   const spec = pod.spec;
   const out = validatePodContent(pod, podValidationOptions(true));
   if (spec.ephemeralContainers?.length) out.push(forbidden("spec.ephemeralContainers", "cannot be set on create"));
@@ -214,4 +214,4 @@ function validateChange(pod: Pod, oldObject: Pod): FieldError[] {
 }
 
 /** The options of a check follow from the stored spec, which is this one. */
-const validateUnchangedSpec = onceForAlike(validateChange);
+const validateUnchangedSpec = cacheBySpec(validateChange);

@@ -73,11 +73,11 @@ function resizable(
   if ((next ?? []).some((c, i) => c.name !== old?.[i]?.name)) return undefined;
   return old?.map((c, i) => {
     const { resources, resizePolicy, ...rest } = c;
-    const asked = next?.[i];
+    const requested = next?.[i];
     return {
       ...rest,
-      ...(asked?.resources ? { resources: asked.resources } : { resources: {} }),
-      ...(asked?.resizePolicy ? { resizePolicy: asked.resizePolicy } : {}),
+      ...(requested?.resources ? { resources: requested.resources } : { resources: {} }),
+      ...(requested?.resizePolicy ? { resizePolicy: requested.resizePolicy } : {}),
     } as Container;
   });
 }

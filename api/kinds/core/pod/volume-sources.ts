@@ -17,12 +17,13 @@ import type {
   QuobyteVolumeSource,
   Volume,
 } from "../../schema/api/core.v1.js";
-import { validateDNS1123Label, validateDNS1123Subdomain, validateGiven } from "../../validation/core.js";
+import { validateDNS1123Label, validateDNS1123Subdomain, validateRequired } from "../../validation/core.js";
 import { validateLocalDescendingPath, validatePathNoBacksteps } from "./paths.js";
 
 type VolumeSourceCheck = (volume: Volume, path: string) => FieldError[];
 
-const need = (value: unknown, path: string, detail = ""): FieldError[] => (value ? [] : [required(path, detail)]);
+const requireField = (value: unknown, path: string, detail = ""): FieldError[] =>
+  value ? [] : [required(path, detail)];
 const partition = (n: number | undefined, path: string): FieldError[] =>
   n !== undefined && (n < 0 || n > 255) ? [invalid(path, n, inclusiveRange(1, 255))] : [];
 
@@ -53,7 +54,7 @@ function iscsiName(name: string, path: string): FieldError[] {
 function validateISCSI(iscsi: ISCSIVolumeSource, path: string): FieldError[] {
   const lun = iscsi.lun ?? 0;
   return [
-    ...need(iscsi.targetPortal, `${path}.targetPortal`),
+    ...requireField(iscsi.targetPortal, `${path}.targetPortal`),
     ...(iscsi.iqn ? iscsiName(iscsi.iqn, `${path}.iqn`) : [required(`${path}.iqn`)]),
     ...(lun < 0 || lun > 255 ? [invalid(`${path}.lun`, lun, inclusiveRange(0, 255))] : []),
     ...((iscsi.chapAuthDiscovery || iscsi.chapAuthSession) && !iscsi.secretRef ? [required(`${path}.secretRef`)] : []),
@@ -72,11 +73,11 @@ function validateQuobyte(q: QuobyteVolumeSource, path: string): FieldError[] {
     for (const pair of q.registry.split(","))
       if (!/^([^:[\]]*|\[[^[\]]*\]):[^:[\]]*$/.test(pair))
         out.push(invalid(`${path}.registry`, q.registry, HOST_PORTS));
-  return [...out, ...need(q.volume, `${path}.volume`)];
+  return [...out, ...requireField(q.volume, `${path}.volume`)];
 }
 
 function validateAzureDisk(disk: AzureDiskVolumeSource, path: string): FieldError[] {
-  const out = [...need(disk.diskName, `${path}.diskName`), ...need(disk.diskURI, `${path}.diskURI`)];
+  const out = [...requireField(disk.diskName, `${path}.diskName`), ...requireField(disk.diskURI, `${path}.diskURI`)];
   const uri = disk.diskURI ?? "";
   const modes = ["None", "ReadOnly", "ReadWrite"];
   const kinds = ["Dedicated", "Managed", "Shared"];
@@ -130,27 +131,30 @@ export const PLAIN_SOURCES = {
     ];
   },
   gitRepo: (v, at) => [
-    ...need(v.gitRepo?.repository, `${at}.repository`),
+    ...requireField(v.gitRepo?.repository, `${at}.repository`),
     ...validateLocalDescendingPath(v.gitRepo?.directory ?? "", `${at}.directory`),
   ],
   gcePersistentDisk: (v, at) => [
-    ...need(v.gcePersistentDisk?.pdName, `${at}.pdName`),
+    ...requireField(v.gcePersistentDisk?.pdName, `${at}.pdName`),
     ...partition(v.gcePersistentDisk?.partition, `${at}.partition`),
   ],
   awsElasticBlockStore: (v, at) => [
-    ...need(v.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
+    ...requireField(v.awsElasticBlockStore?.volumeID, `${at}.volumeID`),
     ...partition(v.awsElasticBlockStore?.partition, `${at}.partition`),
   ],
   nfs: (v, at) => {
     const path = v.nfs?.path ?? "";
     return [
-      ...need(v.nfs?.server, `${at}.server`),
-      ...need(path, `${at}.path`),
+      ...requireField(v.nfs?.server, `${at}.server`),
+      ...requireField(path, `${at}.path`),
       ...(path.startsWith("/") ? [] : [invalid(`${at}.path`, path, "must be an absolute path")]),
     ];
   },
   iscsi: (v, at) => validateISCSI(v.iscsi as ISCSIVolumeSource, at),
-  glusterfs: (v, at) => [...need(v.glusterfs?.endpoints, `${at}.endpoints`), ...need(v.glusterfs?.path, `${at}.path`)],
+  glusterfs: (v, at) => [
+    ...requireField(v.glusterfs?.endpoints, `${at}.endpoints`),
+    ...requireField(v.glusterfs?.path, `${at}.path`),
+  ],
   flocker: (v, at) => {
     const { datasetName: name = "", datasetUUID: uuid = "" } = v.flocker ?? {};
     return [
@@ -161,12 +165,15 @@ export const PLAIN_SOURCES = {
       ...(name.includes("/") ? [invalid(`${at}.datasetName`, name, "must not contain '/'")] : []),
     ];
   },
-  rbd: (v, at) => [...need(v.rbd?.monitors?.length, `${at}.monitors`), ...need(v.rbd?.image, `${at}.image`)],
-  cinder: (v, at) => [
-    ...need(v.cinder?.volumeID, `${at}.volumeID`),
-    ...(v.cinder?.secretRef ? need(v.cinder.secretRef.name, `${at}.secretRef.name`) : []),
+  rbd: (v, at) => [
+    ...requireField(v.rbd?.monitors?.length, `${at}.monitors`),
+    ...requireField(v.rbd?.image, `${at}.image`),
   ],
-  cephfs: (v, at) => need(v.cephfs?.monitors?.length, `${at}.monitors`),
+  cinder: (v, at) => [
+    ...requireField(v.cinder?.volumeID, `${at}.volumeID`),
+    ...(v.cinder?.secretRef ? requireField(v.cinder.secretRef.name, `${at}.secretRef.name`) : []),
+  ],
+  cephfs: (v, at) => requireField(v.cephfs?.monitors?.length, `${at}.monitors`),
   quobyte: (v, at) => validateQuobyte(v.quobyte as QuobyteVolumeSource, at),
   fc: (v, at) => {
     const { targetWWNs = [], wwids = [], lun } = v.fc ?? {};
@@ -184,29 +191,29 @@ export const PLAIN_SOURCES = {
     return out;
   },
   flexVolume: (v, at) => [
-    ...need(v.flexVolume?.driver, `${at}.driver`),
+    ...requireField(v.flexVolume?.driver, `${at}.driver`),
     ...validateFlexOptions(v.flexVolume?.options, at),
   ],
   azureFile: (v, at) => [
-    ...need(v.azureFile?.secretName, `${at}.secretName`),
-    ...need(v.azureFile?.shareName, `${at}.shareName`),
+    ...requireField(v.azureFile?.secretName, `${at}.secretName`),
+    ...requireField(v.azureFile?.shareName, `${at}.shareName`),
   ],
-  vsphereVolume: (v, at) => need(v.vsphereVolume?.volumePath, `${at}.volumePath`),
-  photonPersistentDisk: (v, at) => need(v.photonPersistentDisk?.pdID, `${at}.pdID`),
-  portworxVolume: (v, at) => need(v.portworxVolume?.volumeID, `${at}.volumeID`),
+  vsphereVolume: (v, at) => requireField(v.vsphereVolume?.volumePath, `${at}.volumePath`),
+  photonPersistentDisk: (v, at) => requireField(v.photonPersistentDisk?.pdID, `${at}.pdID`),
+  portworxVolume: (v, at) => requireField(v.portworxVolume?.volumeID, `${at}.volumeID`),
   azureDisk: (v, at) => validateAzureDisk(v.azureDisk as AzureDiskVolumeSource, at),
   storageos: (v, at) => {
     const { volumeName = "", volumeNamespace = "", secretRef } = v.storageos ?? {};
     return [
-      ...validateGiven(volumeName, isDNS1123Label, `${at}.volumeName`),
+      ...validateRequired(volumeName, isDNS1123Label, `${at}.volumeName`),
       ...(volumeNamespace ? validateDNS1123Label(volumeNamespace, `${at}.volumeNamespace`) : []),
-      ...(secretRef ? need(secretRef.name, `${at}.secretRef.name`) : []),
+      ...(secretRef ? requireField(secretRef.name, `${at}.secretRef.name`) : []),
     ];
   },
   scaleIO: (v, at) => [
-    ...need(v.scaleIO?.gateway, `${at}.gateway`),
-    ...need(v.scaleIO?.system, `${at}.system`),
-    ...need(v.scaleIO?.volumeName, `${at}.volumeName`),
+    ...requireField(v.scaleIO?.gateway, `${at}.gateway`),
+    ...requireField(v.scaleIO?.system, `${at}.system`),
+    ...requireField(v.scaleIO?.volumeName, `${at}.volumeName`),
   ],
   csi: (v, at) => {
     const out = validateCSIDriverName(v.csi?.driver, `${at}.driver`);

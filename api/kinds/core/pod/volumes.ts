@@ -9,7 +9,7 @@ import type {
   ProjectedVolumeSource,
   Volume,
 } from "../../schema/api/core.v1.js";
-import { validateGiven } from "../../validation/core.js";
+import { validateRequired } from "../../validation/core.js";
 import { validateTemplateObjectMeta } from "../../validation/metadata.js";
 import { validateClaimSpec } from "./claim.js";
 import { validatePullPolicy } from "./containers.js";
@@ -64,8 +64,8 @@ function validateProjected(
 ): FieldError[] {
   const out = validateMode(projected.defaultMode, `${path}.defaultMode`);
   const paths = new Set<string>();
-  const claim = (file: string, shown: string): void => {
-    if (paths.has(file)) out.push(invalid(path, shown, "conflicting duplicate paths"));
+  const claim = (file: string, badValue: string): void => {
+    if (paths.has(file)) out.push(invalid(path, badValue, "conflicting duplicate paths"));
     paths.add(file);
   };
   for (const [i, source] of (projected.sources ?? []).entries()) {
@@ -192,16 +192,16 @@ const SOURCES: readonly SourceRule[] = [
   ],
 ];
 
-const PLACES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field], i) => [field, i]));
+const SOURCE_INDEXES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field], i) => [field, i]));
 
 /** The rules for the sources that a volume has, in order. Nearly every volume has one. */
 function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
-  const places: number[] = [];
+  const indexes: number[] = [];
   for (const field in volume) {
-    const place = PLACES.get(field);
-    if (place !== undefined && (volume[field as keyof Volume] ?? undefined) !== undefined) places.push(place);
+    const index = SOURCE_INDEXES.get(field);
+    if (index !== undefined && (volume[field as keyof Volume] ?? undefined) !== undefined) indexes.push(index);
   }
-  return places.sort((a, b) => a - b).map((place) => SOURCES[place]);
+  return indexes.sort((a, b) => a - b).map((index) => SOURCES[index]);
 }
 
 function validateSource(volume: Volume, path: string, podName: string, options: PodValidationOptions): FieldError[] {
@@ -246,19 +246,19 @@ export function validateVolumes(
   const out: FieldError[] = [];
   const passed = new Map<string, Volume>();
   const podName = meta?.name ?? "";
-  const made = new Set(
+  const ephemeralClaimNames = new Set(
     podName ? (volumes ?? []).filter((v) => v.ephemeral).map((v) => `${podName}-${v.name ?? ""}`) : [],
   );
   for (const [i, volume] of (volumes ?? []).entries()) {
     const at = `${path}[${i}]`;
     const name = volume.name ?? "";
-    const found = validateSource(volume, at, podName, options);
-    found.push(...validateGiven(name, isDNS1123Label, `${at}.name`));
-    if (passed.has(name)) found.push(duplicate(`${at}.name`, name));
-    if (found.length === 0) passed.set(name, volume);
-    else out.push(...found);
+    const errors = validateSource(volume, at, podName, options);
+    errors.push(...validateRequired(name, isDNS1123Label, `${at}.name`));
+    if (passed.has(name)) errors.push(duplicate(`${at}.name`, name));
+    if (errors.length === 0) passed.set(name, volume);
+    else out.push(...errors);
     const claim = volume.persistentVolumeClaim?.claimName ?? "";
-    if (volume.persistentVolumeClaim && made.has(claim))
+    if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claim))
       out.push(
         invalid(
           `${at}.persistentVolumeClaim.claimName`,

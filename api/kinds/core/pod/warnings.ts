@@ -6,12 +6,12 @@ import { canonicalQuantity } from "../../../machinery/quantity.js";
 import type { ObjectMeta } from "../../object.js";
 import type { Container, EnvVar, Pod, PodAffinity, PodSpec, PodTemplateSpec } from "../../schema/api/core.v1.js";
 import { deprecatedNodeLabel, warningsForNodeSelectorTerm } from "../../validation/node-labels.js";
-import { onceForAlike } from "./alike.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation, SECCOMP_CONTAINER_PREFIX, SECCOMP_POD } from "./annotations.js";
 import { internalEqual } from "./internal.js";
 import { overlappingPathWarnings } from "./overlaps.js";
 import { portWarnings } from "./port-warnings.js";
 import { isWholeAmount } from "./resources.js";
+import { cacheBySpec } from "./spec-cache.js";
 import { visitContainers } from "./visit.js";
 
 const DEPRECATED_ANNOTATIONS: readonly (readonly [key: string, message: string])[] = [
@@ -89,15 +89,15 @@ function schedulingWarnings(spec: PodSpec, path: string): string[] {
 }
 
 function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): string[] {
-  const nothing = "a null labelSelector results in matching no pod";
+  const message = "a null labelSelector results in matching no pod";
   return [
     ...(affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
-      t.labelSelector ? [] : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${nothing}`],
+      t.labelSelector ? [] : [`${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}].labelSelector: ${message}`],
     ),
     ...(affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).flatMap((t, i) =>
       t.podAffinityTerm?.labelSelector
         ? []
-        : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${nothing}`],
+        : [`${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}].podAffinityTerm.labelSelector: ${message}`],
     ),
   ];
 }
@@ -120,8 +120,8 @@ function repeated<T>(
 function hiddenVariables(env: readonly EnvVar[], at: string): string[] {
   const out: string[] = [];
   const names = new Set<string>();
-  for (const [i, { name: given, value, valueFrom }] of env.entries()) {
-    const name = given ?? "";
+  for (const [i, { name: rawName, value, valueFrom }] of env.entries()) {
+    const name = rawName ?? "";
     if (names.has(name) && (valueFrom || value === `$(${name})` || !value?.includes(`$(${name})`)))
       out.push(`${at}.env[${i}]: hides previous definition of ${quote(name)}, which may be dropped when using apply`);
     names.add(name);
@@ -221,12 +221,12 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
 /** Only creates of pods get warnings: updates mostly come from controllers. */
 export function podWarnings(object: Pod, old?: Pod): string[] {
   if (old) return [];
-  const texts = isDNS1123Label(object.metadata.name ?? "");
-  const name = `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${texts.join(" ")}]`;
-  return [...(texts.length > 0 ? [name] : []), ...podSpecWarnings(object)];
+  const messages = isDNS1123Label(object.metadata.name ?? "");
+  const name = `metadata.name: this is used in the Pod's hostname, which can result in surprising behavior; a DNS label is recommended: [${messages.join(" ")}]`;
+  return [...(messages.length > 0 ? [name] : []), ...podSpecWarnings(object)];
 }
 
-const podSpecWarnings = onceForAlike(({ metadata, spec }) => specWarnings(spec, metadata, ""));
+const podSpecWarnings = cacheBySpec(({ metadata, spec }) => specWarnings(spec, metadata, ""));
 
 /** Warnings about the pod template at `path`, such as `spec.template`. */
 export const podTemplateWarnings = (template: PodTemplateSpec | undefined, path: string): string[] =>

@@ -81,7 +81,11 @@ export function validateTemplateLabels(
  * Pods of these workloads run forever: no other restart policy and no deadline are allowed. `path` is the template's,
  * `kind` is the name in the error.
  */
-export function validateTemplateRuns(template: PodTemplateSpec | undefined, kind: string, path: string): FieldError[] {
+export function validateLongRunningTemplate(
+  template: PodTemplateSpec | undefined,
+  kind: string,
+  path: string,
+): FieldError[] {
   const restart = template?.spec?.restartPolicy ?? "";
   return [
     ...(restart === "Always" ? [] : [notSupported(`${path}.spec.restartPolicy`, restart, ["Always"])]),
@@ -101,7 +105,7 @@ export function validateReplicaTemplate(
   return [
     ...validateTemplateLabels(template, selector, path),
     ...validatePodTemplateSpec(template, path, options),
-    ...validateTemplateRuns(template, "ReplicaSet", path),
+    ...validateLongRunningTemplate(template, "ReplicaSet", path),
   ];
 }
 
@@ -141,10 +145,10 @@ export function validateCollisionCount(
  */
 export function workloadWarnings(object: ApiObject, old: ApiObject | undefined, ofTemplate: () => string[]): string[] {
   if (old) return object.metadata.generation === old.metadata.generation ? [] : ofTemplate();
-  const texts = isDNS1123Label(object.metadata.name ?? "");
+  const messages = isDNS1123Label(object.metadata.name ?? "");
   const name =
     "metadata.name: this is used in Pod names and hostnames, which can result in surprising behavior; a DNS label is recommended";
-  return [...(texts.length > 0 ? [`${name}: [${texts.join(" ")}]`] : []), ...ofTemplate()];
+  return [...(messages.length > 0 ? [`${name}: [${messages.join(" ")}]`] : []), ...ofTemplate()];
 }
 
 /** Names and images of a template's containers, for the wide table. */

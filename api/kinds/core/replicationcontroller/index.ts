@@ -27,9 +27,9 @@ import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import {
   templateOptions,
+  validateLongRunningTemplate,
   validateReplicaCounters,
   validateTemplateLabels,
-  validateTemplateRuns,
   workloadStrategy,
   workloadWarnings,
 } from "../podtemplate/workload.js";
@@ -94,7 +94,7 @@ function validate(object: ReplicationController, old?: ReplicationController): F
     ...out,
     ...validateTemplateLabels(spec.template, selector, "spec.template"),
     ...validatePodTemplateSpec(spec.template, "spec.template", templateOptions(old?.spec?.template)),
-    ...validateTemplateRuns(spec.template, "ReplicationController", "spec.template"),
+    ...validateLongRunningTemplate(spec.template, "ReplicationController", "spec.template"),
   ];
 }
 

@@ -63,7 +63,7 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
 }
 
 /** The internal ScopeSelector with its Go names. */
-const shownSelector = (selector: ScopeSelector): PrintedValue =>
+const printSelector = (selector: ScopeSelector): PrintedValue =>
   new PrintedValue(
     goJson({
       MatchExpressions:
@@ -86,7 +86,7 @@ function validateScopeSelector(spec: PartialQuotaSpec): FieldError[] {
     out.push(
       ...times(
         uncovered(scopeName, spec.hard),
-        invalid(path, shownSelector(selector), "unsupported scope applied to resource"),
+        invalid(path, printSelector(selector), "unsupported scope applied to resource"),
       ),
     );
     if (EXISTS_ONLY.includes(scopeName) && operator !== "Exists") {

@@ -6,7 +6,7 @@ import { canonicalTime, parseTime } from "../../time.js";
 const TYPE = "bootstrap.kubernetes.io/token";
 const PREFIX = "bootstrap-token-";
 const GROUP = "system:bootstrappers";
-const MORE_GROUPS = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
+const EXTRA_GROUP_PATTERN = /^system:bootstrappers:[a-z0-9:-]{0,255}[a-z0-9]$/;
 
 export const BOOTSTRAP_NAMESPACE = "kube-system";
 
@@ -43,22 +43,22 @@ export function bootstrapExpiry(secret: Secret): number | undefined {
  * token/bootstrap AuthenticateToken.
  */
 export function bootstrapLogin(
-  held: Secret,
+  secret: Secret,
   now: number,
 ): (BootstrapToken & { readonly groups: readonly string[] }) | undefined {
   if (
-    !isBootstrapSecret(held) ||
-    held.metadata.deletionTimestamp ||
-    textAt(held, "usage-bootstrap-authentication") !== "true"
+    !isBootstrapSecret(secret) ||
+    secret.metadata.deletionTimestamp ||
+    textAt(secret, "usage-bootstrap-authentication") !== "true"
   )
     return undefined;
-  if ((bootstrapExpiry(held) ?? Number.POSITIVE_INFINITY) <= now) return undefined;
-  const more = textAt(held, "auth-extra-groups");
-  const groups = more === "" ? [] : more.split(",");
-  if (!groups.every((group) => MORE_GROUPS.test(group))) return undefined;
+  if ((bootstrapExpiry(secret) ?? Number.POSITIVE_INFINITY) <= now) return undefined;
+  const extraGroups = textAt(secret, "auth-extra-groups");
+  const groups = extraGroups === "" ? [] : extraGroups.split(",");
+  if (!groups.every((group) => EXTRA_GROUP_PATTERN.test(group))) return undefined;
   return {
-    id: textAt(held, "token-id"),
-    secret: textAt(held, "token-secret"),
+    id: textAt(secret, "token-id"),
+    secret: textAt(secret, "token-secret"),
     groups: [...new Set([GROUP, ...groups])].sort(),
   };
 }

@@ -5,7 +5,7 @@ import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Secret } from "../../schema/api/core.v1.js";
 import { validateSecret, validateSecretUpdate } from "./validate.js";
-import { tlsPairProblem } from "./warnings.js";
+import { tlsKeyPairWarnings } from "./warnings.js";
 
 const COLUMNS = [
   column(
@@ -43,7 +43,7 @@ export const secret: Kind<Secret> = {
   validate: validateSecret,
   validateUpdate: validateSecretUpdate,
   warnings: (object) =>
-    object.type === "kubernetes.io/tls" ? tlsPairProblem(object.data?.["tls.crt"], object.data?.["tls.key"]) : [],
+    object.type === "kubernetes.io/tls" ? tlsKeyPairWarnings(object.data?.["tls.crt"], object.data?.["tls.key"]) : [],
   selectable: { type: (o) => o.type ?? "" },
   printer: objectPrinter(COLUMNS, (o) => [o.type ?? "", Object.keys(o.data ?? {}).length]),
 };

@@ -16,11 +16,11 @@ const SERVICE_ACCOUNT_NAME = "kubernetes.io/service-account.name";
 function validateType(object: Secret): FieldError[] {
   const data: Record<string, string> = object.data ?? {};
   const has = (key: string): boolean => Object.hasOwn(data, key);
-  const wants = (...keys: string[]): FieldError[] => keys.map((key) => required(`data[${key}]`));
+  const requiredKeys = (...keys: string[]): FieldError[] => keys.map((key) => required(`data[${key}]`));
   const json = (key: string): FieldError[] => {
-    if (!has(key)) return wants(key);
-    const problem = goJSONError(Buffer.from(data[key], "base64").toString("utf8"));
-    return problem ? [invalid(`data[${key}]`, "<secret contents redacted>", problem)] : [];
+    if (!has(key)) return requiredKeys(key);
+    const error = goJSONError(Buffer.from(data[key], "base64").toString("utf8"));
+    return error ? [invalid(`data[${key}]`, "<secret contents redacted>", error)] : [];
   };
   switch (object.type) {
     case "kubernetes.io/service-account-token":
@@ -32,9 +32,9 @@ function validateType(object: Secret): FieldError[] {
     case "kubernetes.io/dockerconfigjson":
       return json(".dockerconfigjson");
     case "kubernetes.io/basic-auth":
-      return has("username") || has("password") ? [] : wants("username", "password");
+      return has("username") || has("password") ? [] : requiredKeys("username", "password");
     case "kubernetes.io/ssh-auth":
-      return data["ssh-privatekey"] ? [] : wants("ssh-privatekey");
+      return data["ssh-privatekey"] ? [] : requiredKeys("ssh-privatekey");
     case "kubernetes.io/tls":
       return ["tls.crt", "tls.key"].filter((key) => !has(key)).map((key) => required(`data[${key}]`));
     default:

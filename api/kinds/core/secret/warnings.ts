@@ -9,7 +9,7 @@ import { validateCertificateStructure } from "./x509.js";
 const types = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
 
 /** Returns the first error. Both arguments are base64, as in `data`. */
-export function tlsPairProblem(certificate: string | undefined, key: string | undefined): string[] {
+export function tlsKeyPairWarnings(certificate: string | undefined, key: string | undefined): string[] {
   const certs = pemBlocks(certificate);
   const cert = certs.find(({ type }) => type === "CERTIFICATE");
   if (!cert) {
@@ -32,19 +32,19 @@ export function tlsPairProblem(certificate: string | undefined, key: string | un
       `tls: failed to find PEM block with type ending in "PRIVATE KEY" in key input after skipping PEM blocks of the following types: ${types(keys)}`,
     ];
   }
-  const fault = validateCertificateStructure(cert.bytes);
-  if (fault !== undefined) return [fault];
-  let theirs: KeyObject;
+  const error = validateCertificateStructure(cert.bytes);
+  if (error !== undefined) return [error];
+  let publicKey: KeyObject;
   try {
-    theirs = new X509Certificate(cert.bytes).publicKey;
+    publicKey = new X509Certificate(cert.bytes).publicKey;
   } catch {
     return ["x509: malformed certificate"];
   }
-  const own = privateKey(found.bytes);
-  if (!own) return ["tls: failed to parse private key"];
-  if (own.asymmetricKeyType !== theirs.asymmetricKeyType)
+  const parsedKey = privateKey(found.bytes);
+  if (!parsedKey) return ["tls: failed to parse private key"];
+  if (parsedKey.asymmetricKeyType !== publicKey.asymmetricKeyType)
     return ["tls: private key type does not match public key type"];
-  return createPublicKey(own).equals(theirs) ? [] : ["tls: private key does not match public key"];
+  return createPublicKey(parsedKey).equals(publicKey) ? [] : ["tls: private key does not match public key"];
 }
 
 /** Reads a key in any of the three formats; the type of the PEM block does not matter. Source: parsePrivateKey. */

@@ -45,9 +45,9 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
       }
       continue;
     }
-    const found = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
-    bad ||= found.length > 0;
-    out.push(...found);
+    const errors = isValidIPForLegacyField(`${field}[${i}]`, ip, true, old?.clusterIPs ?? []);
+    bad ||= errors.length > 0;
+    out.push(...errors);
   }
   if (ips.length > 2) out.push(invalid(field, ips, "may only hold up to 2 values"));
   // After an invalid address, further checks would only add confusing errors.
@@ -71,7 +71,7 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
   return out;
 }
 
-const ONCE = "may not change once set";
+const IMMUTABLE_MESSAGE = "may not change once set";
 
 function releasedSecondary(spec: PartialServiceSpec, what: string): FieldError[] {
   if (spec.ipFamilyPolicy === "SingleStack") return [];
@@ -90,11 +90,13 @@ export function validateClusterIPsUpdate(old: PartialServiceSpec, spec: PartialS
   const before = old.clusterIPs ?? [];
   const after = spec.clusterIPs ?? [];
   if (before.length === after.length)
-    return before.flatMap((ip, i) => (ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, ONCE)]));
+    return before.flatMap((ip, i) =>
+      ip === after[i] ? [] : [invalid(`spec.clusterIPs[${i}]`, after, IMMUTABLE_MESSAGE)],
+    );
   const out: FieldError[] = [];
   if (after.length === 0) out.push(invalid("spec.clusterIPs[0]", after, "primary clusterIP can not be unset"));
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
-    out.push(invalid("spec.clusterIPs[0]", after, ONCE));
+    out.push(invalid("spec.clusterIPs[0]", after, IMMUTABLE_MESSAGE));
   if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "clusterIP"));
   return out;
 }
@@ -104,13 +106,15 @@ export function validateIPFamiliesUpdate(old: PartialServiceSpec, spec: PartialS
   const before = old.ipFamilies ?? [];
   const after = spec.ipFamilies ?? [];
   if (before.length === after.length)
-    return before.flatMap((family, i) => (family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, ONCE)]));
+    return before.flatMap((family, i) =>
+      family === after[i] ? [] : [invalid("spec.ipFamilies[0]", after, IMMUTABLE_MESSAGE)],
+    );
   const out: FieldError[] = [];
   if (before.length > after.length && !spec.clusterIPs?.length)
     out.push(invalid("spec.ipFamilies[0]", after, "primary ipFamily can not be unset"));
   // Upstream's error shows clusterIPs as the value by mistake.
   if (before.length > 0 && after.length > 0 && before[0] !== after[0])
-    out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, ONCE));
+    out.push(invalid("spec.ipFamilies[0]", spec.clusterIPs ?? null, IMMUTABLE_MESSAGE));
   if (before.length > after.length && after.length === 1) out.push(...releasedSecondary(spec, "ipFamily"));
   return out;
 }

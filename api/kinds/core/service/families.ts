@@ -12,10 +12,10 @@ import { type PartialServiceSpec, sameStrings } from "./types.js";
 export type IPFamily = string;
 
 const POLICY = "spec.ipFamilyPolicy";
-const other = (family: IPFamily): IPFamily => (family === "IPv4" ? "IPv6" : "IPv4");
+const otherFamily = (family: IPFamily): IPFamily => (family === "IPv4" ? "IPv6" : "IPv4");
 const familyOf = (ip: string): IPFamily => (isIPv4String(ip) ? "IPv4" : isIPv6String(ip) ? "IPv6" : "unknown");
-const fewer = (now: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
-  (now?.length ?? 0) > 0 && (now?.length ?? 0) < (before?.length ?? 0);
+const fewer = (after: readonly string[] | undefined, before: readonly string[] | undefined): boolean =>
+  (after?.length ?? 0) > 0 && (after?.length ?? 0) < (before?.length ?? 0);
 
 /** Whether an update leaves the families of a PreferDualStack Service unchanged. */
 function unchanged(spec: PartialServiceSpec, before: PartialServiceSpec | undefined): boolean {
@@ -84,7 +84,7 @@ export function initIPFamilies(
     // A headless Service without a selector may have both families, whatever the cluster has: its endpoints are not
     // managed by the cluster.
     if (families.length === 0) families.push(configured[0]);
-    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(other(families[0]));
+    if (families.length < 2 && spec.ipFamilyPolicy !== "SingleStack") families.push(otherFamily(families[0]));
     spec.ipFamilies = families;
     return [];
   }
@@ -96,7 +96,7 @@ export function initIPFamilies(
   if (out.length > 0) return out;
   if (families.length === 0) families.push(configured[0]);
   if (spec.ipFamilyPolicy !== "SingleStack" && families.length === 1 && configured.length === 2)
-    families.push(other(families[0]));
+    families.push(otherFamily(families[0]));
   spec.ipFamilies = families;
   return [];
 }

@@ -51,8 +51,8 @@ export function patchAllocatedValues(object: Service, old: Service): void {
     const used = new Set(portsOf(before).flatMap((p) => (p.nodePort && inUse.has(p.nodePort) ? [p.nodePort] : [])));
     const byName = new Map(portsOf(before).map((p) => [p.name ?? "", p.nodePort ?? 0]));
     for (const port of portsOf(spec)) {
-      const had = byName.get(port.name ?? "");
-      if (!port.nodePort && had && !used.has(had)) port.nodePort = had;
+      const previous = byName.get(port.name ?? "");
+      if (!port.nodePort && previous && !used.has(previous)) port.nodePort = previous;
     }
   }
   if (
@@ -82,8 +82,8 @@ export function dropTypeDependentFields(object: Service, old: Service): void {
     if ((before.ipFamilyPolicy ?? "") === (spec.ipFamilyPolicy ?? "")) delete spec.ipFamilyPolicy;
   }
   if (wantsNodePorts(before) && !wantsNodePorts(spec)) {
-    const had = new Set(portsOf(before).map((p) => p.nodePort));
-    if (portsOf(spec).every((p) => !p.nodePort || had.has(p.nodePort)))
+    const previous = new Set(portsOf(before).map((p) => p.nodePort));
+    if (portsOf(spec).every((p) => !p.nodePort || previous.has(p.nodePort)))
       for (const port of portsOf(spec)) delete port.nodePort;
   }
   if (

@@ -99,7 +99,7 @@ function validateAffinity(spec: PartialServiceSpec): FieldError[] {
  * The internal ServicePort in the error about a duplicate: only protocol and port are set, with Go's field names and
  * order.
  */
-const shownPort = (port: ServicePort): PrintedValue =>
+const printPort = (port: ServicePort): PrintedValue =>
   new PrintedValue(
     `{"Name":"","Protocol":${goJson(port.protocol ?? "")},"AppProtocol":null,"Port":${port.port ?? 0},"TargetPort":0,"NodePort":0}`,
   );
@@ -120,7 +120,7 @@ function validatePortSet(spec: PartialServiceSpec): FieldError[] {
   const seen = new Set<string>();
   for (const [i, p] of ports.entries()) {
     const key = `${p.protocol}/${p.port}`;
-    if (seen.has(key)) out.push(duplicate(`spec.ports[${i}]`, shownPort(p)));
+    if (seen.has(key)) out.push(duplicate(`spec.ports[${i}]`, printPort(p)));
     seen.add(key);
   }
   return out;
@@ -218,8 +218,8 @@ export function validateService(object: Service, old?: Service): FieldError[] {
   );
   for (const [i, ip] of (spec.externalIPs ?? []).entries()) {
     const path = `spec.externalIPs[${i}]`;
-    const found = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
-    out.push(...(found.length > 0 ? found : validateEndpointIP(ip, path)));
+    const errors = isValidIPForLegacyField(path, ip, true, old?.spec?.externalIPs ?? []);
+    out.push(...(errors.length > 0 ? errors : validateEndpointIP(ip, path)));
   }
   out.push(...validateOneOf(spec.type, TYPES, "spec.type"));
   out.push(...validatePortSet(spec), ...validateSourceRanges(object, spec, old));

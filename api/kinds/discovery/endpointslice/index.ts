@@ -68,8 +68,8 @@ function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
 
 /** At most three items, then the number of the others; `<unset>` for none. */
 function list(items: readonly string[]): string {
-  const shown = items.slice(0, 3).join(",");
-  return items.length > 3 ? `${shown} + ${items.length - 3} more...` : shown || "<unset>";
+  const printed = items.slice(0, 3).join(",");
+  return items.length > 3 ? `${printed} + ${items.length - 3} more...` : printed || "<unset>";
 }
 
 const portText = (port: EndpointPort): string =>

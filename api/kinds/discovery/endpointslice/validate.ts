@@ -35,16 +35,16 @@ function validateAddress(type: string, address: string, list: string, i: number)
   const path = `${list}[${i}]`;
   switch (type) {
     case "IPv4": {
-      const found = isValidIPForLegacyField(path, address, true);
-      if (found.length > 0) return found;
+      const errors = isValidIPForLegacyField(path, address, true);
+      if (errors.length > 0) return errors;
       return [
         ...(isIPv4String(address) ? [] : [invalid(list, address, "must be an IPv4 address")]),
         ...validateEndpointIP(address, path),
       ];
     }
     case "IPv6": {
-      const found = isValidIP(path, address);
-      if (found.length > 0) return found;
+      const errors = isValidIP(path, address);
+      if (errors.length > 0) return errors;
       return [
         ...(isIPv6String(address) ? [] : [invalid(list, address, "must be an IPv6 address")]),
         ...validateEndpointIP(address, path),
@@ -65,9 +65,9 @@ function validateNames(
   const seen = new Set<string>();
   return entries.flatMap(({ name = "" }, i) => {
     const at = `${path}[${i}].name`;
-    const again = seen.has(name);
+    const isDuplicate = seen.has(name);
     seen.add(name);
-    return [...(again ? [duplicate(at, name)] : []), ...rule(name).map((text) => invalid(at, name, text))];
+    return [...(isDuplicate ? [duplicate(at, name)] : []), ...rule(name).map((text) => invalid(at, name, text))];
   });
 }
 
@@ -128,10 +128,10 @@ export function validateEndpointSlice(object: EndpointSlice, old?: EndpointSlice
   const out: FieldError[] = [];
   out.push(...validateOneOf(type, ADDRESS_TYPES, "addressType"));
   out.push(...validatePorts(object.ports ?? []));
-  const found = validateEndpoints(object.endpoints ?? [], type);
+  const errors = validateEndpoints(object.endpoints ?? [], type);
   // Older servers accepted other data, so unchanged endpoints are not validated again.
-  if (found.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return out;
-  return [...out, ...found];
+  if (errors.length > 0 && old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return out;
+  return [...out, ...errors];
 }
 
 export const validateEndpointSliceUpdate = (object: EndpointSlice, old: EndpointSlice): FieldError[] => [

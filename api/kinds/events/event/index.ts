@@ -31,8 +31,8 @@ function validateSeries(core: coreV1.Event): FieldError[] {
 /** Errors use the field names of core: upstream validates the internal object. */
 function validate(object: Event): FieldError[] {
   const core = eventToCore(object);
-  const unset = (field: string, given: boolean): FieldError[] =>
-    given ? [invalid(field, "", "needs to be unset")] : [];
+  const unset = (field: string, isSet: boolean): FieldError[] =>
+    isSet ? [invalid(field, "", "needs to be unset")] : [];
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMeta(core.metadata, true, nameIsDNSSubdomain),
@@ -49,7 +49,7 @@ function validate(object: Event): FieldError[] {
 }
 
 /** Fields that cannot change, by their Go names, in upstream's order, with `Reason` twice. */
-const FIXED = [
+const IMMUTABLE_FIELDS = [
   "InvolvedObject",
   "Reason",
   "Message",
@@ -70,13 +70,13 @@ function validateUpdate(object: Event, old: Event): FieldError[] {
   const core = eventToCore(object);
   const before = eventToCore(old);
   // errors print the internal type
-  const [now, was] = [internal("Event", core), internal("Event", before)];
+  const [newFields, oldFields] = [internal("Event", core), internal("Event", before)];
   return [
     ...validateLegacyEvent(core, "reportingController"),
     ...validateKubeObjectMetaUpdate(core.metadata, before.metadata),
     ...(semanticEqual(core.series, before.series) ? [] : validateSeries(core)),
-    ...FIXED.flatMap((name) =>
-      validateImmutableField(now[name], was[name], name.charAt(0).toLowerCase() + name.slice(1)),
+    ...IMMUTABLE_FIELDS.flatMap((name) =>
+      validateImmutableField(newFields[name], oldFields[name], name.charAt(0).toLowerCase() + name.slice(1)),
     ),
   ];
 }

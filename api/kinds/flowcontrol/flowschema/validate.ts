@@ -23,10 +23,10 @@ const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "
 function wildcardList(
   list: readonly string[] | null | undefined,
   path: string,
-  none: string,
+  emptyMessage: string,
   what: string,
 ): FieldError[] {
-  if (!list?.length) return [required(path, none)];
+  if (!list?.length) return [required(path, emptyMessage)];
   return list.length > 1 && list.includes("*")
     ? [invalid(path, list, `if '*' is present, must not specify other ${what}`)]
     : [];
@@ -52,23 +52,23 @@ function validateServiceAccount(account: ServiceAccountSubject, path: string): F
 const SUBJECT_FIELDS = { ServiceAccount: "serviceAccount", User: "user", Group: "group" } as const;
 
 function validateSubject(subject: Subject, path: string): FieldError[] {
-  const own = Object.hasOwn(SUBJECT_FIELDS, subject.kind ?? "")
+  const expectedField = Object.hasOwn(SUBJECT_FIELDS, subject.kind ?? "")
     ? SUBJECT_FIELDS[subject.kind as keyof typeof SUBJECT_FIELDS]
     : undefined;
-  if (!own) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
-  const at = `${path}.${own}`;
-  const value = subject[own];
+  if (!expectedField) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
+  const at = `${path}.${expectedField}`;
+  const value = subject[expectedField];
   const out: FieldError[] = [];
-  if (!value) out.push(required(at, `${own} is required when subject kind is '${subject.kind}'`));
-  else if (own === "serviceAccount") out.push(...validateServiceAccount(value as ServiceAccountSubject, at));
+  if (!value) out.push(required(at, `${expectedField} is required when subject kind is '${subject.kind}'`));
+  else if (expectedField === "serviceAccount") out.push(...validateServiceAccount(value as ServiceAccountSubject, at));
   else if (!value.name) out.push(required(`${at}.name`));
   for (const [kind, field] of Object.entries(SUBJECT_FIELDS))
-    if (field !== own && subject[field])
+    if (field !== expectedField && subject[field])
       out.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
   return out;
 }
 
-function urlProblem(url: string): string | undefined {
+function validateNonResourceURL(url: string): string | undefined {
   if (url === "") return "must not be empty";
   if (url === "/") return undefined;
   if (!url.startsWith("/")) return "must start with slash";
@@ -87,8 +87,8 @@ function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): Fie
   ];
   if (urls.includes("*")) return out;
   for (const [i, url] of urls.entries()) {
-    const problem = urlProblem(url);
-    if (problem) out.push(invalid(`${at}[${i}]`, url, problem));
+    const error = validateNonResourceURL(url);
+    if (error) out.push(invalid(`${at}[${i}]`, url, error));
   }
   return out;
 }

@@ -34,8 +34,9 @@ export const priorityLevelPrinter = objectPrinter<PriorityLevelConfiguration>(
   (o) => {
     const { type = "", limited } = o.spec ?? {};
     const queuing = limited?.limitResponse?.queuing;
-    const shown = (field: keyof QueuingConfiguration): number | string => (queuing ? (queuing[field] ?? 0) : "<none>");
+    const queuingCell = (field: keyof QueuingConfiguration): number | string =>
+      queuing ? (queuing[field] ?? 0) : "<none>";
     const shares = limited ? (limited.nominalConcurrencyShares ?? 0) : "<none>";
-    return [type, shares, shown("queues"), shown("handSize"), shown("queueLengthLimit")];
+    return [type, shares, queuingCell("queues"), queuingCell("handSize"), queuingCell("queueLengthLimit")];
   },
 );

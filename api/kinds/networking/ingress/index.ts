@@ -9,7 +9,7 @@ import { statusView } from "../../status.js";
 import { ingressPrinter } from "./printer.js";
 import {
   CLASS_ANNOTATION,
-  pointsOf,
+  loadBalancerIngress,
   validateIngress,
   validateIngressStatusUpdate,
   validateIngressUpdate,
@@ -38,7 +38,9 @@ export const ingress: Kind<Ingress> = {
   status: statusView({
     validateUpdate: validateIngressStatusUpdate,
     warningsOnUpdate: (object) =>
-      pointsOf(object).flatMap(({ ip }, i) => (ip ? warningsForIP(`status.loadBalancer.ingress[${i}]`, ip) : [])),
+      loadBalancerIngress(object).flatMap(({ ip }, i) =>
+        ip ? warningsForIP(`status.loadBalancer.ingress[${i}]`, ip) : [],
+      ),
   }),
   printer: ingressPrinter,
 };

@@ -1,26 +1,26 @@
 /** Source: pkg/printers/internalversion printIngress. */
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Ingress } from "../../schema/api/networking.v1.js";
-import { pointsOf } from "./validate.js";
+import { loadBalancerIngress } from "./validate.js";
 
 const SHOWN_HOSTS = 3;
 
 /** The first three hosts, then the number of further rules. */
 function hosts(object: Ingress): string {
   const rules = object.spec?.rules ?? [];
-  const shown: string[] = [];
+  const names: string[] = [];
   let more = false;
   for (const rule of rules) {
-    if (shown.length === SHOWN_HOSTS) more = true;
-    if (!more && rule.host) shown.push(rule.host);
+    if (names.length === SHOWN_HOSTS) more = true;
+    if (!more && rule.host) names.push(rule.host);
   }
-  if (shown.length === 0) return "*";
-  return more ? `${shown.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : shown.join(",");
+  if (names.length === 0) return "*";
+  return more ? `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : names.join(",");
 }
 
 /** Addresses in order, each once. The server always prints the wide form, so none are cut off. */
 const addresses = (object: Ingress): string =>
-  [...new Set(pointsOf(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
+  [...new Set(loadBalancerIngress(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
 
 export const ingressPrinter = objectPrinter<Ingress>(
   [

@@ -19,7 +19,7 @@ import type {
   IngressSpec,
   IngressTLS,
 } from "../../schema/api/networking.v1.js";
-import { validateDNS1123Subdomain, validateGiven, validatePathSegment } from "../../validation/core.js";
+import { validateDNS1123Subdomain, validatePathSegment, validateRequired } from "../../validation/core.js";
 import { validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 export const CLASS_ANNOTATION = "kubernetes.io/ingress.class";
@@ -27,10 +27,10 @@ const PATH_TYPES = ["Exact", "ImplementationSpecific", "Prefix"];
 const BAD_SEQUENCES = ["//", "/./", "/../", "%2f", "%2F"];
 const BAD_SUFFIXES = ["/..", "/."];
 
-const texts = (field: string, value: string, found: readonly string[]): FieldError[] =>
+const toFieldErrors = (field: string, value: string, found: readonly string[]): FieldError[] =>
   found.map((text) => invalid(field, value, text));
-const host = (name: string, field: string): FieldError[] =>
-  texts(field, name, name.includes("*") ? isWildcardDNS1123Subdomain(name) : isDNS1123Subdomain(name));
+const validateHost = (name: string, field: string): FieldError[] =>
+  toFieldErrors(field, name, name.includes("*") ? isWildcardDNS1123Subdomain(name) : isDNS1123Subdomain(name));
 
 /** Validates a reference to an object in the same namespace. Source: validateIngressTypedLocalObjectReference. */
 function validateReference(ref: TypedLocalObjectReference, field: string): FieldError[] {
@@ -48,10 +48,10 @@ function validateBackend(backend: IngressBackend | undefined, field: string): Fi
   if (resource) return validateReference(resource, `${field}.resource`);
   if (!service) return [invalid(field, "", "resource or service backend is required")];
   const at = `${field}.service`;
-  const out = validateGiven(service.name, isDNS1123Label, `${at}.name`);
+  const out = validateRequired(service.name, isDNS1123Label, `${at}.name`);
   const { name, number } = service.port ?? {};
   if (name && number) return [...out, invalid(field, "", "cannot set both port name & port number")];
-  if (name) return [...out, ...texts(`${at}.port.name`, name, isValidPortName(name))];
+  if (name) return [...out, ...toFieldErrors(`${at}.port.name`, name, isValidPortName(name))];
   if (number) return [...out, ...isValidPortNum(number).map((text) => invalid(`${at}.port.number`, number, text))];
   return [...out, required(field, "port name or number is required")];
 }
@@ -87,13 +87,13 @@ function validateRuleValue(rule: IngressRule, field: string): FieldError[] {
 }
 
 /** Errors of the stored object that an update may keep. */
-interface Leniency {
+interface IngressValidationOptions {
   readonly secretNames: boolean;
   readonly wildcardRules: boolean;
 }
-const STRICT: Leniency = { secretNames: false, wildcardRules: false };
+const STRICT: IngressValidationOptions = { secretNames: false, wildcardRules: false };
 
-function leniencyOf(old: IngressSpec | undefined): Leniency {
+function optionsForUpdate(old: IngressSpec | undefined): IngressValidationOptions {
   return {
     secretNames: (old?.tls ?? []).some((tls) => tls.secretName && nameIsDNSSubdomain(tls.secretName, false).length > 0),
     wildcardRules: (old?.rules ?? []).some(
@@ -102,22 +102,22 @@ function leniencyOf(old: IngressSpec | undefined): Leniency {
   };
 }
 
-function validateRule(rule: IngressRule, field: string, lenient: Leniency): FieldError[] {
+function validateRule(rule: IngressRule, field: string, lenient: IngressValidationOptions): FieldError[] {
   const name = rule.host ?? "";
   const out: FieldError[] = [];
   if (name) {
     if (parseIPSloppy(name)) out.push(invalid(`${field}.host`, name, "must be a DNS name, not an IP address"));
-    out.push(...host(name, `${field}.host`));
+    out.push(...validateHost(name, `${field}.host`));
   }
   return lenient.wildcardRules && name.includes("*") ? out : [...out, ...validateRuleValue(rule, field)];
 }
 
-const validateTLS = (tls: IngressTLS, field: string, lenient: Leniency): FieldError[] => [
-  ...(tls.hosts ?? []).flatMap((name, i) => host(name, `${field}.hosts[${i}]`)),
+const validateTLS = (tls: IngressTLS, field: string, lenient: IngressValidationOptions): FieldError[] => [
+  ...(tls.hosts ?? []).flatMap((name, i) => validateHost(name, `${field}.hosts[${i}]`)),
   ...(tls.secretName && !lenient.secretNames ? validateDNS1123Subdomain(tls.secretName, `${field}.secretName`) : []),
 ];
 
-function validateSpec(spec: IngressSpec, lenient: Leniency): FieldError[] {
+function validateSpec(spec: IngressSpec, lenient: IngressValidationOptions): FieldError[] {
   const { rules = [], tls = [], defaultBackend } = spec;
   const className = spec.ingressClassName ?? undefined;
   return [
@@ -145,18 +145,18 @@ export function validateIngress(object: Ingress): FieldError[] {
 export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError[] => [
   ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
-  ...validateSpec(object.spec ?? {}, leniencyOf(old.spec)),
+  ...validateSpec(object.spec ?? {}, optionsForUpdate(old.spec)),
 ];
 
 /** The load balancer's addresses in the status of an Ingress. */
-export const pointsOf = (object: Ingress): readonly IngressLoadBalancerIngress[] =>
+export const loadBalancerIngress = (object: Ingress): readonly IngressLoadBalancerIngress[] =>
   object.status?.loadBalancer?.ingress ?? [];
 
 export function validateIngressStatusUpdate(object: Ingress, old: Ingress): FieldError[] {
-  const known = pointsOf(old).flatMap((point) => point.ip || []);
+  const known = loadBalancerIngress(old).flatMap((point) => point.ip || []);
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...pointsOf(object).flatMap(({ ip, hostname }, i) => {
+    ...loadBalancerIngress(object).flatMap(({ ip, hostname }, i) => {
       const at = `status.loadBalancer.ingress[${i}]`;
       return [
         ...(ip ? isValidIPForLegacyField(`${at}.ip`, ip, true, known) : []),

@@ -1,6 +1,6 @@
 /** IPAddress of networking.k8s.io/v1. Sources: pkg/registry/networking/ipaddress, pkg/apis/networking. */
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
-import { canonicalIPTexts } from "../../../machinery/ip.js";
+import { canonicalIPErrors } from "../../../machinery/ip.js";
 import type { NameRule } from "../../../machinery/names.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
@@ -11,7 +11,7 @@ import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
 /** The name is an address in canonical form. */
-const nameIsAddress: NameRule = (name) => canonicalIPTexts(name);
+const nameIsAddress: NameRule = (name) => canonicalIPErrors(name);
 
 const PARENT = "spec.parentRef";
 const parentOf = (object: IPAddress): ParentReference | undefined => object.spec?.parentRef ?? undefined;
@@ -41,12 +41,12 @@ const internal = (parent: ParentReference | undefined): object | null =>
     : null;
 
 function validateUpdate(object: IPAddress, old: IPAddress): FieldError[] {
-  const now = internal(parentOf(object));
+  const parent = internal(parentOf(object));
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsAddress),
     ...validate(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(semanticEqual(now, internal(parentOf(old))) ? [] : [invalid(PARENT, now, FIELD_IS_IMMUTABLE)]),
+    ...(semanticEqual(parent, internal(parentOf(old))) ? [] : [invalid(PARENT, parent, FIELD_IS_IMMUTABLE)]),
   ];
 }
 

@@ -24,13 +24,13 @@ function validateCIDRs(cidrs: readonly string[]): FieldError[] {
 
 function validateUpdate(object: ServiceCIDR, old: ServiceCIDR): FieldError[] {
   const out = validateKubeObjectMetaUpdate(object.metadata, old.metadata);
-  const now = cidrsOf(object);
-  const was = cidrsOf(old);
-  const fixed = (i: number): FieldError[] =>
-    now[i] === was[i] ? [] : [invalid(`${PATH}[${i}]`, now[i], FIELD_IS_IMMUTABLE)];
-  if (now.length === was.length) return [...out, ...was.flatMap((_, i) => fixed(i))];
+  const cidrs = cidrsOf(object);
+  const oldCidrs = cidrsOf(old);
+  const checkUnchanged = (i: number): FieldError[] =>
+    cidrs[i] === oldCidrs[i] ? [] : [invalid(`${PATH}[${i}]`, cidrs[i], FIELD_IS_IMMUTABLE)];
+  if (cidrs.length === oldCidrs.length) return [...out, ...oldCidrs.flatMap((_, i) => checkUnchanged(i))];
   // an update may add a second family
-  if (was.length === 1 && now.length === 2) return [...out, ...fixed(0), ...validateCIDRs(now)];
+  if (oldCidrs.length === 1 && cidrs.length === 2) return [...out, ...checkUnchanged(0), ...validateCIDRs(cidrs)];
   return [...out, invalid(PATH, object.spec?.cidrs ?? null, FIELD_IS_IMMUTABLE)];
 }
 

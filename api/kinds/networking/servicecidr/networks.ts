@@ -24,7 +24,7 @@ export const overlapping = (object: ServiceCIDR, all: readonly ServiceCIDR[]): s
  * Whether a Service can get an address of the network: not the network's own, nor (IPv4) its broadcast address. Source:
  * PrefixContainsIP.
  */
-function gives(network: ParsedCIDR, ip: ParsedIP): boolean {
+function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
   if ((network.bits === 32) !== ip.is4 || !cidrContains(network, ip)) return false;
   if (network.network.every((byte, i) => byte === ip.bytes[i])) return false;
   if (!ip.is4) return true;
@@ -37,6 +37,8 @@ function gives(network: ParsedCIDR, ip: ParsedIP): boolean {
 export function findServiceCIDRsOf(address: string, all: readonly ServiceCIDR[]): string[] {
   const ip = parseIPSloppy(address);
   return ip
-    ? all.flatMap((object) => networksOf(object).flatMap((network) => (gives(network, ip) ? [nameOf(object)] : [])))
+    ? all.flatMap((object) =>
+        networksOf(object).flatMap((network) => (isAssignable(network, ip) ? [nameOf(object)] : [])),
+      )
     : [];
 }

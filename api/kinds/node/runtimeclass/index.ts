@@ -23,9 +23,9 @@ import { deprecatedNodeLabel } from "../../validation/node-labels.js";
 /** Two tolerations are duplicates when they differ only in tolerationSeconds. */
 function validateSchedulingTolerations(tolerations: readonly Toleration[], path: string): FieldError[] {
   const out = validateTolerations(tolerations, path, { allowTaintTolerationComparisonOperators: false });
-  const again = repeats(tolerations.map(tolerationText));
+  const isDuplicate = repeats(tolerations.map(tolerationText));
   for (const [i, t] of tolerations.entries())
-    if (again[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
+    if (isDuplicate[i]) out.push(duplicate(`${path}[${i}]`, showInternal("Toleration", t)));
   return out;
 }
 
@@ -47,8 +47,8 @@ const validateUpdate = (object: RuntimeClass, old: RuntimeClass): FieldError[] =
 
 function warnings(object: RuntimeClass): string[] {
   return Object.keys(object.scheduling?.nodeSelector ?? {}).flatMap((key) => {
-    const fault = deprecatedNodeLabel(key);
-    return fault === undefined ? [] : [`scheduling.nodeSelector: ${fault}`];
+    const error = deprecatedNodeLabel(key);
+    return error === undefined ? [] : [`scheduling.nodeSelector: ${error}`];
   });
 }
 

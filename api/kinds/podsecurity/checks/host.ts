@@ -3,7 +3,7 @@
  * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
 import type { Container, LifecycleHandler } from "../../schema/api/core.v1.js";
-import { named, namesOf, type PodSecurityCheck, plural, quoted, sorted, whoOf } from "../pod.js";
+import { describeSetters, named, namesOf, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
 
 export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
   const shared = (["hostNetwork", "hostPID", "hostIPC"] as const).filter((field) => spec[field]);
@@ -53,6 +53,9 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
 export const windowsHostProcess: PodSecurityCheck = ({ setters }) => {
   const bad = setters.filter(({ context }) => context.windowsOptions?.hostProcess);
   return bad.length > 0
-    ? { reason: "hostProcess", detail: `${whoOf(bad)} must not set securityContext.windowsOptions.hostProcess=true` }
+    ? {
+        reason: "hostProcess",
+        detail: `${describeSetters(bad)} must not set securityContext.windowsOptions.hostProcess=true`,
+      }
     : undefined;
 };

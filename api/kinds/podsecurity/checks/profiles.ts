@@ -4,6 +4,7 @@
  */
 import { quote } from "../../../machinery/field.js";
 import {
+  describeSetters,
   named,
   namesOf,
   type PodSecurityCheck,
@@ -13,7 +14,6 @@ import {
   quoted,
   type Setter,
   sorted,
-  whoOf,
 } from "../pod.js";
 
 const isConfined = (type: string | undefined): boolean => type === "RuntimeDefault" || type === "Localhost";
@@ -24,17 +24,17 @@ const isAllowedAppArmor = (profile: string): boolean =>
 
 export const appArmorProfile: PodSecurityCheck = ({ setters, annotations }) => {
   const bad = setters.filter(({ context }) => context.appArmorProfile && !isConfined(context.appArmorProfile.type));
-  const noted = Object.entries(annotations).filter(
+  const badAnnotations = Object.entries(annotations).filter(
     ([key, value]) => key.startsWith(APPARMOR) && !isAllowedAppArmor(value),
   );
-  if (bad.length + noted.length === 0) return undefined;
+  if (bad.length + badAnnotations.length === 0) return undefined;
   const who = [
-    ...(bad.length > 0 ? [whoOf(bad)] : []),
-    ...(noted.length > 0 ? [plural("annotation", noted)] : []),
+    ...(bad.length > 0 ? [describeSetters(bad)] : []),
+    ...(badAnnotations.length > 0 ? [plural("annotation", badAnnotations)] : []),
   ].join(" and ");
   const values = [
     ...sorted(bad.map(({ context }) => context.appArmorProfile?.type ?? "")),
-    ...noted.map(([key, value]) => `${key}=${quote(value)}`).sort(),
+    ...badAnnotations.map(([key, value]) => `${key}=${quote(value)}`).sort(),
   ];
   return {
     reason: plural("forbidden AppArmor profile", values),
@@ -55,7 +55,7 @@ export const seLinuxOptions =
     );
     if (bad.length === 0) return undefined;
     const types = sorted(bad.map(typeOf).filter(isBadType));
-    const faults = [
+    const details = [
       ...(types.length > 0 ? [named("type", types)] : []),
       ...(["user", "role"] as const)
         .filter((field) => bad.some(({ context }) => context.seLinuxOptions?.[field]))
@@ -63,7 +63,7 @@ export const seLinuxOptions =
     ];
     return {
       reason: "seLinuxOptions",
-      detail: `${whoOf(bad)} set forbidden securityContext.seLinuxOptions: ${faults.join("; ")}`,
+      detail: `${describeSetters(bad)} set forbidden securityContext.seLinuxOptions: ${details.join("; ")}`,
     };
   };
 
@@ -92,7 +92,7 @@ export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | 
   const types = sorted(bad.map(({ context }) => context.seccompProfile?.type ?? ""));
   return {
     reason: SECCOMP,
-    detail: `${whoOf(bad)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
+    detail: `${describeSetters(bad)} must not set securityContext.seccompProfile.type to ${quoted(types)}`,
   };
 }
 
@@ -100,10 +100,10 @@ export function seccompProfile({ setters }: PodSecuritySubject): PodViolation | 
 export const requiredSeccompProfile: PodSecurityCheck = (subject) => {
   const forbidden = seccompProfile(subject);
   if (forbidden || subject.spec.securityContext?.seccompProfile) return forbidden;
-  const silent = subject.containers.filter(({ securityContext }) => !securityContext?.seccompProfile);
-  if (silent.length === 0) return undefined;
+  const unset = subject.containers.filter(({ securityContext }) => !securityContext?.seccompProfile);
+  if (unset.length === 0) return undefined;
   return {
     reason: SECCOMP,
-    detail: `pod or ${named("container", namesOf(silent))} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
+    detail: `pod or ${named("container", namesOf(unset))} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
   };
 };

@@ -20,7 +20,7 @@ export const disruptionNews = (allowed: number): DisruptionCondition =>
  */
 export function withDisruptionCondition(
   conditions: readonly Condition[] | undefined,
-  news: DisruptionCondition,
+  condition: DisruptionCondition,
   observedGeneration: number | undefined,
   now: string,
 ): Condition[] {
@@ -28,9 +28,9 @@ export function withDisruptionCondition(
   const old = list.find((c) => c.type === DISRUPTION_ALLOWED);
   const next: Condition = {
     type: DISRUPTION_ALLOWED,
-    ...news,
+    ...condition,
     ...(observedGeneration === undefined ? {} : { observedGeneration }),
-    lastTransitionTime: old?.status === news.status ? old.lastTransitionTime : now,
+    lastTransitionTime: old?.status === condition.status ? old.lastTransitionTime : now,
   };
   return old ? list.map((c) => (c === old ? next : c)) : [...list, next];
 }

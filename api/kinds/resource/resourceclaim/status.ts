@@ -38,7 +38,7 @@ import {
   validateRequestReference,
   validateRequestReferences,
 } from "../claim-spec.js";
-import { itself, validateSet, validateSlice } from "../lists.js";
+import { identity, validateSet, validateSlice } from "../lists.js";
 import { validateDriverName, validateLabelLike, validatePoolName, validateUID } from "../names.js";
 import { validateBindingConditions, validateConfiguration, validateRawObject } from "../selectors.js";
 
@@ -67,9 +67,9 @@ const allocatedDevices = (allocation: AllocationResult | undefined): Set<string>
 export function dropDeallocatedDevices(object: ResourceClaim, old: ResourceClaim): void {
   const status = object.status;
   if (!status?.devices) return;
-  const gone = allocatedDevices(old.status?.allocation);
-  for (const id of allocatedDevices(status.allocation)) gone.delete(id);
-  status.devices = status.devices.filter((device) => !gone.has(deviceID(device)));
+  const deallocated = allocatedDevices(old.status?.allocation);
+  for (const id of allocatedDevices(status.allocation)) deallocated.delete(id);
+  status.devices = status.devices.filter((device) => !deallocated.has(deviceID(device)));
   if (status.devices.length === 0) delete status.devices;
 }
 
@@ -91,7 +91,7 @@ function validateNetworkData(data: NetworkDeviceData | undefined, path: string):
   return [
     ...(byteLength(data.interfaceName ?? "") > 256 ? [tooLong(`${path}.interfaceName`, 256)] : []),
     ...(byteLength(data.hardwareAddress ?? "") > 128 ? [tooLong(`${path}.hardwareAddress`, 128)] : []),
-    ...validateSet(data.ips, 16, validateInterfaceAddress, itself, `${path}.ips`),
+    ...validateSet(data.ips, 16, validateInterfaceAddress, identity, `${path}.ips`),
   ];
 }
 

@@ -14,7 +14,12 @@ import { validateSet } from "../lists.js";
 const MAX_OPTIONS = 10;
 const text = (quantity: string | number): string => formatQuantity(quantity);
 
-function validateOptions(standard: string, capacity: string, options: readonly string[], path: string): FieldError[] {
+function validateOptions(
+  defaultValue: string,
+  capacity: string,
+  options: readonly string[],
+  path: string,
+): FieldError[] {
   const out: FieldError[] = [];
   for (let i = 1; i < options.length; i++)
     if (compareQuantity(options[i - 1], options[i]) > 0)
@@ -25,8 +30,8 @@ function validateOptions(standard: string, capacity: string, options: readonly s
       : [];
   out.push(...validateSet(options, MAX_OPTIONS, rule, (option) => String(quantityValue(option)), path));
   // A list of options that is too long is not searched, so the default is not found either.
-  const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, standard) === 0);
-  if (!found) out.push(invalid(path, text(standard), "default value is not valid according to the requestPolicy"));
+  const found = options.length <= MAX_OPTIONS && options.some((option) => compareQuantity(option, defaultValue) === 0);
+  if (!found) out.push(invalid(path, text(defaultValue), "default value is not valid according to the requestPolicy"));
   return out;
 }
 
@@ -38,7 +43,7 @@ function validateStep(value: string, min: string, step: string, path: string): F
 }
 
 function validateRange(
-  standard: string,
+  defaultValue: string,
   capacity: string,
   { min, max, step }: CapacityRequestPolicyRange,
   path: string,
@@ -47,34 +52,34 @@ function validateRange(
   const out: FieldError[] = [];
   if (compareQuantity(min, capacity) > 0)
     out.push(invalid(`${path}.min`, text(min), `min is larger than capacity value: ${text(capacity)}`));
-  if (compareQuantity(standard, min) < 0)
-    out.push(invalid(`${path}.min`, text(standard), `default is less than min: ${text(min)}`));
+  if (compareQuantity(defaultValue, min) < 0)
+    out.push(invalid(`${path}.min`, text(defaultValue), `default is less than min: ${text(min)}`));
   const bounded = max !== undefined && max !== null;
   if (bounded) {
     if (compareQuantity(min, max) > 0)
       out.push(invalid(`${path}.max`, text(min), `min is larger than max: ${text(max)}`));
     if (compareQuantity(max, capacity) > 0)
       out.push(invalid(`${path}.max`, text(max), `max is larger than capacity value: ${text(capacity)}`));
-    if (compareQuantity(standard, max) > 0)
-      out.push(invalid(`${path}.max`, text(standard), `default is more than max: ${text(max)}`));
+    if (compareQuantity(defaultValue, max) > 0)
+      out.push(invalid(`${path}.max`, text(defaultValue), `default is more than max: ${text(max)}`));
   }
   if (step === undefined || step === null) return out;
-  const one = addQuantity(min, step);
-  if (compareQuantity(one, capacity) > 0)
+  const firstStep = addQuantity(min, step);
+  if (compareQuantity(firstStep, capacity) > 0)
     out.push(
       invalid(
         `${path}.step`,
         text(step),
-        `one step ${formatQuantity(one)} is larger than capacity value: ${text(capacity)}`,
+        `one step ${formatQuantity(firstStep)} is larger than capacity value: ${text(capacity)}`,
       ),
     );
-  out.push(...validateStep(standard, min, step, `${path}.step`));
+  out.push(...validateStep(defaultValue, min, step, `${path}.step`));
   if (bounded) out.push(...validateStep(max, min, step, `${path}.step`));
   return out;
 }
 
 function validatePolicy(capacity: string, policy: CapacityRequestPolicy, path: string): FieldError[] {
-  const { validValues: options, validRange: range, default: standard } = policy;
+  const { validValues: options, validRange: range, default: defaultValue } = policy;
   const listed = (options?.length ?? 0) > 0;
   if (listed && range)
     return [
@@ -84,11 +89,11 @@ function validatePolicy(capacity: string, policy: CapacityRequestPolicy, path: s
       ),
     ];
   if (!listed && !range) return [];
-  if (standard === undefined || standard === null)
+  if (defaultValue === undefined || defaultValue === null)
     return [required(`${path}.default`, `required when ${listed ? "validValues" : "validRange"} is defined`)];
   return listed
-    ? validateOptions(standard, capacity, options as string[], `${path}.validValues`)
-    : validateRange(standard, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`);
+    ? validateOptions(defaultValue, capacity, options as string[], `${path}.validValues`)
+    : validateRange(defaultValue, capacity, range as CapacityRequestPolicyRange, `${path}.validRange`);
 }
 
 /** Validates a capacity; only a device that several claims can share (`shared`) may have a policy. */

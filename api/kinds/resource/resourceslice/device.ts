@@ -23,8 +23,8 @@ const MAX_TAINTS = 16;
 const MAX_COUNTERS = 32;
 const MAX_CONSUMPTIONS = 2;
 /** Domain, slash and identifier. */
-const LONGEST_NAME = 63 + 1 + 32;
-const LONGEST_LABEL = 63;
+const MAX_NAME_LENGTH = 63 + 1 + 32;
+const MAX_LABEL_LENGTH = 63;
 
 const NUMBER = "(0|[1-9]\\d*)";
 const PRE_RELEASE = "(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)";
@@ -59,8 +59,8 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
   return out;
 }
 
-const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, longest: LONGEST_LABEL, rule: validateLabelLike };
-const QUALIFIED_NAMES: KeyRules = { max: -1, longest: LONGEST_NAME, rule: validateQualifiedName };
+const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LENGTH, rule: validateLabelLike };
+const QUALIFIED_NAMES: KeyRules = { max: -1, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
 
 /** Any quantity that parses will do. */
 const anyCounter = (_: Counter): FieldError[] => [];

@@ -48,12 +48,12 @@ function validate(object: PriorityClass): FieldError[] {
   const out: FieldError[] = [];
   const { value = 0, preemptionPolicy } = object;
   if (object.metadata.name?.startsWith(SYSTEM_PREFIX)) {
-    const fault = validateSystemPriorityClass(object);
-    if (fault)
+    const error = validateSystemPriorityClass(object);
+    if (error)
       out.push(
         forbidden(
           "metadata.name",
-          `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${fault}`,
+          `priority class names with '${SYSTEM_PREFIX}' prefix are reserved for system use only. error: ${error}`,
         ),
       );
   } else if (value > HIGHEST_USER_PRIORITY)

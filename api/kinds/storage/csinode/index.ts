@@ -23,10 +23,10 @@ function validateNodeID(id: string, field: string): FieldError[] {
 
 /** Errors about a topology key have the path of its driver. */
 function validateKeys(keys: readonly string[], field: string): FieldError[] {
-  const again = repeats(keys);
+  const isDuplicate = repeats(keys);
   return keys.flatMap((key, i) => [
     ...(key === "" ? [required(field)] : []),
-    ...(again[i] ? [duplicate(field, key)] : []),
+    ...(isDuplicate[i] ? [duplicate(field, key)] : []),
     ...validateQualifiedName(key, field),
   ]);
 }
@@ -37,13 +37,13 @@ function validate(object: CSINode): FieldError[] {
     const at = `${PATH}[${i}]`;
     const name = driver.name ?? "";
     const count = driver.allocatable?.count ?? undefined;
-    const again = seen.has(name);
+    const isDuplicate = seen.has(name);
     seen.add(name);
     return [
       ...validateCSIDriverName(name, `${at}.name`),
       ...validateNodeID(driver.nodeID ?? "", `${at}.nodeID`),
       ...(count === undefined ? [] : validateNonnegative(count, `${at}.allocatable.count`)),
-      ...(again ? [duplicate(`${at}.name`, name)] : []),
+      ...(isDuplicate ? [duplicate(`${at}.name`, name)] : []),
       ...validateKeys(driver.topologyKeys ?? [], at),
     ];
   });
@@ -58,10 +58,10 @@ const fixedPart = (driver: CSINodeDriver) => ({
 });
 
 function validateUpdate(object: CSINode, old: CSINode): FieldError[] {
-  const changed = driversOf(old).flatMap((was) =>
+  const changed = driversOf(old).flatMap((oldDriver) =>
     driversOf(object)
-      .filter((now) => now.name === was.name && !semanticEqual(fixedPart(now), fixedPart(was)))
-      .map((now) => invalid(PATH, fixedPart(now), FIELD_IS_IMMUTABLE)),
+      .filter((driver) => driver.name === oldDriver.name && !semanticEqual(fixedPart(driver), fixedPart(oldDriver)))
+      .map((driver) => invalid(PATH, fixedPart(driver), FIELD_IS_IMMUTABLE)),
   );
   return [...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain), ...validate(object), ...changed];
 }

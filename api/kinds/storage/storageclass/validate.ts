@@ -39,18 +39,19 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
     for (const [j, requirement] of (term.matchLabelExpressions ?? []).entries()) {
       const values = requirement.values ?? [];
       if (values.length === 0) out.push(required(`${path}[${j}].values`));
-      const again = repeats(values);
-      for (const [k, value] of values.entries()) if (again[k]) out.push(duplicate(`${path}[${j}].values[${k}]`, value));
+      const duplicates = repeats(values);
+      for (const [k, value] of values.entries())
+        if (duplicates[k]) out.push(duplicate(`${path}[${j}].values[${k}]`, value));
       out.push(...validateLabelName(requirement.key ?? "", `${path}[${j}].key`));
       if (byKey.has(requirement.key)) out.push(duplicate(`${path}[${j}].key`, requirement.key));
       byKey.set(requirement.key, [...new Set(values)].sort());
     }
     // Terms are compared as sets. Upstream allocates one empty term for each term of the list, so an empty term equals
     // those.
-    const shown = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
-    const again = seen.filter((other) => other === shown).length + (byKey.size === 0 ? terms.length : 0);
-    for (let n = 0; n < again; n++) out.push(duplicate(path, ""));
-    seen.push(shown);
+    const termKey = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
+    const duplicates = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
+    for (let n = 0; n < duplicates; n++) out.push(duplicate(path, ""));
+    seen.push(termKey);
   }
   return out;
 }

@@ -79,16 +79,16 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
 
 /** For updates of the object and of its status: the status strategy inherits this validation. */
 export function validateVolumeAttachmentUpdate(object: VolumeAttachment, old: VolumeAttachment): FieldError[] {
-  const now: Partial<VolumeAttachmentSpec> = object.spec ?? {};
-  const was: Partial<VolumeAttachmentSpec> = old.spec ?? {};
+  const spec: Partial<VolumeAttachmentSpec> = object.spec ?? {};
+  const oldSpec: Partial<VolumeAttachmentSpec> = old.spec ?? {};
   const same =
-    (now.attacher ?? "") === (was.attacher ?? "") &&
-    (now.nodeName ?? "") === (was.nodeName ?? "") &&
-    (now.source?.persistentVolumeName ?? null) === (was.source?.persistentVolumeName ?? null) &&
-    internalEqual("*PersistentVolumeSpec", now.source?.inlineVolumeSpec, was.source?.inlineVolumeSpec);
+    (spec.attacher ?? "") === (oldSpec.attacher ?? "") &&
+    (spec.nodeName ?? "") === (oldSpec.nodeName ?? "") &&
+    (spec.source?.persistentVolumeName ?? null) === (oldSpec.source?.persistentVolumeName ?? null) &&
+    internalEqual("*PersistentVolumeSpec", spec.source?.inlineVolumeSpec, oldSpec.source?.inlineVolumeSpec);
   return [
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateVolumeAttachment(object),
-    ...(same ? [] : [invalid("spec", internalSpec(now), FIELD_IS_IMMUTABLE)]),
+    ...(same ? [] : [invalid("spec", internalSpec(spec), FIELD_IS_IMMUTABLE)]),
   ];
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { onceForAlike } from "../../../../api/kinds/core/pod/alike.js";
+import { cacheBySpec } from "../../../../api/kinds/core/pod/spec-cache.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const podOf = (token: string, spec: object = {}, metadata: object = {}): Fixture => ({
@@ -14,7 +14,7 @@ const podOf = (token: string, spec: object = {}, metadata: object = {}): Fixture
 /** How often the check runs for these pods. */
 function runs(pods: readonly Fixture[], findings: readonly string[] = []): number {
   let count = 0;
-  const check = onceForAlike(() => {
+  const check = cacheBySpec(() => {
     count++;
     return [...findings];
   });

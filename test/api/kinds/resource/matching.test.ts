@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { celDevice, SelectorPrograms, type SelectorVerdict } from "../../../../api/kinds/resource/matching.js";
+import { celDevice, type DeviceMatchResult, SelectorPrograms } from "../../../../api/kinds/resource/matching.js";
 import type { Device } from "../../../../api/kinds/schema/api/resource.v1.js";
 
 const DRIVER = "dra.example.com";
-const match = (expression: string, device: Partial<Device> = {}): SelectorVerdict =>
+const match = (expression: string, device: Partial<Device> = {}): DeviceMatchResult =>
   new SelectorPrograms().match([{ cel: { expression } }], celDevice({ name: "d", ...device }, DRIVER));
 const named = (value: object) => ({ attributes: { name: value } });
 const memory = { capacity: { memory: { value: "1Mi" } } };
 
 describe("CEL device selection", () => {
-  it.each<[string, Partial<Device>, SelectorVerdict]>([
+  it.each<[string, Partial<Device>, DeviceMatchResult]>([
     ["true", {}, true],
     ['device.driver == "dra.example.com"', {}, true],
     ['device.driver == "other.example.com"', {}, false],

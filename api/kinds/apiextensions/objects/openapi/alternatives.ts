@@ -1,19 +1,19 @@
 /** `allOf`, `anyOf`, `oneOf` and `not`. Source: kube-openapi pkg/validation/validate/schema_props.go. */
 import { quote } from "../../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { generalError } from "./errors.js";
 import { SchemaReport } from "./report.js";
 import { validatorOf } from "./validator.js";
-import { general } from "./words.js";
 
 /** The result of one schema for a value. Errors that the old value had count here too. */
-function judge(schema: JSONSchemaProps, value: unknown, path: string): SchemaReport {
+function validate(schema: JSONSchemaProps, value: unknown, path: string): SchemaReport {
   const report = new SchemaReport();
   validatorOf(schema).run(value, path, report);
   return report;
 }
 
 /** Of several schemas that do not fit, the one with the fewest errors. */
-const closer = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
+const betterMatch = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
   !best || next.matches > best.matches ? next : best;
 
 export function checkAlternatives(
@@ -24,40 +24,42 @@ export function checkAlternatives(
 ): void {
   if (anyOf.length > 0) {
     let best: SchemaReport | undefined;
-    let fits: SchemaReport | undefined;
+    let match: SchemaReport | undefined;
     for (const schema of anyOf) {
-      const result = judge(schema, value, path);
+      const result = validate(schema, value, path);
       if (result.size === 0) {
-        fits = result;
+        match = result;
         break;
       }
-      best = closer(best, result);
+      best = betterMatch(best, result);
     }
-    if (!fits) report.add(general(`${quote(path)} must validate at least one schema (anyOf)`));
-    report.merge(fits ?? (best as SchemaReport));
+    if (!match) report.add(generalError(`${quote(path)} must validate at least one schema (anyOf)`));
+    report.merge(match ?? (best as SchemaReport));
   }
   if (oneOf.length > 0) {
-    const results = oneOf.map((schema) => judge(schema, value, path));
+    const results = oneOf.map((schema) => validate(schema, value, path));
     const [first, ...others] = results.filter((result) => result.size === 0);
     if (first && others.length === 0) report.merge(first);
     else {
-      const why = first ? `Found ${others.length + 1} valid alternatives` : "Found none valid";
-      report.add(general(`${quote(path)} must validate one and only one schema (oneOf). ${why}`));
-      if (!first) report.merge(results.reduce(closer));
+      const reason = first ? `Found ${others.length + 1} valid alternatives` : "Found none valid";
+      report.add(generalError(`${quote(path)} must validate one and only one schema (oneOf). ${reason}`));
+      if (!first) report.merge(results.reduce(betterMatch));
     }
   }
   if (allOf.length > 0) {
-    let fitting = 0;
+    let matchCount = 0;
     for (const schema of allOf) {
-      const result = judge(schema, value, path);
-      if (result.size === 0) fitting++;
+      const result = validate(schema, value, path);
+      if (result.size === 0) matchCount++;
       report.merge(result);
     }
-    if (fitting < allOf.length)
+    if (matchCount < allOf.length)
       report.add(
-        general(`${quote(path)} must validate all the schemas (allOf)${fitting === 0 ? ". None validated" : ""}`),
+        generalError(
+          `${quote(path)} must validate all the schemas (allOf)${matchCount === 0 ? ". None validated" : ""}`,
+        ),
       );
   }
-  if (not && judge(not, value, path).size === 0)
-    report.add(general(`${quote(path)} must not validate the schema (not)`));
+  if (not && validate(not, value, path).size === 0)
+    report.add(generalError(`${quote(path)} must not validate the schema (not)`));
 }

@@ -4,7 +4,7 @@
  * pkg/cel/common/{equality,maplist}.go.
  */
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
-import { keyText } from "../go-text.js";
+import { canonicalJson } from "../go-text.js";
 import { has, isMap, type JsonMap } from "../values.js";
 
 /** The schema of all items; definitions cannot have one for each item. */
@@ -36,66 +36,66 @@ function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   return text;
 }
 
-export class Before {
+export class CorrelatedValue {
   constructor(
     readonly value: unknown,
     readonly schema: JSONSchemaProps,
-    readonly memory = new CorrelationCache(),
+    readonly cache = new CorrelationCache(),
   ) {}
 
   /** The old value of the field, if it can be compared. `now` is the new value of the whole object. */
-  field(now: JsonMap, key: string): Before | undefined {
+  field(newValue: JsonMap, key: string): CorrelatedValue | undefined {
     const schema = propertyOf(this.schema, key);
-    return schema && isMap(this.value) && has(this.value, key) && has(now, key)
-      ? new Before(this.value[key], schema, this.memory)
+    return schema && isMap(this.value) && has(this.value, key) && has(newValue, key)
+      ? new CorrelatedValue(this.value[key], schema, this.cache)
       : undefined;
   }
 
   /** The old value of this item: only items of map lists can be matched. */
-  item(now: unknown): Before | undefined {
-    const { value, schema, memory } = this;
+  item(newValue: unknown): CorrelatedValue | undefined {
+    const { value, schema, cache } = this;
     const items = itemsOf(schema);
     const keys = schema["x-kubernetes-list-map-keys"] ?? [];
     if (!items || !Array.isArray(value) || schema["x-kubernetes-list-type"] !== "map" || keys.length === 0)
       return undefined;
-    let byKey = memory.keyed.get(value);
+    let byKey = cache.keyed.get(value);
     if (!byKey) {
       byKey = new Map();
       for (const item of value) {
         const key = keyOf(item, keys);
         if (key !== undefined && !byKey.has(key)) byKey.set(key, item);
       }
-      memory.keyed.set(value, byKey);
+      cache.keyed.set(value, byKey);
     }
-    const found = byKey.get(keyOf(now, keys) ?? "");
-    return found === undefined ? undefined : new Before(found, items, memory);
+    const found = byKey.get(keyOf(newValue, keys) ?? "");
+    return found === undefined ? undefined : new CorrelatedValue(found, items, cache);
   }
 
   /** Whether the value is unchanged. Fields without a schema count as changed. */
-  equals(now: unknown): boolean {
-    if (typeof now !== "object" || now === null) return now === this.value;
-    let equal = this.memory.equal.get(now);
+  equals(newValue: unknown): boolean {
+    if (typeof newValue !== "object" || newValue === null) return newValue === this.value;
+    let equal = this.cache.equal.get(newValue);
     if (equal === undefined) {
-      equal = this.compare(now);
-      this.memory.equal.set(now, equal);
+      equal = this.compare(newValue);
+      this.cache.equal.set(newValue, equal);
     }
     return equal;
   }
 
-  private compare(now: object): boolean {
+  private compare(newValue: object): boolean {
     const { value, schema } = this;
-    if (Array.isArray(now)) {
-      if (!Array.isArray(value) || value.length !== now.length) return false;
+    if (Array.isArray(newValue)) {
+      if (!Array.isArray(value) || value.length !== newValue.length) return false;
       if (schema["x-kubernetes-list-type"] === "map")
-        return now.every((item) => this.item(item)?.equals(item) === true);
-      return keyText(value) === keyText(now);
+        return newValue.every((item) => this.item(item)?.equals(item) === true);
+      return canonicalJson(value) === canonicalJson(newValue);
     }
-    if (!isMap(now)) return keyText(value) === keyText(now);
+    if (!isMap(newValue)) return canonicalJson(value) === canonicalJson(newValue);
     if (!isMap(value)) return false;
-    const keys = Object.keys(now).filter((key) => has(now, key));
+    const keys = Object.keys(newValue).filter((key) => has(newValue, key));
     return (
       keys.length === Object.keys(value).filter((key) => has(value, key)).length &&
-      keys.every((key) => this.field(now, key)?.equals(now[key]) === true)
+      keys.every((key) => this.field(newValue, key)?.equals(newValue[key]) === true)
     );
   }
 }

@@ -1,5 +1,5 @@
 import { isInt } from "../../../go-fmt.js";
-import { keyText } from "../go-text.js";
+import { canonicalJson } from "../go-text.js";
 
 /**
  * Whether a value is in an enum, after Go converted it to the type of each member: an integer becomes the character
@@ -13,7 +13,7 @@ export function enumTest(members: readonly unknown[]): (value: unknown) => boole
   const others = new Set(
     members
       .filter((member) => typeof member === "boolean" || (typeof member === "object" && member !== null))
-      .map(keyText),
+      .map(canonicalJson),
   );
   return (value) => {
     if (typeof value === "string") return texts.has(value);
@@ -22,7 +22,7 @@ export function enumTest(members: readonly unknown[]): (value: unknown) => boole
       if (isInt(value) && texts.size > 0 && texts.has(characterOf(value))) return true;
       return exact.has(Number(value)) || whole.has(Math.trunc(Number(value)));
     }
-    return others.has(keyText(value));
+    return others.has(canonicalJson(value));
   };
 }
 

@@ -1,6 +1,6 @@
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 
-const made = new WeakMap<JSONSchemaProps, JSONSchemaProps>();
+const cache = new WeakMap<JSONSchemaProps, JSONSchemaProps>();
 const results = new WeakSet<JSONSchemaProps>();
 
 /**
@@ -8,17 +8,19 @@ const results = new WeakSet<JSONSchemaProps>();
  * Source: Structural.ToKubeOpenAPI; objects are validated with what NewSchemaValidator makes of the definition.
  */
 export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
-  const known = made.get(props);
+  const known = cache.get(props);
   if (known) return known;
   const { "x-kubernetes-int-or-string": _, ...out } = props;
   const { properties, items, additionalProperties, not } = out;
   if (properties)
-    out.properties = Object.fromEntries(Object.entries(properties).map(([name, each]) => [name, defaultsSchema(each)]));
+    out.properties = Object.fromEntries(
+      Object.entries(properties).map(([name, subschema]) => [name, defaultsSchema(subschema)]),
+    );
   if (items && !Array.isArray(items)) out.items = defaultsSchema(items);
   if (typeof additionalProperties === "object") out.additionalProperties = defaultsSchema(additionalProperties);
   for (const key of ["allOf", "anyOf", "oneOf"] as const) if (out[key]) out[key] = out[key]?.map(defaultsSchema);
   if (not) out.not = defaultsSchema(not);
-  made.set(props, out);
+  cache.set(props, out);
   results.add(out);
   return out;
 }

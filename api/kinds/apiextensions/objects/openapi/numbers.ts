@@ -5,8 +5,8 @@
 import { PrintedValue } from "../../../../machinery/field.js";
 import { goFloat, isInt } from "../../../go-fmt.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
+import { constraintError, generalError, notPositive } from "./errors.js";
 import type { SchemaReport } from "./report.js";
-import { general, notPositive, should } from "./words.js";
 
 const MAX_SAFE = Number.MAX_SAFE_INTEGER;
 
@@ -52,7 +52,7 @@ export function checkNumber(
 ): void {
   const check = (what: string, number: number | bigint): boolean => {
     if (inRange(number, type, format)) return true;
-    report.add(general(rangeText(what, type as string, format, path)));
+    report.add(generalError(rangeText(what, type as string, format, path)));
     return false;
   };
   check("Checked", value);
@@ -62,16 +62,20 @@ export function checkNumber(
   if (multipleOf !== undefined)
     checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
   if (minimum !== undefined) {
-    const [given, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && whole);
+    const [actual, limit, text] = comparable(value, minimum, check("Minimum boundary", minimum) && whole);
     const exclusive = props.exclusiveMinimum === true;
-    if (exclusive ? given <= limit : given < limit)
-      report.add(should(path, text(given), `be greater than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
+    if (exclusive ? actual <= limit : actual < limit)
+      report.add(
+        constraintError(path, text(actual), `be greater than ${exclusive ? "" : "or equal to "}${text(limit).text}`),
+      );
   }
   if (maximum !== undefined) {
-    const [given, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && whole);
+    const [actual, limit, text] = comparable(value, maximum, check("Maximum boundary", maximum) && whole);
     const exclusive = props.exclusiveMaximum === true;
-    if (exclusive ? given >= limit : given > limit)
-      report.add(should(path, text(given), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`));
+    if (exclusive ? actual >= limit : actual > limit)
+      report.add(
+        constraintError(path, text(actual), `be less than ${exclusive ? "" : "or equal to "}${text(limit).text}`),
+      );
   }
 }
 
@@ -94,12 +98,12 @@ function checkMultiple(
   path: string,
   report: SchemaReport,
 ): void {
-  const [given, factor, text] = comparable(value, multipleOf, asInt);
+  const [actual, factor, text] = comparable(value, multipleOf, asInt);
   if (factor <= 0) report.add(notPositive(path, text(factor)));
   else if (
     asInt
-      ? BigInt(given) % BigInt(factor) !== 0n
-      : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(given) : Number(given) / multipleOf)
+      ? BigInt(actual) % BigInt(factor) !== 0n
+      : !isNearlyInteger(multipleOf < 1 ? (1 / multipleOf) * Number(actual) : Number(actual) / multipleOf)
   )
-    report.add(should(path, text(given), `be a multiple of ${text(factor).text}`));
+    report.add(constraintError(path, text(actual), `be a multiple of ${text(factor).text}`));
 }

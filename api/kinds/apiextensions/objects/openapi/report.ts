@@ -2,44 +2,44 @@
  * The findings of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number
  * of passed checks. This number decides which of several alternatives reports its errors.
  */
-import { type FieldError, MAX_FINDINGS } from "../../../../machinery/field.js";
+import { type FieldError, MAX_FIELD_ERRORS } from "../../../../machinery/field.js";
 
 /** One finding, before the path of the object is known. `name` is undefined where the finding belongs to no field. */
-export interface SchemaFinding {
+export interface SchemaViolation {
   readonly message: string;
   readonly name: string | undefined;
   error(field: string): FieldError;
 }
 
 export class SchemaReport {
-  readonly findings: SchemaFinding[] = [];
+  readonly errors: SchemaViolation[] = [];
   matches = 0;
   #messages: Set<string> | undefined;
 
   get size(): number {
-    return this.findings.length;
+    return this.errors.length;
   }
 
   /** Whether more findings would not be reported. */
   get isFull(): boolean {
-    return this.findings.length >= MAX_FINDINGS;
+    return this.errors.length >= MAX_FIELD_ERRORS;
   }
 
-  add(finding: SchemaFinding): void {
+  add(error: SchemaViolation): void {
     if (this.isFull) return;
     this.#messages ??= new Set();
-    if (this.#messages.has(finding.message)) return;
-    this.#messages.add(finding.message);
-    this.findings.push(finding);
+    if (this.#messages.has(error.message)) return;
+    this.#messages.add(error.message);
+    this.errors.push(error);
   }
 
   merge(other: SchemaReport): void {
-    for (const finding of other.findings) this.add(finding);
+    for (const error of other.errors) this.add(error);
     this.matches += other.matches;
   }
 
   /** Removes the findings after the first `size`. */
-  cutTo(size: number): void {
-    for (const { message } of this.findings.splice(size)) this.#messages?.delete(message);
+  truncate(size: number): void {
+    for (const { message } of this.errors.splice(size)) this.#messages?.delete(message);
   }
 }

@@ -10,22 +10,22 @@ import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { compiled } from "../../../schema/schema.js";
 import { has, isMap, type JsonMap } from "../values.js";
 import { checkAlternatives } from "./alternatives.js";
-import { type Before, itemsOf, valuesOf } from "./correlation.js";
+import { type CorrelatedValue, itemsOf, valuesOf } from "./correlation.js";
 import { enumTest } from "./enum.js";
-import { isForDefaults } from "./for-defaults.js";
-import { formatTest } from "./formats.js";
-import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
-import type { SchemaReport } from "./report.js";
 import {
+  constraintError,
   missing,
   notAllowed,
   notInEnum,
-  should,
   tooLongText,
   tooManyItems,
   tooManyProperties,
   wrongType,
-} from "./words.js";
+} from "./errors.js";
+import { isForDefaults } from "./for-defaults.js";
+import { formatTest } from "./formats.js";
+import { checkNumber, isNearlyInteger, type NumberRules } from "./numbers.js";
+import type { SchemaReport } from "./report.js";
 
 /** The JSON type of a value and, for numbers, the format in which Go keeps it. */
 type ValueFormat = readonly [type: string, format: string];
@@ -89,13 +89,13 @@ class SchemaValidator {
   }
 
   /** `before` is the value before an update, where it is known. */
-  run(value: unknown, path: string, report: SchemaReport, before?: Before): void {
+  run(value: unknown, path: string, report: SchemaReport, before?: CorrelatedValue): void {
     const size = report.size;
     this.check(value, path, report, before);
-    if (before && report.size > size && before.equals(value)) report.cutTo(size);
+    if (before && report.size > size && before.equals(value)) report.truncate(size);
   }
 
-  private check(value: unknown, path: string, report: SchemaReport, before: Before | undefined): void {
+  private check(value: unknown, path: string, report: SchemaReport, before: CorrelatedValue | undefined): void {
     if (report.isFull) return;
     const found = typeOf(value);
     const { props, types, format } = this;
@@ -157,10 +157,10 @@ class SchemaValidator {
     if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength)
       report.add(tooLongText(path, maxLength));
     else if (minLength !== undefined && runes(text) < minLength)
-      report.add(should(path, text, `be at least ${minLength} chars long`));
+      report.add(constraintError(path, text, `be at least ${minLength} chars long`));
     else if (pattern) {
-      const fault = validatePattern(pattern, text);
-      if (fault !== undefined) report.add(should(path, text, `match '${pattern}${fault}'`));
+      const error = validatePattern(pattern, text);
+      if (error !== undefined) report.add(constraintError(path, text, `match '${pattern}${error}'`));
     }
   }
 
@@ -168,7 +168,12 @@ class SchemaValidator {
     if (this.enumTest && !this.enumTest(value)) report.add(notInEnum(path, value, this.props.enum ?? []));
   }
 
-  private checkList(list: readonly unknown[], path: string, report: SchemaReport, before: Before | undefined): void {
+  private checkList(
+    list: readonly unknown[],
+    path: string,
+    report: SchemaReport,
+    before: CorrelatedValue | undefined,
+  ): void {
     const { minItems, maxItems } = this.props;
     const items = itemsOf(this.props);
     if (items) {
@@ -176,22 +181,22 @@ class SchemaValidator {
       for (let i = 0; i < list.length; i++) validator.run(list[i], `${path}[${i}]`, report, before?.item(list[i]));
     }
     if (minItems !== undefined && list.length < minItems)
-      report.add(should(path, list.length, `have at least ${minItems} items`));
+      report.add(constraintError(path, list.length, `have at least ${minItems} items`));
     if (maxItems !== undefined && list.length > maxItems) report.add(tooManyItems(path, list.length, maxItems));
   }
 
-  private checkObject(object: JsonMap, path: string, report: SchemaReport, before: Before | undefined): void {
+  private checkObject(object: JsonMap, path: string, report: SchemaReport, before: CorrelatedValue | undefined): void {
     const { minProperties, maxProperties, properties, required } = this.props;
     if (minProperties !== undefined || maxProperties !== undefined) {
       const size = Object.values(object).filter((item) => item !== undefined).length;
       if (minProperties !== undefined && size < minProperties)
-        report.add(should(path, size, `have at least ${minProperties} properties`));
+        report.add(constraintError(path, size, `have at least ${minProperties} properties`));
       if (maxProperties !== undefined && size > maxProperties) report.add(tooManyProperties(path, size, maxProperties));
     }
     if (this.props.additionalProperties === false)
       for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
     // an object's own apiVersion and kind never count as unchanged
-    const earlier = (key: string): Before | undefined =>
+    const earlier = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key);
     const values = valuesOf(this.props);
     if (values) {

@@ -19,7 +19,7 @@ import type { ResourceQuota } from "../../../schema/api/core.v1.js";
 import { coveredBy, type QuotaEvaluator, type QuotaFacts, type QuotaRequest } from "./evaluator.js";
 
 /** A refusal; its text follows `is forbidden: `. */
-interface QuotaRefusal {
+interface QuotaDenial {
   readonly refused: string;
 }
 
@@ -43,10 +43,10 @@ export function chargeQuotas(
   quotas: readonly ResourceQuota[],
   request: QuotaRequest,
   facts: QuotaFacts,
-): Charge[] | QuotaRefusal {
+): Charge[] | QuotaDenial {
   if (!evaluator.handles(request)) return [];
   const { object, old } = request;
-  const pertinent: ResourceQuota[] = [];
+  const matching: ResourceQuota[] = [];
   for (const quota of quotas) {
     const hard = listOf(quota.status?.hard);
     const measured = evaluator.matching(Object.keys(hard), facts);
@@ -55,28 +55,28 @@ export function chargeQuotas(
     if (missing !== undefined) return { refused: `failed quota: ${quota.metadata.name}: ${missing}` };
     if (measured.some((name) => amountOf(quota.status?.used, name) === undefined))
       return { refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measured.sort().join(",")}` };
-    pertinent.push(quota);
+    matching.push(quota);
   }
   const usage = evaluator.usage(object, facts);
   const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
   // Usage of the old object is already charged to the quotas that matched it.
-  const more = old ? subtractLists(usage, evaluator.usage(old, facts)) : usage;
+  const increase = old ? subtractLists(usage, evaluator.usage(old, facts)) : usage;
   const charges: Charge[] = [];
-  for (const quota of pertinent) {
+  for (const quota of matching) {
     const hard = listOf(quota.status?.hard);
-    const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? more : usage);
+    const delta = withoutZeros(old && coveredBy(evaluator, quota.spec, old) ? increase : usage);
     const requested = maskList(delta, Object.keys(hard));
     if (Object.keys(requested).length === 0) continue;
     const before = listOf(quota.status?.used);
     const used = addLists(before, requested);
     // Status updates by controllers are charged, but never refused.
-    const over =
+    const exceeded =
       request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
-    if (over.length > 0) {
-      const [wanted, had, limit] = [requested, before, hard].map((list) => print(maskList(list, over)));
+    if (exceeded.length > 0) {
+      const [requestedText, usedText, limit] = [requested, before, hard].map((list) => print(maskList(list, exceeded)));
       return {
-        refused: `exceeded quota: ${quota.metadata.name}, requested: ${wanted}, used: ${had}, limited: ${limit}`,
+        refused: `exceeded quota: ${quota.metadata.name}, requested: ${requestedText}, used: ${usedText}, limited: ${limit}`,
       };
     }
     charges.push({ quota, used });

@@ -15,10 +15,10 @@ const OF_CLASS = ".storageclass.storage.k8s.io/";
 
 /** The requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */
 function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined {
-  const wanted: string | undefined = spec?.resources?.requests?.storage;
-  if (wanted === undefined) return undefined;
-  const promised: string | undefined = status?.allocatedResources?.storage;
-  return roundUpAmount(promised !== undefined && compareQuantity(promised, wanted) > 0 ? promised : wanted, 0);
+  const requested: string | undefined = spec?.resources?.requests?.storage;
+  if (requested === undefined) return undefined;
+  const allocated: string | undefined = status?.allocatedResources?.storage;
+  return roundUpAmount(allocated !== undefined && compareQuantity(allocated, requested) > 0 ? allocated : requested, 0);
 }
 
 function usage(claim: PersistentVolumeClaim): ResourceList {

@@ -11,7 +11,7 @@ export { calculateUsage, type QuotaResource as Measured } from "./measure.js";
 export { changesCharge } from "./replenish.js";
 
 /** Evaluators that measure more than the count, and older names of counts. */
-const OWN = new Map<string, QuotaEvaluator>(
+const EVALUATORS = new Map<string, QuotaEvaluator>(
   [
     podEvaluator,
     serviceEvaluator,
@@ -40,5 +40,5 @@ const IGNORED = new Set([
 /** The evaluator of a namespaced resource; undefined for those that quotas do not count. */
 export function evaluatorOf(group: string, resource: string): QuotaEvaluator | undefined {
   const id = `${group}/${resource}`;
-  return IGNORED.has(id) ? undefined : (OWN.get(id) ?? countEvaluator(group, resource));
+  return IGNORED.has(id) ? undefined : (EVALUATORS.get(id) ?? countEvaluator(group, resource));
 }

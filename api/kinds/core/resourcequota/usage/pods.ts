@@ -19,7 +19,7 @@ const RESOURCES = [
  * If a quota has one of these, every container must set it. Upstream calls this a mistake that it does not repeat for
  * other resources.
  */
-const DEMANDED = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
+const MANDATORY = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
 const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";
 
 /** Whether a name is `requests.` with an extended resource or a device class. */
@@ -63,12 +63,12 @@ export function podUsage(pod: Pod, now: number): ResourceList {
 function missing(required: readonly string[], pod: Pod): string | undefined {
   const spec: PodSpec = pod.spec ?? { containers: [] };
   if (hasPodLevelResources(spec)) return undefined;
-  const demanded = required.filter((name) => DEMANDED.includes(name));
+  const mandatory = required.filter((name) => MANDATORY.includes(name));
   const byResource = new Map<string, Set<string>>();
   for (const c of [...(spec.containers ?? []), ...(spec.initContainers ?? [])] as Container[]) {
-    const said = computeUsage(c.resources?.requests, c.resources?.limits);
-    for (const name of demanded)
-      if (said[name] === undefined) byResource.set(name, (byResource.get(name) ?? new Set()).add(c.name ?? ""));
+    const specified = computeUsage(c.resources?.requests, c.resources?.limits);
+    for (const name of mandatory)
+      if (specified[name] === undefined) byResource.set(name, (byResource.get(name) ?? new Set()).add(c.name ?? ""));
   }
   if (byResource.size === 0) return undefined;
   const texts = [...byResource]

@@ -11,9 +11,9 @@ import { chargedType } from "./services.js";
 
 function resized(pod: Pod, old: Pod): boolean {
   return (["containerStatuses", "initContainerStatuses"] as const).some((list) =>
-    (old.status?.[list] ?? []).some((was) => {
-      const is = (pod.status?.[list] ?? []).find((s) => s.name === was.name);
-      return is !== undefined && !semanticEqual(was.resources, is.resources);
+    (old.status?.[list] ?? []).some((oldStatus) => {
+      const newStatus = (pod.status?.[list] ?? []).find((s) => s.name === oldStatus.name);
+      return newStatus !== undefined && !semanticEqual(oldStatus.resources, newStatus.resources);
     }),
   );
 }

@@ -28,7 +28,7 @@ const DEVICES = ".deviceclass.resource.k8s.io/devices";
 const IMPLICIT = "requests.deviceclass.resource.kubernetes.io/";
 const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
-const MOST_DEVICES = 32;
+const MAX_DEVICES = 32;
 
 const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
 
@@ -43,7 +43,7 @@ const isDeviceResource = (facts: QuotaFacts, resource: string): boolean =>
     .some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
 
 const devicesOf = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
-  allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MOST_DEVICES : 0;
+  allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MAX_DEVICES : 0;
 
 /** The number of devices by class; for alternatives the maximum of each class. */
 function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
@@ -61,16 +61,16 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
  * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this
  * charge, after checking that the claim is really the pod's.
  */
-function paidByPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
+function chargedToPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
   const owner = ownerReferences?.find((ref) => ref.controller);
   if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
   const pod = facts.pod(namespace, owner.name);
   if (pod?.metadata.uid !== owner.uid) return {};
-  const said: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
-  if (said !== undefined) return said === name ? podUsage(pod, facts.now) : {};
+  const claimName: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
+  if (claimName !== undefined) return claimName === name ? podUsage(pod, facts.now) : {};
   // The pod's status does not name its claim yet, so its oldest claim counts.
-  const rivals = facts
+  const podClaims = facts
     .resourceClaims(namespace)
     .filter(
       (c) =>
@@ -79,7 +79,7 @@ function paidByPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
     );
   const earlier = (c: ResourceClaim): boolean =>
     created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
-  return rivals.some(earlier) ? {} : podUsage(pod, facts.now);
+  return podClaims.some(earlier) ? {} : podUsage(pod, facts.now);
 }
 
 function usage(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
@@ -87,13 +87,13 @@ function usage(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
       out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
-  const paid = paidByPod(claim, facts);
+  const charged = chargedToPod(claim, facts);
   for (const [name, amount] of Object.entries(out)) {
     const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
     if (!className) continue;
     const extended = extendedResourceOf(facts, className);
     for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
-      const rest = paid[alias] === undefined ? amount : formatQuantity(subQuantity(amount, paid[alias]));
+      const rest = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
       if (signQuantity(rest) > 0)
         out[alias] = out[alias] !== undefined && compareQuantity(out[alias], rest) > 0 ? out[alias] : rest;
     }

@@ -41,7 +41,10 @@ const DEFAULT_CAPABILITIES = [
 ];
 
 /** A sentence about the containers that add forbidden capabilities. */
-function addedBeyond(containers: readonly Container[], allowed: readonly string[]): string | undefined {
+function describeForbiddenCapabilities(
+  containers: readonly Container[],
+  allowed: readonly string[],
+): string | undefined {
   const forbiddenOf = ({ securityContext }: Container): string[] =>
     (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
   const bad = containers.filter((container) => forbiddenOf(container).length > 0);
@@ -50,17 +53,19 @@ function addedBeyond(containers: readonly Container[], allowed: readonly string[
 }
 
 export const nonDefaultCapabilities: PodSecurityCheck = ({ containers }) => {
-  const detail = addedBeyond(containers, DEFAULT_CAPABILITIES);
+  const detail = describeForbiddenCapabilities(containers, DEFAULT_CAPABILITIES);
   return detail ? { reason: "non-default capabilities", detail } : undefined;
 };
 
 export const unrestrictedCapabilities: PodSecurityCheck = ({ containers }) => {
-  const keeping = containers.filter(({ securityContext }) => !securityContext?.capabilities?.drop?.includes("ALL"));
+  const notDroppingAll = containers.filter(
+    ({ securityContext }) => !securityContext?.capabilities?.drop?.includes("ALL"),
+  );
   const details = [
-    keeping.length > 0
-      ? `${named("container", namesOf(keeping))} must set securityContext.capabilities.drop=["ALL"]`
+    notDroppingAll.length > 0
+      ? `${named("container", namesOf(notDroppingAll))} must set securityContext.capabilities.drop=["ALL"]`
       : [],
-    addedBeyond(containers, ["NET_BIND_SERVICE"]) ?? [],
+    describeForbiddenCapabilities(containers, ["NET_BIND_SERVICE"]) ?? [],
   ].flat();
   return details.length > 0 ? { reason: "unrestricted capabilities", detail: details.join("; ") } : undefined;
 };

@@ -154,10 +154,10 @@ const VERSION = struct([
   ["SelectableFields", "selectableFields", null, listOf(struct([["JSONPath", "jsonPath", ""]]))],
 ]);
 
-export const shownSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
+export const printSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
 /** `items` where it is a schema or a list of them. */
-export const shownItems = (value: JSONSchemaProps["items"]): PrintedValue =>
+export const printItems = (value: JSONSchemaProps["items"]): PrintedValue =>
   new PrintedValue(goJson(orList("JSONSchemas")(value)));
-export const shownRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
-export const shownVersions = (versions: readonly DefinitionVersion[]): PrintedValue =>
+export const printRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));
+export const printVersions = (versions: readonly DefinitionVersion[]): PrintedValue =>
   new PrintedValue(goJson(versions.map(VERSION)));

@@ -5,21 +5,21 @@
 
 import { type CelType, DYN, INT, listType, mapType, STRING, simpleType, structType } from "../../../cel/types.js";
 import { escapeName } from "../../apiextensions/rules/escape.js";
-import { type Declared, declaredType } from "../../apiextensions/rules/types.js";
+import { type DeclType, declaredType } from "../../apiextensions/rules/types.js";
 import { mustStruct, OBJECT_META } from "../../schema/index.js";
 import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
 /** Sizes do not matter here: the cost of these expressions is not estimated. */
-const simple = (type: CelType): Declared => ({ type, maxElements: 0, minSize: 0 });
+const simple = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
 
 const OBJECT = structType("object");
 const TEXT = simple(STRING);
 const TIME = simple(simpleType("timestamp"));
 /** An object without known fields. */
-const BLANK: Declared = { ...simple(OBJECT), fields: new Map() };
+const EMPTY_OBJECT: DeclType = { ...simple(OBJECT), fields: new Map() };
 
-const SCALARS: Readonly<Partial<Record<GoScalar, Declared>>> = {
+const SCALARS: Readonly<Partial<Record<GoScalar, DeclType>>> = {
   string: TEXT,
   bool: simple(simpleType("bool")),
   float64: simple(simpleType("double")),
@@ -27,21 +27,21 @@ const SCALARS: Readonly<Partial<Record<GoScalar, Declared>>> = {
 };
 
 /** Expressions cannot read quantities, which are numbers or text, nor free values, as upstream. */
-const SPECIALS: Readonly<Partial<Record<GoSpecial, Declared>>> = {
+const SPECIALS: Readonly<Partial<Record<GoSpecial, DeclType>>> = {
   Time: TIME,
   MicroTime: TIME,
   Duration: TEXT,
   IntOrString: simple(DYN),
-  RawExtension: BLANK,
-  FieldsV1: BLANK,
+  RawExtension: EMPTY_OBJECT,
+  FieldsV1: EMPTY_OBJECT,
 };
 
 /** A struct. Its fields are resolved when an expression uses them. A struct inside itself has no known fields. */
-class Struct implements Declared {
+class Struct implements DeclType {
   readonly type = OBJECT;
   readonly maxElements = 0;
   readonly minSize = 0;
-  #fields: ReadonlyMap<string, Declared> | undefined;
+  #fields: ReadonlyMap<string, DeclType> | undefined;
 
   constructor(
     private readonly name: string,
@@ -49,7 +49,7 @@ class Struct implements Declared {
     private readonly outer: readonly string[] = [],
   ) {}
 
-  get fields(): ReadonlyMap<string, Declared> {
+  get fields(): ReadonlyMap<string, DeclType> {
     this.#fields ??= new Map(
       mustStruct(this.name).fields.flatMap(({ name, type }) => {
         const declared = declaredRef(type, [...this.outer, this.name]);
@@ -62,14 +62,14 @@ class Struct implements Declared {
 }
 
 /** Undefined where expressions cannot read such values. */
-function declaredRef(ref: TypeRef, outer: readonly string[]): Declared | undefined {
+function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
   switch (ref.k) {
     case "scalar":
       return SCALARS[ref.name] ?? simple(INT);
     case "special":
       return SPECIALS[ref.name];
     case "struct":
-      return outer.includes(ref.name) ? BLANK : new Struct(ref.name, outer);
+      return outer.includes(ref.name) ? EMPTY_OBJECT : new Struct(ref.name, outer);
     default: {
       const element = declaredRef(ref.of, outer);
       return element && { ...simple(ref.k === "list" ? listType(DYN) : mapType(STRING, DYN)), element };
@@ -78,9 +78,12 @@ function declaredRef(ref: TypeRef, outer: readonly string[]): Declared | undefin
 }
 
 /** The type of a kind's objects. */
-export function declaredObject(schema: KindSchema): Declared {
+export function declaredObject(schema: KindSchema): DeclType {
   if (schema.builtIn) return new Struct(schema.name);
   const own = schema.structural && declaredType(schema.structural, false)?.fields;
   const metadata = new Struct(OBJECT_META);
-  return { ...BLANK, fields: new Map([...(own ?? []), ["apiVersion", TEXT], ["kind", TEXT], ["metadata", metadata]]) };
+  return {
+    ...EMPTY_OBJECT,
+    fields: new Map([...(own ?? []), ["apiVersion", TEXT], ["kind", TEXT], ["metadata", metadata]]),
+  };
 }

@@ -2,7 +2,7 @@
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import type { Structural } from "../structural.js";
 
-export interface Ruled {
+export interface SchemasWithRules {
   /** Nodes that have rules, or whose descendants have some. */
   readonly nodes: ReadonlySet<Structural>;
   /** Whether there are rules outside of any `allOf`. Without them, upstream ignores the rules within `allOf` too. */
@@ -17,14 +17,14 @@ function within(parts: readonly JSONSchemaProps[] | undefined): boolean {
     parts?.some((part) => {
       const { properties = {}, additionalProperties: additional, items, allOf } = part;
       const below = [...Object.values(properties), additional, items].filter(
-        (each): each is JSONSchemaProps => typeof each === "object" && !Array.isArray(each),
+        (subschema): subschema is JSONSchemaProps => typeof subschema === "object" && !Array.isArray(subschema),
       );
       return hasOwn(part) || within(allOf) || within(below);
     }) ?? false
   );
 }
 
-export function findSchemasWithRules(schema: Structural): Ruled {
+export function findSchemasWithRules(schema: Structural): SchemasWithRules {
   const nodes = new Set<Structural>();
   let any = false;
   const visit = (node: Structural): boolean => {

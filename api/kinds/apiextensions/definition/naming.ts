@@ -7,7 +7,7 @@ import { quote } from "../../../machinery/field.js";
 import { aggregate } from "../../go-fmt.js";
 import type { CustomResourceDefinition, CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
-import { conditionOf, type DefinitionCondition, saysSame } from "./conditions.js";
+import { conditionOf, type DefinitionCondition, isEquivalentCondition } from "./conditions.js";
 
 const NO_NAMES: CustomResourceDefinitionNames = { plural: "", kind: "" };
 const acceptedOf = (definition: CustomResourceDefinition): CustomResourceDefinitionNames =>
@@ -23,20 +23,26 @@ export function nameDefinition(
   definition: CustomResourceDefinition,
   peers: () => Iterable<CustomResourceDefinition>,
 ): Naming | undefined {
-  const wanted: CustomResourceDefinitionNames = definition.spec.names;
-  const had = acceptedOf(definition);
-  if (semanticEqual(wanted, had)) return undefined;
+  const requested: CustomResourceDefinitionNames = definition.spec.names;
+  const accepted = acceptedOf(definition);
+  if (semanticEqual(requested, accepted)) return undefined;
   // groups may have hundreds of definitions: only the names that this definition wants are collected
-  const sought = new Set([wanted.plural, wanted.singular, wanted.kind, wanted.listKind, ...(wanted.shortNames ?? [])]);
+  const requestedNames = new Set([
+    requested.plural,
+    requested.singular,
+    requested.kind,
+    requested.listKind,
+    ...(requested.shortNames ?? []),
+  ]);
   const [resources, kinds] = [new Set<string>(), new Set<string>()];
   for (const peer of peers()) {
     if (peer.spec.group !== definition.spec.group) continue;
     const { plural, singular = "", shortNames = [], kind, listKind = "" } = acceptedOf(peer);
-    for (const name of [plural, singular, ...shortNames]) if (sought.has(name)) resources.add(name);
-    for (const name of [kind, listKind]) if (sought.has(name)) kinds.add(name);
+    for (const name of [plural, singular, ...shortNames]) if (requestedNames.has(name)) resources.add(name);
+    for (const name of [kind, listKind]) if (requestedNames.has(name)) kinds.add(name);
   }
 
-  const names: Record<string, unknown> = { ...had };
+  const names: Record<string, unknown> = { ...accepted };
   let conflict: Pick<DefinitionCondition, "reason" | "message"> | undefined;
   const inUse = (name: string): string => `${quote(name)} is already in use`;
   const claim = (
@@ -44,22 +50,22 @@ export function nameDefinition(
     reason: string,
     taken: ReadonlySet<string>,
   ): void => {
-    const name = wanted[field] ?? "";
-    if (name !== (had[field] ?? "") && taken.has(name)) conflict = { reason, message: inUse(name) };
-    else names[field] = wanted[field];
+    const name = requested[field] ?? "";
+    if (name !== (accepted[field] ?? "") && taken.has(name)) conflict = { reason, message: inUse(name) };
+    else names[field] = requested[field];
   };
   claim("plural", "PluralConflict", resources);
   claim("singular", "SingularConflict", resources);
   const taken = new Set(
-    (wanted.shortNames ?? []).filter((name) => !had.shortNames?.includes(name) && resources.has(name)),
+    (requested.shortNames ?? []).filter((name) => !accepted.shortNames?.includes(name) && resources.has(name)),
   );
-  if (taken.size === 0) names.shortNames = wanted.shortNames;
+  if (taken.size === 0) names.shortNames = requested.shortNames;
   else {
     conflict = { reason: "ShortNamesConflict", message: aggregate([...taken].map(inUse)) };
   }
   claim("kind", "KindConflict", kinds);
   claim("listKind", "ListKindConflict", kinds);
-  names.categories = wanted.categories;
+  names.categories = requested.categories;
 
   const acceptedNames = Object.fromEntries(
     Object.entries(names).filter(([, name]) => name !== undefined),
@@ -67,7 +73,10 @@ export function nameDefinition(
   const condition: DefinitionCondition = conflict
     ? { type: "NamesAccepted", status: "False", ...conflict }
     : { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" };
-  if (reflectEqual(acceptedNames, had) && saysSame(conditionOf(definition, "NamesAccepted"), condition))
+  if (
+    reflectEqual(acceptedNames, accepted) &&
+    isEquivalentCondition(conditionOf(definition, "NamesAccepted"), condition)
+  )
     return undefined;
   return { acceptedNames, condition };
 }

@@ -16,9 +16,9 @@ export function validateNestedValueValidation(
 ): void {
   const { not, allOf = [], anyOf = [], oneOf = [] } = rules;
   if (not) nested(not, schema, at, `${path}.not`, out);
-  for (const [i, each] of allOf.entries()) nested(each, schema, at, `${path}.allOf[${i}]`, out);
-  for (const [i, each] of anyOf.entries()) nested(each, schema, at, `${path}.anyOf[${i}]`, out);
-  for (const [i, each] of oneOf.entries()) nested(each, schema, at, `${path}.oneOf[${i}]`, out);
+  for (const [i, subschema] of allOf.entries()) nested(subschema, schema, at, `${path}.allOf[${i}]`, out);
+  for (const [i, subschema] of anyOf.entries()) nested(subschema, schema, at, `${path}.anyOf[${i}]`, out);
+  for (const [i, subschema] of oneOf.entries()) nested(subschema, schema, at, `${path}.oneOf[${i}]`, out);
 }
 
 function nested(

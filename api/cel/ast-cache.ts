@@ -1,14 +1,14 @@
 import type { Expr } from "./ast.js";
 
-const MOST = 200;
-const LONGEST = 1000;
+const MAX_ENTRIES = 200;
+const MAX_EXPRESSION_LENGTH = 1000;
 
 /**
  * The syntax trees of recently parsed expressions. Definitions often repeat a rule: in each version, and for each part
  * with the same fields.
  * Trees are never modified.
  */
-export class Trees {
+export class AstCache {
   private readonly trees = new Map<string, Expr>();
 
   get(text: string): Expr | undefined {
@@ -16,9 +16,9 @@ export class Trees {
   }
 
   /** Only for expressions without findings. */
-  keep(text: string, tree: Expr): void {
-    if (text.length > LONGEST) return;
-    if (this.trees.size >= MOST) this.trees.delete(this.trees.keys().next().value as string);
+  set(text: string, tree: Expr): void {
+    if (text.length > MAX_EXPRESSION_LENGTH) return;
+    if (this.trees.size >= MAX_ENTRIES) this.trees.delete(this.trees.keys().next().value as string);
     this.trees.set(text, tree);
   }
 }

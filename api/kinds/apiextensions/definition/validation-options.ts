@@ -8,7 +8,7 @@ import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { structuralOf } from "../structural.js";
 import { validateCABundle } from "./conversion.js";
-import { hasLooseSet, validateMergeKeys } from "./merging.js";
+import { hasNonAtomicSet, validateMergeKeys } from "./merging.js";
 import { MAX_SELECTABLE } from "./paths.js";
 import { KNOWN_TYPES, type SchemaStrictness } from "./schema.js";
 import { hasUnprunedDefaults } from "./schema-defaults.js";
@@ -16,45 +16,49 @@ import { type DefinitionSpec, isSame, schemaOf, schemasOf } from "./spec.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 import { someSchema } from "./walk.js";
 
-export interface Demands extends SchemaStrictness {
+export interface DefinitionValidationOptions extends SchemaStrictness {
   /** Every version needs a schema. */
   readonly schemas: boolean;
   readonly structural: boolean;
   /** Defaults may contain only fields of the schema. */
   readonly prunedDefaults: boolean;
-  readonly knownReview: boolean;
-  readonly readableBundle: boolean;
+  readonly requireKnownReviewVersion: boolean;
+  readonly requireValidCABundle: boolean;
   /** Scope and kind cannot change. */
-  readonly fixedNames: boolean;
+  readonly requireImmutableNames: boolean;
   /** Versions whose schema has not changed. */
   readonly unchanged: ReadonlySet<string>;
   /** Versions with too many selectable fields; "" stands for the fields of all versions. */
-  readonly manySelectable: ReadonlySet<string>;
+  readonly tooManySelectable: ReadonlySet<string>;
 }
 
-export const ON_CREATE: Demands = {
+export const CREATE_OPTIONS: DefinitionValidationOptions = {
   types: true,
   atomicSets: true,
   mergeKeys: true,
   schemas: true,
   structural: true,
   prunedDefaults: true,
-  knownReview: true,
-  readableBundle: false,
-  fixedNames: false,
+  requireKnownReviewVersion: true,
+  requireValidCABundle: false,
+  requireImmutableNames: false,
   unchanged: new Set(),
-  manySelectable: new Set(),
+  tooManySelectable: new Set(),
 };
 
 const isStructural = (schema: JSONSchemaProps): boolean =>
   findUnsupportedField(schema) === undefined && structuralErrors(schema, "").length === 0;
 
-export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established: boolean): Demands {
+export function optionsForUpdate(
+  spec: DefinitionSpec,
+  old: DefinitionSpec,
+  established: boolean,
+): DefinitionValidationOptions {
   const schemas = schemasOf(old);
   const some = (test: (schema: JSONSchemaProps) => boolean): boolean => someSchema(schemas, test);
   const reviews = old.conversion?.webhook?.conversionReviewVersions ?? [];
   const bundle = old.conversion?.webhook?.clientConfig?.caBundle;
-  const many = [
+  const versionPairs = [
     { name: "", now: spec.shared, before: old.shared },
     ...spec.versions.map((now) => ({
       name: now.name,
@@ -66,18 +70,18 @@ export function onUpdate(spec: DefinitionSpec, old: DefinitionSpec, established:
     old.versions.some((version) => version.name === name) && isSame(schemaOf(spec, name), schemaOf(old, name));
   return {
     types: !some(({ type }) => Boolean(type) && !KNOWN_TYPES.includes(type as string)),
-    atomicSets: !some(hasLooseSet),
+    atomicSets: !some(hasNonAtomicSet),
     mergeKeys: !some((schema) => validateMergeKeys(schema, "").length > 0),
     schemas:
       Boolean(old.shared.schema?.openAPIV3Schema) || old.versions.every((version) => version.schema?.openAPIV3Schema),
     structural: schemas.every(isStructural),
     prunedDefaults: !schemas.some((schema) => isStructural(schema) && hasUnprunedDefaults(structuralOf(schema))),
-    knownReview: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
-    readableBundle: established && (!bundle || validateCABundle(bundle) === undefined),
-    fixedNames: established,
+    requireKnownReviewVersion: reviews.length === 0 || knownReviewVersion(reviews) !== undefined,
+    requireValidCABundle: established && (!bundle || validateCABundle(bundle) === undefined),
+    requireImmutableNames: established,
     unchanged: new Set(spec.versions.map(({ name }) => name).filter(isUnchanged)),
-    manySelectable: new Set(
-      many
+    tooManySelectable: new Set(
+      versionPairs
         .filter(
           ({ now, before }) =>
             (before?.selectableFields?.length ?? 0) > MAX_SELECTABLE &&

@@ -1,0 +1,81 @@
+/**
+ * Findings in kube-openapi's words, and as the API server shows them. Sources: kube-openapi pkg/validation/errors,
+ * apiextensions-apiserver pkg/apiserver/validation.
+ */
+import {
+  type FieldError,
+  invalid,
+  notSupported,
+  PrintedValue,
+  quote,
+  required,
+  tooLong,
+  tooMany,
+  typeInvalid,
+} from "../../../../machinery/field.js";
+import { canonicalJson, printValue } from "../go-text.js";
+import type { SchemaViolation } from "./report.js";
+
+const violation = (name: string, message: string, error: (field: string) => FieldError): SchemaViolation => ({
+  name,
+  message,
+  error,
+});
+
+/** Findings that belong to no field: range checks, and alternatives of which one, all or none must fit. */
+export const generalError = (message: string): SchemaViolation => ({
+  name: undefined,
+  message,
+  error: (field) => invalid(field, "", message),
+});
+
+/** `value` is the name of the type that was found, or a text that does not have the format. */
+export function wrongType(name: string, type: string, value: string): SchemaViolation {
+  const message = `${name} in body must be of type ${type}: ${quote(value)}`;
+  return violation(name, message, (field) => typeInvalid(field, value, message));
+}
+
+export const missing = (name: string): SchemaViolation =>
+  violation(name, `${name} in body is required`, (field) => required(field));
+
+export const notInEnum = (name: string, value: unknown, values: readonly unknown[]): SchemaViolation =>
+  violation(name, `${name} in body should be one of ${canonicalJson(values)}`, (field) =>
+    notSupported(
+      field,
+      printValue(value),
+      values.map((allowed) => (typeof allowed === "string" ? allowed : canonicalJson(allowed))),
+    ),
+  );
+
+export const tooLongText = (name: string, max: number): SchemaViolation =>
+  violation(name, `${name} in body should be at most ${max} chars long`, (field) => tooLong(field, max));
+export const tooManyItems = (name: string, size: number, max: number): SchemaViolation =>
+  violation(name, `${name} in body should have at most ${max} items`, (field) => tooMany(field, size, max));
+export const tooManyProperties = (name: string, size: number, max: number): SchemaViolation =>
+  violation(name, `${name} in body should have at most ${max} properties`, (field) => tooMany(field, size, max));
+
+/** All other findings print the value and the rule. */
+export function constraintError(name: string, value: unknown, rule: string): SchemaViolation {
+  const message = `${name} in body should ${rule}`;
+  return violation(name, message, (field) =>
+    invalid(field, value instanceof PrintedValue ? value : printValue(value), message),
+  );
+}
+
+/** `additionalProperties: false` allows no fields but the named ones. */
+export function notAllowed(name: string, key: string): SchemaViolation {
+  const message = `${name}.${key} in body is a forbidden property`;
+  return violation(name, message, (field) => invalid(field, key, message));
+}
+
+/** A `multipleOf` that is not positive. */
+export function notPositive(name: string, factor: PrintedValue): SchemaViolation {
+  const message = `factor MultipleOf declared for ${name} must be positive: ${factor.text}`;
+  return violation(name, message, (field) => invalid(field, factor, message));
+}
+
+/** The finding for an object that stands at `base`, which is undefined for a whole resource. */
+export function fieldError({ name, error }: SchemaViolation, base: string | undefined): FieldError {
+  const below = name?.replace(/^\./, "");
+  return error(below ? (base ? `${base}.${below}` : below) : (base ?? "<nil>"));
+}
