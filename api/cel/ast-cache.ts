@@ -15,7 +15,7 @@ export class AstCache {
     return this.trees.get(text);
   }
 
-  /** Only for expressions without findings. */
+  /** Only for expressions without errors. */
   set(text: string, tree: Expr): void {
     if (text.length > MAX_EXPRESSION_LENGTH) return;
     if (this.trees.size >= MAX_ENTRIES) this.trees.delete(this.trees.keys().next().value as string);

@@ -1,6 +1,6 @@
 /**
- * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `at` is the position that findings
- * about a node name.
+ * The syntax tree of an expression, with macros expanded. Source: cel-go common/ast. `at` is the position that errors
+ * about a node report.
  */
 
 export type LiteralType = "bool" | "bytes" | "double" | "int" | "null" | "string" | "uint";
@@ -18,7 +18,7 @@ export interface FieldEntry {
   readonly optional: boolean;
 }
 
-/** `written`: the field's name in the expression, where the property has another name. */
+/** In a select, `written` is the escaped name as it appears in the source, if that differs from the property's name. */
 export type Expr =
   | {
       readonly kind: "literal";
@@ -83,7 +83,6 @@ export const OPERATORS: Readonly<Record<string, string>> = {
   in: "@in",
 };
 
-/** The nodes directly below. */
 export function children(e: Expr): readonly Expr[] {
   switch (e.kind) {
     case "select":

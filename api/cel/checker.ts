@@ -43,7 +43,7 @@ function qualifiedName(e: Expr): string | undefined {
   return operand === undefined ? undefined : `${operand}.${e.field}`;
 }
 
-/** The function that a call means, and its overloads that match the arguments. */
+/** The function that a call resolves to, and its overloads that match the arguments. */
 export interface Callee {
   readonly name: string;
   readonly overloads: readonly Overload[];
@@ -56,7 +56,7 @@ export class Checker {
   /** Identifiers and selections that name a variable or a type, with the full name. */
   readonly names = new Map<Expr, string>();
   readonly calls = new Map<Expr, Callee>();
-  /** Nodes that have findings. */
+  /** Nodes that have errors. */
   private readonly failed = new Set<Expr>();
   private readonly unifier = new Unifier();
   private scopes: ReadonlyMap<string, CelType>[];
@@ -101,7 +101,7 @@ export class Checker {
     return ERROR;
   }
 
-  /** The type of the variable that a name means. A leading dot means the outermost scope. */
+  /** The type of the variable that a name resolves to. A leading dot means the outermost scope. */
   private lookup(e: Expr, name: string): CelType | undefined {
     const found = this.declared(name);
     if (found) this.names.set(e, name.replace(/^\./, ""));
@@ -124,7 +124,7 @@ export class Checker {
   }
 
   private check(e: Expr): void {
-    // Macros use a node twice: it is checked once, but its findings count twice.
+    // Macros use a node twice: it is checked once, but its errors count twice.
     const before = this.source.errorCount;
     if (this.types.has(e) && (!this.failed.has(e) || before > MAX_REPORTED)) return;
     this.types.set(e, this.typeFor(e));

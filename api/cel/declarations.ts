@@ -263,7 +263,7 @@ export const PATCH_FUNCTIONS: ReadonlySet<string> = new Set(["jsonpatch.escapeKe
 
 const overloads = new Map<string, readonly Overload[]>();
 
-/** The overloads of a function. Its signatures are parsed at the first call. */
+/** The overloads of a function. Its signatures are parsed on first use. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
   const known = overloads.get(name);
   if (known) return known;

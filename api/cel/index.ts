@@ -1,5 +1,5 @@
 /**
- * CEL as Kubernetes compiles it: parsing, type check, checks of literals. Findings have the text of cel-go.
+ * CEL as Kubernetes compiles it: parsing, type check, checks of literals. Errors have the text of cel-go.
  * `evaluate/program.ts` runs compiled expressions, `cost/estimate.ts` estimates their cost. Source: apiserver
  * pkg/cel/environment (base.go, for new expressions of 1.36), pkg/admission/plugin/cel/compile.go.
  */
@@ -31,16 +31,14 @@ interface EnvironmentOptions {
   readonly bind?: boolean;
 }
 
-/** An expression without findings: its type, its syntax tree, and the facts about its nodes. */
+/** An expression without errors: its type, its syntax tree, and the facts about its nodes. */
 export interface CheckedExpression {
   readonly type: CelType;
   readonly tree: Expr;
   readonly facts: Pick<Checker, "typeOf" | "names" | "calls">;
 }
 
-/**
- * The result of a compilation: the expression, or the findings, as upstream prints them after `compilation failed: `.
- */
+/** The result of a compilation: the expression, or the errors, as upstream prints them after `compilation failed: `. */
 type Compiled = CheckedExpression | { readonly error: string };
 
 /** The parser's settings: Kubernetes' macros, with or without `cel.bind`. */

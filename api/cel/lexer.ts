@@ -34,8 +34,8 @@ const ESCAPES: readonly RegExp[] = [
 ];
 
 /**
- * The end of the string literal that begins at `start`; for an invalid literal ~(the position of the first wrong
- * character).
+ * Returns the end of the string literal at `start`. For an invalid literal, returns the bitwise complement of the
+ * position of the first bad character.
  */
 function endOfString(source: CelSource, start: number, raw: boolean): number {
   const { chars } = source;
@@ -55,7 +55,7 @@ function endOfString(source: CelSource, start: number, raw: boolean): number {
       i += 1 + sequence.length;
     } else i++;
   }
-  // Two quotes are a complete empty string when the third opens one that never ends.
+  // An unterminated triple quote lexes as an empty string, followed by a quote.
   return long ? start + 2 : ~i;
 }
 

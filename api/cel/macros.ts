@@ -34,10 +34,7 @@ interface MacroLoop {
   readonly accu?: string;
 }
 
-/**
- * Builds nodes that all stand at one place. Those of the call itself are used as they are, where upstream copies them
- * too.
- */
+/** Builds nodes that share one source position. Reuses the call's own nodes, which upstream copies. */
 class Builder {
   constructor(readonly at: number) {}
   ident = (name: string): Expr => ({ kind: "ident", at: this.at, name });
@@ -96,7 +93,7 @@ function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly
   return b.loop({ range, vars, init: b.literal("bool", all), condition, step, result: b.accu() });
 }
 
-/** Steps of loops that collect: with a filter, what is not wanted leaves the accumulator as it is. */
+/** Builds a loop that collects elements. Those that `filter` rejects leave the accumulator unchanged. */
 function collect(
   b: Builder,
   over: Pick<MacroLoop, "range" | "vars" | "init">,

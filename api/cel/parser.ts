@@ -176,7 +176,7 @@ class CelParser extends PrimaryParser {
         ops.push(this.match(93, "-", PRIMARY));
         this.sync(96, PRIMARY, "loopBack");
         if (!PRIMARY.has(this.peek())) throw this.noViable(1);
-        // The last minus before a number is also an operator after an earlier one.
+        // After another minus, a minus before a number is an operator rather than a sign.
       } while (this.peek() === "-" && (this.signed() || true));
       const operand = this.member(98, END);
       return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
@@ -240,7 +240,7 @@ class CelParser extends PrimaryParser {
 
 const MAX_CODE_POINTS = 100_000;
 
-/** The syntax tree of an expression; findings go to `source`. */
+/** The syntax tree of an expression; errors go to `source`. */
 export function parse(source: CelSource, macros: MacroSet): Expr {
   if (source.chars.length <= MAX_CODE_POINTS) return new CelParser(source, macros).start();
   source.report(

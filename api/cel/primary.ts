@@ -20,10 +20,7 @@ const CLOSES_CALL = next(")");
 const NAME = next(".", "IDENTIFIER");
 const OPENS_CALL = next("(");
 
-/**
- * Where in the grammar arguments stand: the places of their first token and of the closing bracket, and what may
- * follow.
- */
+/** The grammar states at the start of an argument list and at its closing bracket, and the tokens that may follow. */
 export interface ArgumentStates {
   readonly sync: number;
   readonly close: number;
@@ -31,7 +28,7 @@ export interface ArgumentStates {
 }
 const OF_FUNCTION: ArgumentStates = { sync: 141, close: 143, after: END };
 
-/** Names that are none, though the grammar takes them. */
+/** Reserved words, which the grammar accepts as identifiers but the parser rejects. */
 const RESERVED = new Set(
   "as break const continue else false for function if import in let loop package namespace null return true var void while".split(
     " ",
@@ -41,7 +38,7 @@ const RESERVED = new Set(
 export const isNumber = (type: CelTokenKind): boolean => type === "NUM_INT" || type === "NUM_FLOAT";
 
 export abstract class PrimaryParser extends Recovery {
-  /** The findings on parsed parts; they are not reported when the parser gives up. */
+  /** The errors in parsed parts; they are not reported when the parser gives up. */
   protected readonly errors: [number, string][] = [];
 
   constructor(
@@ -66,7 +63,7 @@ export abstract class PrimaryParser extends Recovery {
 
   protected abstract expr(state: number, follow: TokenSet): Expr;
 
-  /** Arguments and the closing bracket; a call that is not closed is one all the same. */
+  /** Parses the arguments and the closing bracket. Builds the call even if the bracket is missing. */
   protected arguments(open: CelToken, name: string, { sync, close, after }: ArgumentStates, target?: Expr): Expr {
     this.sync(sync, next(EXPR, ")"));
     const args: Expr[] = [];

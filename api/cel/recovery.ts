@@ -12,7 +12,7 @@ type GrammarSymbol = CelTokenKind | "epsilon" | TokenSet;
 const union = (...of: readonly GrammarSymbol[]): Set<CelTokenKind | "epsilon"> =>
   new Set(of.flatMap((x) => (typeof x === "string" ? [x] : [...x])));
 
-/** The sets of all states, by their members: the grammar has a limited number. */
+/** Interned token sets. The grammar bounds their number. */
 const sets = new Map<string, TokenSet>();
 const setNames = new Map<TokenSet, string>();
 
@@ -45,7 +45,6 @@ class Mismatch extends Error {
     super(text);
   }
 }
-/** The parser gives up. */
 class ParseAborted extends Error {}
 
 const order = (type: CelTokenKind): number => (type === "EOF" ? -1 : TOKENS.indexOf(type));

@@ -1,16 +1,16 @@
 /**
- * The text of an expression and its findings, printed as in cel-go: each with its line and a caret below.
- * Source: cel-go common/source.go, common/error.go, common/errors.go. Positions count code points.
+ * The text of an expression and its errors, printed as in cel-go: each with its line and a caret below. Source: cel-go
+ * common/source.go, common/error.go, common/errors.go. Positions count code points.
  */
 
-/** A finding: `offset` is undefined when it has no position. */
+/** An error in an expression. `line` and `column` are -1 if it has no position. */
 interface Issue {
   readonly line: number;
   readonly column: number;
   readonly message: string;
 }
 
-/** The maximum number of findings that are printed; for the others only their number is. */
+/** Errors beyond this limit are counted but not printed. */
 export const MAX_REPORTED = 100;
 const MAX_SNIPPET_BYTES = 16384;
 
@@ -46,7 +46,7 @@ export class CelSource {
     return this.chars.filter((_, i) => i >= start && i < end && !isDropped(i)).join("");
   }
 
-  /** Adds a finding at an offset; one without an offset comes first. */
+  /** Adds an error at an offset; one without an offset comes first. */
   report(offset: number | undefined, message: string): void {
     this.count++;
     if (this.count > MAX_REPORTED) return;
@@ -63,7 +63,6 @@ export class CelSource {
     this.issues.push({ line, column: offset - this.lineStarts[line - 1], message });
   }
 
-  /** The number of findings. */
   get errorCount(): number {
     return this.count;
   }
@@ -89,7 +88,7 @@ export class CelSource {
     return `${head}\n | ${snippet.replaceAll("\t", " ")}\n | ${caret}${isWide(chars[Math.max(issue.column, 0)]) ? "\uff3e" : "^"}`;
   }
 
-  /** All findings, sorted by position. */
+  /** All errors, sorted by position. */
   toString(): string {
     const sorted = [...this.issues].sort((a, b) => a.line - b.line || a.column - b.column);
     const lines = sorted.map((issue) => this.show(issue));

@@ -45,7 +45,7 @@ export const paramType = (name: string): CelType => simple("param", name);
 /** The type of a literal, or a type with a single word as its name. */
 export const simpleType = (word: string): CelType => SIMPLE[word] ?? structType(word);
 
-/** The text of a type in findings. Source: checker/format.go FormatCELType. */
+/** The text of a type in errors. Source: checker/format.go FormatCELType. */
 export function formatType(t: CelType): string {
   switch (t.kind) {
     case "any":

@@ -26,7 +26,7 @@ interface GrpcCaller {
   readonly gone: AbortSignal;
 }
 
-/** Returns the answer of a method, or several for a streaming one. */
+/** Returns the response of a method, or several for a streaming one. */
 export type JsonMethod = (fields: GrpcFields, caller: GrpcCaller) => Promise<GrpcJson | AsyncIterable<GrpcJson>>;
 
 type GrpcErrorStatus = Pick<StatusObject, "code" | "details">;
@@ -48,7 +48,7 @@ function callerOf(
   };
 }
 
-/** Implements a service. `methods` has one function for each, `refused` converts an error for the client. */
+/** Implements a service with one function per method. `toStatus` converts a thrown error to a gRPC status. */
 export function inJson(
   descriptor: DescService,
   methods: Readonly<Record<string, JsonMethod>>,

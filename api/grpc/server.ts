@@ -12,15 +12,15 @@ export { type handleUnaryCall, status } from "@grpc/grpc-js";
 export interface GrpcTls {
   readonly key: string;
   readonly cert: string;
-  /** The certificate authority for clients; undefined: clients need no certificate. */
+  /** The certificate authority for clients; undefined means clients need no certificate. */
   readonly callers?: string;
 }
 
 interface GrpcOptions {
   readonly services: readonly GrpcService[];
-  /** Whether answers are complete yet. */
+  /** Whether the health service reports SERVING. */
   readonly serving: () => boolean;
-  /** Undefined: without encryption. */
+  /** Undefined for plaintext. */
   readonly tls: GrpcTls | undefined;
 }
 
@@ -47,7 +47,7 @@ function credentialsOf({ tls }: GrpcOptions): ServerCredentials {
     : ServerCredentials.createSsl(Buffer.from(tls.callers), keyPairs, true);
 }
 
-/** Listens at a port; 0: any free port. Errors: the operating system's for a port in use. */
+/** Listens on a port (0 picks a free one). Rejects if the port is in use. */
 export async function listenGrpc(
   options: GrpcOptions & { readonly host: string; readonly port: number },
 ): Promise<{ readonly port: number; stop(): Promise<void> }> {
@@ -68,7 +68,7 @@ export async function listenGrpc(
   };
 }
 
-/** The same, for connections that another server has accepted. */
+/** Serves gRPC on connections that another server has accepted. */
 export function takeGrpc(options: GrpcOptions): { enter(socket: Socket): void; stop(): void } {
   const server = serverOf(options);
   const injector = server.createConnectionInjector(credentialsOf(options));

@@ -39,7 +39,6 @@ export interface GrpcService {
   readonly handlers: UntypedServiceImplementation;
 }
 
-/** The type checker makes sure that each method has a handler that fits it. */
 export const implement = <S extends DescService>(descriptor: S, handlers: NoInfer<GrpcHandlers<S>>): GrpcService => ({
   descriptor,
   handlers,

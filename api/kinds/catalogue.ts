@@ -73,7 +73,7 @@ export class KindCatalogue {
 
   /** By plural resource name. */
   find(group: string, version: string, resource: string): Kind | undefined {
-    // every request asks a dozen times, and a key that is put together each time would cost more than the search
+    // each request does a dozen lookups, and building the key costs more than the lookup itself
     const recent = this.#recent.get(resource);
     if (recent?.group === group && recent.version === version) return recent;
     const kind = this.#resources.get(`${group}/${version}/${resource}`);
@@ -110,16 +110,14 @@ export class KindCatalogue {
     return this.#derived.multiVersion.has(storedKind(kind));
   }
 
-  /**
-   * The kind of the same resource in another `apiVersion`; the kind itself for its own, undefined where there is none.
-   */
+  /** The kind of the same resource in another `apiVersion`; the kind itself for its own, undefined if there is none. */
   formOf(kind: Kind, apiVersion: string): Kind | undefined {
     const slash = apiVersion.indexOf("/");
     const found = this.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind.kind);
     return found && storedKind(found) === storedKind(kind) ? found : undefined;
   }
 
-  /** Removes and adds kinds in one step, and calls the followers. Throws when a name is taken already. */
+  /** Removes and adds kinds in one step, and calls the listeners. Throws when a name is taken already. */
   change({ added = [], removed = [] }: Partial<KindChange>): void {
     for (const kind of removed) {
       if (this.#resources.get(resourceKey(kind)) !== kind)
@@ -138,7 +136,7 @@ export class KindCatalogue {
     for (const listener of [...this.#listeners]) listener({ added, removed });
   }
 
-  /** Calls back after each change; returns a function that ends this. */
+  /** Calls `listener` after each change. Returns a function that unsubscribes. */
   follow(listener: (change: KindChange) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
@@ -175,7 +173,7 @@ export class KindCatalogue {
     return this.#lists;
   }
 
-  /** Every request needs these, so a change of the definitions must not sort them again. */
+  /** Separate from the sorted lists, so that a request after a CRD change does not trigger a sort. */
   get #servedGroups(): ServedGroups {
     this.#groups ??= groupsIn(this.#resources.values());
     return this.#groups;

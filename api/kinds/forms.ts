@@ -1,4 +1,4 @@
-/** Kinds that are stored in another version, and differ from it only in their form. */
+/** Additional served versions of a built-in kind, which convert to and from its storage version. */
 import type { Kind, PrepareContext, StoredAs, ViewSubresource } from "./kind.js";
 import type { ApiObject } from "./object.js";
 import { overwriteObject } from "./object.js";
@@ -8,8 +8,8 @@ type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &
   Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
 
 /**
- * The kind for another served version. Upstream runs strategies, validation and printing on one internal version, which
- * has the shape of the stored one: so do these hooks, and findings name the fields of that shape.
+ * Derives the Kind for another served version. Upstream runs strategies, validation and printing on one internal
+ * version, so these hooks convert to the storage version first, and errors use its field names.
  */
 export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): Kind {
   const { kind: stored, toStored, fromStored } = storedAs;

@@ -24,7 +24,7 @@ export function goFloat(v: number): string {
   return `${digits}e${size < 0 ? "-" : "+"}${String(Math.abs(size)).padStart(2, "0")}`;
 }
 
-/** A scalar, as both verbs print it; callers print strings. */
+/** A non-string scalar, which `%v` and `%#v` print the same way. */
 function goScalar(v: unknown): string {
   if (v instanceof RawText) return v.text;
   if (v instanceof NumberText) return isInt(v) ? String(BigInt(v.text)) : goFloat(v.value);
@@ -105,11 +105,11 @@ export function sameJson(a: unknown, b: unknown): boolean {
   return count === 0;
 }
 
-/** Several findings as one text. Source: field.ErrorList ToAggregate. */
+/** Joins field errors into one message. Source: field.ErrorList ToAggregate. */
 export const aggregateFieldErrors = (errors: readonly FieldError[]): string =>
   aggregate(errors.map(({ field, message }) => `${field}: ${message}`));
 
-/** Several errors as one text. Source: apimachinery pkg/util/errors aggregate. */
+/** Joins distinct error messages, in brackets if there are several. Source: apimachinery pkg/util/errors aggregate. */
 export function aggregate(errors: readonly string[]): string {
   const unique = [...new Set(errors)];
   return unique.length === 1 ? unique[0] : `[${unique.join(", ")}]`;

@@ -56,7 +56,7 @@ export interface Printer<T extends ApiObject = ApiObject> {
   ): { readonly cells: readonly (string | number | boolean | null)[]; readonly conditions?: readonly object[] };
 }
 
-/** Data of the request and the cluster that a strategy may need. Pure functions get them only through this. */
+/** What a strategy may know about the request and the cluster. */
 export interface PrepareContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -67,7 +67,7 @@ export interface PrepareContext {
   readonly uid?: string;
   readonly groups?: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>>;
-  /** Adds a warning about the client's object, on creates only; absent where warnings are not returned. */
+  /** Adds a warning about the client's object, on creates only; absent if warnings are not returned. */
   warn?(text: string): void;
 }
 
@@ -107,7 +107,7 @@ export interface ScaleSubresource<T extends ApiObject = ApiObject> {
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
   /** Why an object has no scale, with Go's message: in custom objects the fields may have any type. */
   fault?(object: T): string | undefined;
-  /** Undefined where the field is absent; built-in kinds have a default for it. */
+  /** Undefined if the field is absent; built-in kinds have a default for it. */
   getReplicas(object: T): number | undefined;
   setReplicas(object: T, replicas: number): void;
   getStatusReplicas(object: T): number;
@@ -144,7 +144,7 @@ export interface Versions {
   /** All versions, in the definition's order. */
   readonly all: readonly Kind[];
   /**
-   * Calls the conversion webhook; absent where versions differ only in their schemas. If it rejects, the request fails.
+   * Calls the conversion webhook; absent if versions differ only in their schemas. If it rejects, the request fails.
    */
   readonly convert?: Conversion;
 }
@@ -194,12 +194,12 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   storedJson?(object: T): ApiObject;
   /**
-   * Reads bypass the watch cache, which changes details of their answers. Source: pkg/kubeapiserver
+   * Reads bypass the watch cache, which changes details of their responses. Source: pkg/kubeapiserver
    * DefaultWatchCacheSizes.
    */
   readonly uncached?: true;
   /**
-   * Absent where the kind is the stored version. All other hooks get objects in the kind's own version. Source:
+   * Absent if the kind is the stored version. All other hooks get objects in the kind's own version. Source:
    * runtime.Scheme's conversions.
    */
   readonly storedAs?: StoredAs<T>;
@@ -214,7 +214,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   conversionFault?(object: T): string | undefined;
   /**
-   * Annotations that are fields of upstream's internal type: answers with metadata only do not show them. Source:
+   * Annotations that are fields of upstream's internal type: responses with metadata only do not show them. Source:
    * conversion.go.
    */
   readonly hiddenAnnotations?: readonly string[];
@@ -239,18 +239,16 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   prepareForCreate?(object: T, ctx: PrepareContext): void;
   /**
-   * The defaults that upstream adds when it reads a new object back from storage, based on values of the strategy. Runs
-   * after validation.
+   * Applies the defaults that upstream adds when it reads a new object back from storage, which may depend on fields
+   * that the strategy set. Runs after validation.
    */
   readBack?(object: T): void;
   /**
-   * Default: the status from `old`, for kinds with a status subresource. The pipeline raises the generation (see
+   * Default: the status from `old`, for kinds with a status subresource. The pipeline increments the generation (see
    * `generation`).
    */
   prepareForUpdate?(object: T, old: T, ctx: PrepareContext): void;
-  /**
-   * Validates everything except metadata, which the pipeline validates for all kinds: `found` has the findings on it.
-   */
+  /** Validates everything except metadata, which the pipeline has already validated. */
   validate?(object: T, metadataErrors?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
   validateUpdate?(object: T, old: T): FieldError[];
@@ -300,7 +298,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
     readonly accepts?: readonly string[];
   }[];
   readonly printer?: Printer<T>;
-  /** The text of a Warning header in every answer. Source: apiserver pkg/endpoints/deprecation. */
+  /** The text of a Warning header in every response. Source: apiserver pkg/endpoints/deprecation. */
   readonly deprecated?: string;
 }
 
@@ -333,7 +331,7 @@ export const storagePrefix = (kind: Kind): string => {
   }
   return prefix;
 };
-/** Every request needs several prefixes, and a text that exists already is found faster in maps. */
+/** Cached, because every request needs several prefixes, and a reused string is a faster map key. */
 const prefixes = new WeakMap<Kind, string>();
 
 /** Storage key: `/registry/pods/default/web-0`, `/registry/minions/node-0`. */

@@ -16,10 +16,10 @@ function distance(a: string, b: string): number {
   return last[b.length];
 }
 
-/** Longer words are not compared: users do not mistype them. */
+/** Longer strings are unlikely to be typed by hand, and are not compared. */
 const MAX_WORD_LENGTH = 64;
 
-/** The most similar word; undefined when none is similar. `most`: the maximum distance. */
+/** The closest word within `maxDistance` edits, if any. */
 export function nearest(
   word: string,
   words: Iterable<string>,
@@ -38,8 +38,8 @@ export function nearest(
 }
 
 /**
- * The word that another one misspells. It is stricter than `nearest`: a word that is not known yet may be valid, such
- * as `routes` beside `roles`.
+ * The known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be valid:
+ * `routes` is not a typo of `roles`.
  */
 export const slipOf = (word: string, words: Iterable<string>): string | undefined =>
   nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);

@@ -65,7 +65,6 @@ export function translateTimestampSince(now: number, timestamp: string | null | 
   return timestamp ? humanDuration(now - Date.parse(timestamp)) : "<unknown>";
 }
 
-/** Age of an object. */
 export const age = (object: ApiObject, ctx: PrintContext): string =>
   translateTimestampSince(ctx.now, object.metadata.creationTimestamp);
 
@@ -83,13 +82,13 @@ export function containerCells(spec: PodSpec | undefined): [string, string] {
 
 type CellsOf<T> = (object: T, ctx: PrintContext) => (string | number | boolean | null)[];
 
-/** Makes a printer from columns and a function for the cells. */
+/** Creates a printer from columns and a function for the cells. */
 export const printer = <T extends ApiObject>(columns: readonly TableColumn[], cells: CellsOf<T>): Printer<T> => ({
   columns,
   row: (object, ctx) => ({ cells: cells(object, ctx) }),
 });
 
-/** The same for a table that begins with the name. `cells` returns those of the other columns, without the age. */
+/** Creates a printer whose first column is the name. `cells` returns the cells of all columns except name and age. */
 export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn[], cells: CellsOf<T>): Printer<T> =>
   printer([NAME_COLUMN, ...columns], (object, ctx) => {
     const own = cells(object, ctx).values();

@@ -1,7 +1,6 @@
 /** Metrics in the text format of Prometheus. Source: prometheus/common expfmt text_create.go. */
 import { goFloat } from "./go-fmt.js";
 
-/** Counts values by size. */
 export class Histogram {
   readonly #counts: number[];
   #sum = 0;

@@ -15,7 +15,7 @@ import {
 export type ResourceList = Readonly<Record<string, string>>;
 /** A list that defaults may be written into. */
 export type WritableResourceList = Record<string, string>;
-/** A list as objects have it: it may be absent, and its type may differ. */
+/** A possibly absent resource list with untyped values. */
 export type SomeList = Readonly<Record<string, unknown>> | null | undefined;
 
 /** One quantity of a list. Clients choose the names, so inherited properties of JavaScript objects do not count. */

@@ -11,7 +11,7 @@ const RETIRED = new Set(
 
 /**
  * Whether upstream still has Go types for a group version that is not served any more: such a body is decoded, and then
- * refused for its version.
+ * rejected for its version.
  */
 export const isRetiredVersion = (apiVersion: string): boolean => RETIRED.has(apiVersion);
 

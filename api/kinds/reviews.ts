@@ -1,4 +1,4 @@
-/** Reviews: the form of questions to webhooks and of their answers. */
+/** What the AdmissionReview and ConversionReview protocols share. */
 import { quote } from "../machinery/field.js";
 import { isObject, jsonKind } from "./go-fmt.js";
 
@@ -17,7 +17,9 @@ export const kindText = (apiVersion: string, kind: string): string =>
 const HEADER =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
-/** Why an answer is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager. */
+/**
+ * Why a response is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager.
+ */
 export function validateReviewType(
   response: unknown,
   group: string,

@@ -29,7 +29,6 @@ export const SPEC_AND_METADATA = [["spec"], ["metadata"]] as const;
 /** For a status subresource that cannot write metadata. */
 export const FIXED_METADATA = { resetFields: SPEC_AND_METADATA, prepareForUpdate: resetMetadataForStatus } as const;
 
-/** The status of a new object is empty. */
 export function emptyStatus(object: SpecAndStatus): void {
   object.status = {};
 }

@@ -27,7 +27,7 @@ export function assertText(bytes: Uint8Array, file: string): void {
     );
 }
 
-/** Decodes a file that a user wrote. Other encodings are refused, because mockube cannot know which one it is. */
+/** Decodes a file that a user wrote. Other encodings are rejected, because mockube cannot know which one it is. */
 export function textOfFile(bytes: Uint8Array, file: string): string {
   assertText(bytes, file);
   try {
@@ -55,10 +55,7 @@ export const oneLine = (text: string): string =>
     (char) => SHORT[char] ?? (char < "\x80" ? `\\x${hex(char, 2)}` : `\\u${hex(char, 4)}`),
   );
 
-/**
- * The same JSON, or text in Go's quotes, without characters that control a terminal. JSON itself escapes only
- * characters below the space.
- */
+/** Escapes terminal control characters in JSON or Go-quoted text. JSON itself escapes only those below U+0020. */
 export const quietJson = (json: string): string =>
   json.replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (char) => `\\u${hex(char, 4)}`);
 

@@ -103,7 +103,7 @@ const seconds = (millis: number): string => new Date(millis).toISOString().slice
 
 const CANONICAL = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
 
-// the last time that was canonical already: times in objects that are written together are mostly equal
+// a one-entry cache: objects that are written together usually have the same timestamps
 let lastCanonical = "";
 
 /** metav1.Time in canonical form: UTC, whole seconds. null for Go's zero time. Throws TimeError. */
@@ -125,8 +125,7 @@ export function canonicalMicroTime(text: string): string | null {
 }
 
 /**
- * Go's zero time, where a request spells it out. Go writes it as null, but until then validation sees a field that is
- * set.
+ * Go's zero time, when a request sends it explicitly. It is serialized as null, but validation sees the field as set.
  */
 export const ZERO_TIME = "0001-01-01T00:00:00Z";
 

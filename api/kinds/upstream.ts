@@ -142,7 +142,6 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-/** One line of the list. */
 export interface UpstreamResource {
   readonly group: string;
   readonly version: string;
@@ -169,7 +168,6 @@ function parse(groupVersion: string, line: string): UpstreamResource {
   };
 }
 
-/** The whole list. */
 export const upstreamResources = (): UpstreamResource[] =>
   Object.entries(RESOURCES).flatMap(([gv, lines]) => lines.map((line) => parse(gv, line)));
 

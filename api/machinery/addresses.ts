@@ -1,7 +1,7 @@
 /** Addresses and prefixes as Go's net/netip reads them, with its errors. Source: net/netip ParseAddr, ParsePrefix. */
 import { quote } from "./field.js";
 
-/** It is no `Error`, because a stack trace costs more than parsing. */
+/** It is not an `Error`, because a stack trace costs more than parsing. */
 class BadAddress {
   constructor(readonly message: string) {}
 }
@@ -118,7 +118,7 @@ export function parsePrefix(
 export const isMapped = (bytes: AddressBytes): boolean =>
   bytes.length === 16 && bytes.slice(0, 12).every((byte, i) => byte === (i < 10 ? 0 : 255));
 
-/** Whether a text is a global unicast address. Source: net.IP IsGlobalUnicast. */
+/** Whether a string is a global unicast address. Source: net.IP IsGlobalUnicast. */
 export function isGlobalUnicast(text: string): boolean {
   const address = parseAddress(text);
   if ("error" in address) return false;

@@ -1,19 +1,16 @@
-/**
- * Keeps the errors of the JavaScript engine from clients. Their text describes our code, not the request, and no API
- * server would send it.
- */
+/** Hides JavaScript engine errors from clients. Their messages describe our code rather than the request. */
 
 /** The classes of errors that the engine and Node's argument checks throw. */
 export const ENGINE_ERRORS = [TypeError, RangeError, SyntaxError, ReferenceError, URIError, EvalError] as const;
 
 const isEngineError = (error: unknown): boolean => ENGINE_ERRORS.some((type) => error instanceof type);
 
-/** Some of our errors are no `Error`, to save the cost of a stack trace. */
+/** Some of our errors are not an `Error`, to save the cost of a stack trace. */
 const messageOf = (error: unknown): string => (error as Partial<Error> | undefined)?.message ?? String(error);
 
 const HIDDEN = "unexpected error in mockube";
 
-/** The text that a client may see of any error, also of one that quotes its cause. */
+/** An error's message, safe to send to a client even if it quotes an engine error as its cause. */
 export function publicMessage(error: unknown): string {
   if (isEngineError(error)) return HIDDEN;
   const cause = error instanceof Error ? error.cause : undefined;

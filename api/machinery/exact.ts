@@ -90,7 +90,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
   return { text: /"\d+":/.test(text) ? exactText(value) : text, lossy: false };
 }
 
-/** JSON text without white space between tokens. */
+/** JSON text without whitespace between tokens. */
 export function compact(text: string): string {
   if (!/\s/.test(text)) return text;
   return text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, (_, string: string | undefined) => string ?? "");

@@ -19,7 +19,7 @@ export type FieldErrorType =
   | "FieldValueTypeInvalid";
 
 /**
- * One finding: `field` is a path such as `spec.containers[0].name`, `message` is the text after `field: ` (upstream's
+ * One error: `field` is a path such as `spec.containers[0].name`, `message` is the text after `field: ` (upstream's
  * ErrorBody).
  */
 export interface FieldError {
@@ -81,20 +81,20 @@ const formatValue = (value: unknown): string => (value instanceof PrintedValue ?
 export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
 
 /**
- * More findings than a user reads. Upstream has no limit: it answers 3 MiB of invalid labels with 200 MB. Where each
- * finding quotes the whole list, the answer could exceed the memory.
+ * Limits the errors of one validation. Upstream has no limit, and responds to 3 MiB of invalid labels with 200 MB. If
+ * each error quotes the whole list, the response could exhaust memory.
  */
 export const MAX_FIELD_ERRORS = 10_000;
 const MAX_CHARACTERS = 8 * 1024 * 1024;
 
-/** The findings of the current validation. Validations are synchronous, so no two of them share this variable. */
+/** The errors of the current validation. Validations are synchronous, so no two of them share this variable. */
 let collector: { readonly errors: FieldError[]; characters: number } | undefined;
 const LIMIT_REACHED = new Error("enough findings");
 
 const isFull = ({ errors, characters }: NonNullable<typeof collector>): boolean =>
   errors.length >= MAX_FIELD_ERRORS || characters >= MAX_CHARACTERS;
 
-/** Runs a validation to its end, or until its findings reach the limit. */
+/** Runs a validation to its end, or until its errors reach the limit. */
 export function findSome(validate: () => FieldError[]): FieldError[] {
   const outer = collector;
   const current = { errors: [], characters: 0 };
@@ -126,7 +126,7 @@ export const required = (field: string, detail = ""): FieldError =>
 /** `Invalid value: <value>: detail`. */
 export const invalid = (field: string, value: unknown, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
-/** `Invalid value: detail`, for findings that print no value (upstream's OmitValueType). */
+/** `Invalid value: detail`, for errors that print no value (upstream's OmitValueType). */
 export const invalidWithoutValue = (field: string, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${detail}`);
 /** `Invalid value: <value>: detail` of type TypeInvalid (wrong JSON type). */
@@ -151,7 +151,7 @@ export const notSupported = (field: string, value: unknown, supported: readonly 
     field,
     `Unsupported value: ${formatValue(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
   );
-/** The same for a plain string. */
+/** Like `notSupported`, for a plain string. */
 export const notSupportedText = (field: string, value: string, supported: readonly string[]): FieldError =>
   notSupported(field, new PrintedValue(quote(value)), supported);
 /** `Too long: may not be more than N bytes`. */

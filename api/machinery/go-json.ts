@@ -19,7 +19,7 @@ export function goJson(value: unknown, indent?: string): string {
   return indent === undefined ? text : indented(text, indent);
 }
 
-/** Indented JSON text. Source: encoding/json Indent. */
+/** Source: encoding/json Indent. */
 export function indented(json: string, unit = "  "): string {
   const out: string[] = [];
   let depth = 0;
@@ -46,7 +46,7 @@ export function indented(json: string, unit = "  "): string {
       out.push(json.slice(from, i), ": ");
       from = i + 1;
     } else if (c === " ") {
-      // the mark of inexact stored text
+      // drop the space that marks stored JSON which needs exact parsing
       out.push(json.slice(from, i));
       from = i + 1;
     }

@@ -11,20 +11,20 @@ export function int64(value: bigint): Int64 {
   return Number.isSafeInteger(number) ? number : wrapped;
 }
 
-/** More digits than any integer of Go has. */
+/** No Go integer has more digits. */
 const MAX_DIGITS = 20;
 
-/** More digits than any of Go's integers has. */
+/**
+ * The integer in a decimal string. If it is too long for Go, returns an out-of-range value with the right sign, because
+ * parsing a million digits would take seconds.
+ */
 export function wholeNumber(text: string): bigint {
   const digits = text.replace(/^[+-]?0*/, "");
   const number = digits.length > MAX_DIGITS ? 10n ** 20n : BigInt(digits);
   return text.startsWith("-") ? -number : number;
 }
 
-/**
- * The integer in a decimal text. For a text that is too long for Go, the result only has the right sign and is too
- * large: parsing a million digits would take seconds.
- */
+/** Parses a decimal string as strconv.ParseInt does; undefined if it is not an int64. */
 export function parseInt64(text: string): Int64 | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const number = Number(text);
@@ -33,7 +33,7 @@ export function parseInt64(text: string): Int64 | undefined {
   return BigInt.asIntN(64, whole) === whole ? whole : undefined;
 }
 
-/** Decimal text as strconv.ParseInt reads it; undefined when it is not an int64. */
+/** Adds 1, wrapping around as Go does. */
 export const successor = (value: Int64): Int64 =>
   typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 

@@ -13,7 +13,7 @@ export interface ParsedIP {
   readonly is4: boolean;
   /** Whether an IPv4 address is written as IPv6 (with a colon). */
   readonly is4In6: boolean;
-  /** Whether the text has leading zeros, which netip refuses. */
+  /** Whether the text has leading zeros, which netip rejects. */
   readonly leadingZeros: boolean;
 }
 
@@ -90,7 +90,7 @@ function parse6(text: string): { bytes: number[]; leadingZeros: boolean } | unde
 
 const MAPPED = [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 255, 255];
 
-/** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are refused. */
+/** Parses as Go 1.16 did; undefined for an invalid address. Zones ("%eth0") are rejected. */
 export function parseIPSloppy(text: string): ParsedIP | undefined {
   if (text.includes(":")) {
     const v6 = parse6(text);
@@ -171,7 +171,7 @@ function strictIPErrors(value: string): string[] {
 
 /**
  * An address in a field that is older than strict validation: every valid notation is accepted, unless `strict`
- * (StrictIPCIDRValidation) refuses leading zeros and mapped addresses.
+ * (StrictIPCIDRValidation) rejects leading zeros and mapped addresses.
  */
 export function isValidIPForLegacyField(
   field: string,

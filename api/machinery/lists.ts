@@ -1,5 +1,5 @@
 /**
- * Fast look-ups in lists that may be as long as a request allows: searching the whole list for each item would take
+ * Fast lookups in lists that may be as long as a request allows: searching the whole list for each item would take
  * minutes.
  */
 
@@ -9,7 +9,7 @@ export function repeats(items: readonly unknown[]): readonly boolean[] {
   return items.map((item) => seen.size === seen.add(item).size);
 }
 
-/** Shorter lists are searched faster than a set is made. */
+/** For shorter lists, a linear search is faster than building a set. */
 const MIN_LENGTH_FOR_SET = 20;
 const sets = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
 

@@ -21,7 +21,9 @@ export interface Quantity {
 /** The arithmetic functions accept a parsed quantity or its text (numbers are read as text). */
 type QuantityLike = Quantity | string | number;
 
-/** An invalid quantity; the message is upstream's. It is no `Error`, because a stack trace costs more than parsing. */
+/**
+ * An invalid quantity; the message is upstream's. It is not an `Error`, because a stack trace costs more than parsing.
+ */
 export class QuantityError {
   constructor(readonly message: string) {}
 }
@@ -44,7 +46,7 @@ const cache = new Map<string, Quantity>();
 const MAX_CACHE_ENTRIES = 4096;
 const MAX_CACHED_LENGTH = 64;
 
-/** Parses a quantity without white space around it. Throws QuantityError with upstream's message. */
+/** Parses a quantity without whitespace around it. Throws QuantityError with upstream's message. */
 export function parseQuantity(text: string): Quantity {
   let q = cache.get(text);
   if (!q) {
@@ -63,15 +65,13 @@ function suffixOf(suffix: string): { base: 2 | 10; exponent: number; format: Qua
   return undefined;
 }
 
-// two patterns, one after the other: in a single one each digit could belong to either part, and a long text without a
-// valid end would take very long
+// two patterns, because a single one would backtrack excessively on a long invalid input
 const NUMBER = /^([-+]?)0*(\d*)(?:\.(\d*))?/;
 const SUFFIX = /^[eEinumkKMGTP]*[-+]?\d*$/;
 const MAX_DIGITS = 1000;
 
 /**
- * Shortens a fraction so that it rounds up to the same value: of the digits that are too small to count, only whether
- * any is not zero matters.
+ * Truncates a long fraction without changing how it rounds up: the excess digits become a single 1 if any is nonzero.
  */
 const shortened = (fraction: string): string =>
   fraction.length <= 3 * MAX_DIGITS
@@ -224,11 +224,11 @@ export function inUnits(q: QuantityLike, scale: number): bigint {
   return value.unscaled / divisor + (rest > 0n ? 1n : rest < 0n ? -1n : 0n);
 }
 
-/** The same as a number; above 2^53 it loses precision. */
+/** `inUnits` as a number, which loses precision above 2^53. */
 export const scaledValue = (q: QuantityLike, scale: number): number => Number(inUnits(q, scale));
 
 /**
- * The same as Go computes it in 64 bits, which some validations depend on: a value that does not fit becomes 0 when Go
+ * `inUnits` as Go computes it in 64 bits, which some validations depend on: a value that does not fit becomes 0 when Go
  * holds the quantity as an int64, otherwise it wraps around. Source: Quantity.ScaledValue.
  */
 export function int64Value(q: QuantityLike, scale: number): bigint {

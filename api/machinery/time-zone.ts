@@ -14,7 +14,7 @@ export class ZoneError extends Error {}
 /**
  * Source: time.LoadLocation. Go finds zones as files, so case counts: a name that differs in case from the database's
  * is unknown. The database knows only the real name behind an alias (`US/Pacific`), so aliases are accepted by the
- * usual case of their parts. Offsets (`+01:00`) are no files. Throws ZoneError.
+ * usual case of their parts. Offsets (`+01:00`) are not files. Throws ZoneError.
  */
 export function loadLocation(name: string): TimeZone {
   const known = loaded.get(name);

@@ -15,7 +15,7 @@ export interface GoURL {
   readonly fragment: string;
 }
 
-/** It is no `Error`, because a stack trace costs more than parsing. */
+/** It is not an `Error`, because a stack trace costs more than parsing. */
 class BadURL {
   constructor(readonly message: string) {}
 }
@@ -142,7 +142,7 @@ export function parseURL(text: string): Parsed {
     : withURLInErrors(text, () => ({ ...parsed, fragment: decode(fragment, false) }));
 }
 
-/** The same for URLs in requests: absolute, and without a fragment. Source: net/url ParseRequestURI. */
+/** Parses a request's URL, which must be absolute and has no fragment. Source: net/url ParseRequestURI. */
 export const parseRequestURI = (text: string): Parsed => withURLInErrors(text, () => parse(text, true));
 
 /** Characters that a path may contain without escapes. */

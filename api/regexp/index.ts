@@ -1,7 +1,7 @@
 /**
- * Regular expressions with Go's syntax, which all patterns in Kubernetes have: those of schemas, of CEL's `matches` and
- * of label prefixes. JavaScript's own have another syntax, and a user's pattern could block the process; here the time
- * is limited by the lengths of text and pattern.
+ * Regular expressions in Go's RE2 syntax, as used in schemas, CEL's `matches` and label prefixes. JavaScript's syntax
+ * differs, and its backtracking would let a user's pattern block the process. Here, the lengths of text and pattern
+ * bound the time.
  */
 import { RegExpMachine } from "./machine.js";
 import { compileProgram } from "./program.js";

@@ -39,14 +39,14 @@ const DEAD = false;
 
 /** The maximum number of cached states and transitions of one pattern; then the cache is cleared. */
 const MAX_CACHE_SIZE = 200_000;
-/** If a text fills the cache more often than this, it always reaches new states, and caching them is useless. */
+/** After this many cache resets in one search, states are no longer cached. */
 const MAX_CACHE_RESETS = 2;
 /** The maximum number of steps in one search. Only malicious patterns reach it, after about half a second. */
 const MAX_WORK = 30_000_000;
 
 /**
- * Runs a program over a text. The time grows only with the lengths of text and pattern. `test` caches the states that
- * it finds, so that most characters need one look-up. Source: Go's regexp/exec.go, and RE2's cached automaton.
+ * Runs a program over a string. The time grows only with the lengths of text and pattern. `test` caches the states that
+ * it finds, so that most characters need one lookup. Source: Go's regexp/exec.go, and RE2's cached automaton.
  */
 export class RegExpMachine {
   /** The first characters of each class: the pattern does not distinguish characters of one class. */
@@ -98,8 +98,8 @@ export class RegExpMachine {
   }
 
   /**
-   * Follows a step to all steps that wait for a character, and adds the successors of those that accept the next one
-   * (-1 for none), best first. Returns true if the pattern can end here.
+   * Computes the epsilon closure of a step, and appends to `out` the successors of the steps that accept `rune` (-1 at
+   * the end of the text), in priority order. Returns true if the pattern can end here.
    */
   private follow(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
     const { stack, reached, generation } = this;
@@ -191,7 +191,7 @@ export class RegExpMachine {
     return state.end;
   }
 
-  /** The first match at or after an index; of several the one that Perl would find. */
+  /** The leftmost match at or after an index, with Perl's preference among alternatives. */
   find(text: string, from: number): readonly [start: number, end: number] | undefined {
     this.work = 0;
     let found: readonly [number, number] | undefined;

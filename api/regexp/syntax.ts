@@ -20,7 +20,7 @@ export type RegExpNode =
       readonly greedy: boolean;
     };
 
-/** A pattern that Go refuses, with the error of regexp.Compile; or one that would block the process for long. */
+/** A pattern that Go rejects, with the error of regexp.Compile; or one that would block the process for long. */
 export class RegExpError extends Error {
   override name = "RegExpError";
   constructor(reason: string, part?: string) {

@@ -33,7 +33,7 @@ const overElements: Estimate = (args) => {
   return { cost: multiply(size, isText(of.kind) ? add(ONE, traversal(element)) : ONE) };
 };
 
-/** The replaced matches, and the rest of the text. */
+/** The result's size is that of the replacements plus the retained text. */
 const replace: Estimate = (args) => {
   const { size } = args[0];
   const [from, to] = [args[1].size, args[2].size];
@@ -108,7 +108,7 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ["validate", (args) => ({ cost: scale(traversal(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
 ]);
 
-/** Compares two values of Kubernetes' own types; undefined for other types. */
+/** The cost of comparing two values of a Kubernetes library type; undefined for other types. */
 function libraryEqualityCost(args: Arguments): CostRange | undefined {
   const [a, b] = [args[0], args[1]];
   if (a.type.name !== b.type.name) return undefined;

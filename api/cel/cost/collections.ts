@@ -6,7 +6,7 @@ import type { Argument, Estimate } from "./arguments.js";
 import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale } from "./range.js";
 import { LIST_COST, STRING_FACTOR } from "./runtime.js";
 
-/** A new list, with `work` for each of its elements. */
+/** The cost of building a list, where each element costs `work`. */
 const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
   cost: add(scale(size, work), ONE, fixed(LIST_COST)),
   size,

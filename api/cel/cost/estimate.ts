@@ -154,7 +154,6 @@ class Estimator {
     };
   }
 
-  /** The cost of the parts of a list or a map, and their sizes. */
   private construct(e: Expr, container: "list" | "map", keys: readonly Expr[], values: readonly Expr[]): CostRange {
     const cost = add(...keys.map((key) => this.cost(key)), ...values.map((value) => this.cost(value)));
     const none: CostRange = { min: values.length === 0 ? 0 : MAX_COST, max: 0 };

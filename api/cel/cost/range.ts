@@ -5,7 +5,7 @@ export interface CostRange {
   readonly max: number;
 }
 
-/** The maximum of upstream's counters. Larger values stay at it. */
+/** Upstream's uint64 counters saturate at this value. */
 export const MAX_COST = 2 ** 64;
 const saturate = (n: number): number => Math.min(n, MAX_COST);
 

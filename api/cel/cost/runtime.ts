@@ -40,7 +40,7 @@ const pattern = (text: CelResult, regex: number): number =>
  * and ends slow calls; here other requests would wait. Only very large values have this cost.
  */
 export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
-/** `per` for the keys of a map, which take much longer to count and to list. */
+/** The surcharge rate for map keys, which are much slower to count and list than elements. */
 export const KEYS_PER_COST_UNIT = 5;
 
 /** The cost of reading a whole value; strings count in bytes, rounded down. */
@@ -60,10 +60,10 @@ function selector(_: CelResult, text: CelResult): number {
   return LIST_COST + Math.ceil(length * STRING_FACTOR) + Math.ceil(length * 0.5) * (LIST_COST + STRUCT_COST);
 }
 
-/** Compares two prefixes: twice the bytes of the shorter one. */
+/** The cost of comparing two prefixes: twice the bytes of the shorter one. */
 const prefixes = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRING_FACTOR);
 
-/** A new list, and the work to make it. Source: cel-go ext/lists.go trackAllocatingListCall. */
+/** The cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
 const newList = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
 /**
  * Each element may be compared with every other one. Upstream fails on an error here, even if an operator could absorb
@@ -104,7 +104,7 @@ const BY_NAME: ReadonlyMap<string, Cost> = new Map([
   ["validate", (format, text) => pattern(text, (format as { maxRegexSize?: number }).maxRegexSize ?? 0)],
 ]);
 
-/** The same for functions that cost 1 when several overloads are possible. */
+/** Costs that apply only if the call resolves to a single overload. Otherwise the call costs 1. */
 const BY_OVERLOAD: ReadonlyMap<string, Cost> = new Map([
   ...each("lists.range reverse slice", (_a, _b, result) => newList(sizeOf(result))),
   ...each("distinct sort", selfCompare),

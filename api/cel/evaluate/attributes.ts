@@ -5,7 +5,7 @@ import { type CelResult, type CelStep, isFailed } from "./step.js";
 import { goText, goType } from "./text.js";
 import { CelError, type CelValue, Double, typeName, Uint } from "./values.js";
 
-/** The position that an index means; integers of all types are allowed. */
+/** Converts an index of any numeric type to an integer. */
 function toIndex(index: CelValue): number | bigint | CelError {
   if (typeof index === "number" || typeof index === "bigint") return index;
   if (index instanceof Uint) return index.value;

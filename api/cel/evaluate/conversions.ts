@@ -27,7 +27,7 @@ function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
   if (typeof value === "string") return parseInt64(value) ?? conversionError(value, "int");
   if (value instanceof Uint) return intOf(value.value);
-  // The limits themselves are refused: as doubles they also stand for neighbouring integers.
+  // The limits themselves are rejected: as doubles they also stand for neighbouring integers.
   if (value instanceof Double)
     return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
   if (value instanceof Timestamp) return intOf(unix(value));
@@ -58,7 +58,7 @@ function parseFloat64(text: string): number | undefined {
       : special[1]
         ? undefined
         : Number.NaN;
-  // An underscore may stand only between two digits, or after 0x.
+  // An underscore may appear only between two digits, or after 0x.
   if (/_(?![0-9a-f])|(?<![0-9a-fx])_/i.test(text)) return undefined;
   const plain = text.replaceAll("_", "");
   const hex = /^([+-]?)0x([0-9a-f]*)(?:\.([0-9a-f]*))?p([+-]?\d+)$/i.exec(plain);

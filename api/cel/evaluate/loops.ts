@@ -16,7 +16,7 @@ interface CelLoop {
   readonly accu: number;
   readonly iter: number;
   readonly iter2: number | undefined;
-  /** The initial value of the accumulator; undefined when it is computed at its first use. */
+  /** The initial value of the accumulator; undefined when it is computed on first use. */
   readonly start: CelValue | undefined;
 }
 
@@ -38,7 +38,7 @@ type LoopRunner = (frame: EvaluationFrame, range: CelValue) => CelResult;
 
 function createRunner(loop: CelLoop): LoopRunner {
   const { condition, step, accu, iter, iter2 } = loop;
-  /** Runs one round; returns whether the loop continues. */
+  /** Runs one iteration; returns whether the loop continues. */
   const iterate = (frame: EvaluationFrame, first: CelResult, second: CelResult | undefined): boolean => {
     const { slots } = frame;
     slots[iter] = first;
@@ -75,7 +75,7 @@ export interface CelQuantifier {
   readonly shortCircuitOn: boolean;
 }
 
-/** Runs such a loop over a list without a step for each part, at the same cost. */
+/** A fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
 function quantify(
   { iter }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
@@ -107,7 +107,7 @@ export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): 
   };
 }
 
-/** `accu + [element]`, without copying the list. `own`: the cost of making the list. */
+/** `accu + [element]`, without copying the list. `listCost` is the cost of the one-element list. */
 export function appendStep(accu: number, element: CelStep, listCost: number): CelStep {
   return (frame) => {
     const value = element(frame);

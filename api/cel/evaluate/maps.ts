@@ -1,7 +1,7 @@
 /** Maps: plain objects with string keys, and maps that expressions build. Source: cel-go common/types/map.go. */
 import { type CelValue, Double, type PlainMap, SpecialValue, Uint } from "./values.js";
 
-/** The form of a key for look-ups: equal integers of all types are the same key. */
+/** The form of a key for lookups: equal integers of all types are the same key. */
 export function lookupKey(key: CelValue): unknown {
   if (typeof key === "bigint") return key;
   if (key instanceof Uint) return Number.isSafeInteger(Number(key.value)) ? Number(key.value) : key.value;

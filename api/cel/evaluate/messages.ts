@@ -17,9 +17,7 @@ export function setMessageType<T extends object>(message: T, type: string): T {
 export const typeOfMessage = (value: CelValue): string | undefined =>
   typeof value === "object" && value !== null ? types.get(value) : undefined;
 
-/**
- * The error for an object that is at another path than its type names. Lists and maps between objects have no names.
- */
+/** Returns an error for each object whose type name does not match its path. Lists and maps add nothing to the path. */
 export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value) ?? ""): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => findMisplacedObjects(item, path));
   const type = typeOfMessage(value);

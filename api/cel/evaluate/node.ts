@@ -4,7 +4,7 @@ import type { CelValue } from "./values.js";
 
 /**
  * In cel-go, a variable with its selections is one attribute: it costs 1 for the variable and 1 for each selection. As
- * an index or a branch of `?:`, the variable is free, so the caller says whether it costs.
+ * an index or a branch of `?:`, the variable is free, so the caller says whether to charge for it.
  */
 export class PlanNode {
   private constructor(
@@ -29,7 +29,9 @@ export class PlanNode {
   get inner(): CelStep {
     return this.make(0);
   }
-  /** The closure for use as the target of a selection. A value that is no attribute becomes one, and costs 1 more. */
+  /**
+   * The closure for use as the target of a selection. A value that is not an attribute becomes one, and costs 1 more.
+   */
   root(baseCost: 0 | 1): CelStep {
     const step = this.make(baseCost);
     if (this.isAttribute || baseCost === 0) return step;

@@ -18,7 +18,7 @@ import { type CelResult, type CelStep, EvaluationFrame, isFailed, NO_SUCH_OVERLO
 import { goText } from "./text.js";
 import { CelError, type CelValue, Double, TypeValue, Uint } from "./values.js";
 
-/** An expression that cannot become a program: the error of its creation. */
+/** Thrown when a checked expression cannot be compiled to a program. */
 export class ProgramError {
   constructor(readonly message: string) {}
 }
@@ -257,7 +257,7 @@ export class Planner {
     );
   }
 
-  /** The condition of `all` and `exists` with one variable, the only loops that have such a condition. */
+  /** Recognizes `all` and `exists` with one variable by their loop condition, and plans their predicate. */
   private quantifier(e: Comprehension, scope: CelScope): CelQuantifier | undefined {
     if (
       e.iter2 !== undefined ||

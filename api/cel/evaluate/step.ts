@@ -1,4 +1,4 @@
-/** The closures that expressions are compiled to, and the frame that they take. */
+/** The closures that expressions compile to, and the frame that they run in. */
 import { CelError, type CelValue, type LibraryFunction } from "./values.js";
 
 /** An error is a result like any other: operators can absorb it, and what is evaluated after it still costs. */

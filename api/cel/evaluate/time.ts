@@ -72,7 +72,7 @@ const UNITS: Readonly<Record<string, bigint>> = {
 };
 const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
 
-/** The nanoseconds of a text such as `1h30m`; undefined when Go would not accept it. Source: time.ParseDuration. */
+/** The nanoseconds of a string such as `1h30m`; undefined when Go would not accept it. Source: time.ParseDuration. */
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;

@@ -7,8 +7,8 @@
  * | string, bool, null  | JavaScript's                                                                                                |
  * | bytes               | `Uint8Array`                                                                                                |
  * | list                | an array. It is never modified: a list of an object is the object's own array                               |
- * | map, message        | a plain object, or a `CelMap` for keys that are no strings; `maps.ts` reads both                             |
- * | everything else     | a `Special`: `Double`, `Uint`, `Timestamp`, `Duration`, `Optional`, `TypeValue`, and the types of libraries  |
+ * | map, message        | a plain object, or a `CelMap` for keys that are not strings; `maps.ts` reads both                            |
+ * | everything else     | a `SpecialValue`: `Double`, `Uint`, `Timestamp`, `CelDuration`, `Optional`, `TypeValue`, and library types   |
  *
  * All values are canonical: no `number` is a fraction, no `bigint` a safe integer. Callers that pass objects ensure
  * this.
@@ -34,8 +34,8 @@ export type LibraryFunction = (...args: any[]) => CelValue;
 export type CelLibrary = Readonly<Record<string, LibraryFunction>>;
 
 /**
- * An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is no `Error`, because a stack trace
- * would cost more than the rule.
+ * An error during an evaluation. `||`, `&&` and the quantifiers can absorb it. It is not an `Error`, because a stack
+ * trace would cost more than the rule.
  */
 export class CelError {
   constructor(readonly message: string) {}
@@ -59,7 +59,7 @@ export abstract class SpecialValue {
 }
 
 /**
- * Whether the value's type comes from a library. Upstream refuses to compare such values with values of other types.
+ * Whether the value's type comes from a library. Upstream rejects to compare such values with values of other types.
  */
 export const isLibraryValue = (value: unknown): value is SpecialValue =>
   value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
@@ -131,7 +131,7 @@ export function intOf(value: bigint): Int64 {
   return Number.isSafeInteger(number) ? number : value;
 }
 
-/** Finds characters of two UTF-16 units. V8 knows of most strings without a search that they have none. */
+/** Detects surrogate pairs. V8 rejects one-byte strings without scanning them. */
 const HIGH_SURROGATE = /[\ud800-\udbff]/;
 
 /** The number of characters in a string: code points, not UTF-16 units. */
@@ -146,7 +146,7 @@ export function codePointCount(text: string): number {
   return count;
 }
 
-/** The name of a value's type, as errors have it. */
+/** The name of a value's type, as it appears in errors. */
 export function typeName(value: CelValue): string {
   switch (typeof value) {
     case "number":

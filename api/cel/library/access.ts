@@ -25,7 +25,7 @@ export type AccessCheck = (
   subject: AccessSubject | undefined,
 ) => { readonly allowed: boolean; readonly reason: string };
 
-/** Two of these values are never equal. */
+/** A value that equals only itself. */
 abstract class UniqueValue extends SpecialValue {
   equals(other: this): boolean {
     return this === other;
@@ -110,7 +110,7 @@ function check(of: PathCheck | ResourceCheck, verb: string): CelDecision {
   return new CelDecision(allowed, reason);
 }
 
-/** Roles cannot restrict a right by selectors, so a check with a selector has the same answer as one without. */
+/** RBAC ignores selectors, so they do not change the decision. */
 const ignoreSelector = (of: ResourceCheck): ResourceCheck => of;
 
 export const ACCESS: CelLibrary = {

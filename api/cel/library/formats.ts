@@ -1,6 +1,6 @@
 /**
- * Named formats, which return the errors of a text. Sources: apiserver pkg/cel/library/format.go; kube-openapi
- * pkg/validation/strfmt.
+ * Named formats, which validate a string and return error messages. Sources: apiserver pkg/cel/library/format.go;
+ * kube-openapi pkg/validation/strfmt.
  */
 import {
   isQualifiedName,

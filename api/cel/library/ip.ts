@@ -74,14 +74,13 @@ function parseCIDR(text: string): CIDR {
     : new CIDR(parsed.bytes, parsed.length);
 }
 
-/** Whether a text is valid. */
 const canParse =
   (read: (text: string) => CelValue) =>
   (text: string): boolean =>
     !isFailed(invoke(read, text));
 const isIP = canParse(parseIP);
 
-/** A function for addresses of both families. */
+/** Combines an IPv4 predicate and an IPv6 predicate. */
 const byFamily =
   (ipv4: (bytes: AddressBytes) => boolean, ipv6: (bytes: AddressBytes) => boolean) =>
   ({ bytes }: IP): boolean =>

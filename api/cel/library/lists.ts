@@ -79,7 +79,7 @@ function sortBy(list: CelList, keys: CelList): CelList {
 }
 
 /**
- * The look-up key of a simple value; undefined for other values, which are compared one by one. Equal integers of all
+ * The lookup key of a simple value; undefined for other values, which are compared one by one. Equal integers of all
  * types have the same key.
  */
 function keyOf(value: CelValue): unknown {
@@ -128,9 +128,7 @@ function slice(list: CelList, start: number, end: number): CelList {
   return list.length < end ? reject(`list is length ${list.length}`) : list.slice(start, end);
 }
 
-/**
- * A list that is too long for any cost limit has no elements: the evaluation ends before an expression can read them.
- */
+/** A range that exceeds every cost limit is left unfilled, because evaluation aborts before it can be read. */
 const range = (count: number): CelList =>
   count > 1_000_000 ? new Array(Math.min(count, 2 ** 32 - 1)) : Array.from({ length: Math.max(0, count) }, (_, i) => i);
 

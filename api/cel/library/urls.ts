@@ -21,7 +21,7 @@ class URLValue extends SpecialValue {
 }
 
 function parse(text: string): URLValue {
-  // The first parser refuses URLs that are not absolute, the second one accepts fragments.
+  // The first parser rejects URLs that are not absolute, the second one accepts fragments.
   for (const read of [parseRequestURI, parseURL]) {
     const parsed = read(text);
     if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);

@@ -19,10 +19,7 @@ export class MatchConditions {
     this.#compiled = conditions.map(({ expression }) => expressions.compile(expression));
   }
 
-  /**
-   * Whether all conditions hold, or the error that prevents an answer. One condition that does not hold decides,
-   * whatever errors the others have.
-   */
+  /** Returns whether all conditions are true, or an error message. A false condition takes precedence over errors. */
   judge(scope: ExpressionScope): boolean | string {
     const errors: string[] = [];
     const round = this.expressions.round(scope, BUDGET);

@@ -1,5 +1,5 @@
 /**
- * Expressions of policies and match conditions, as requests run them. Sources: apiserver
+ * Compiles and evaluates the expressions of admission policies and match conditions. Sources: apiserver
  * pkg/admission/plugin/cel/{condition,composition,activation}.go.
  */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
@@ -29,9 +29,8 @@ export interface PolicyExpression {
 }
 
 /**
- * Findings on an expression that must have one of the types `wanted`; [] accepts any type. `shown` is what errors print
- * as the value.
- * Source: pkg/apis/admissionregistration/validation validateCELCondition.
+ * Validates an expression, whose type must be in `expectedTypes` unless that is empty. Errors print `badValue`. Source:
+ * pkg/apis/admissionregistration/validation validateCELCondition.
  */
 export function expressionErrors(
   environment: CelEnvironment,
@@ -61,7 +60,7 @@ export class Expressions {
     this.#variables.set(name, expression);
   }
 
-  /** `has` lists the variables that differ from those of the other expressions. */
+  /** `overrides` changes which variables are available to this expression. */
   compile(text: string, overrides: AdmissionVariables = {}): PolicyExpression {
     return this.#compiled(text, overrides)[0];
   }
@@ -87,7 +86,7 @@ export class Expressions {
   }
 }
 
-/** `variables`: each is computed when it is first used. */
+/** The `variables` map. Each entry is evaluated on first use. */
 class CompositedVariables extends CelMap {
   /** The cost of the variables since it was last read. */
   cost = 0;
@@ -118,7 +117,6 @@ class CompositedVariables extends CelMap {
   }
 }
 
-/** Ends a round: its expressions cost more than the budget. */
 export class OutOfBudget extends Error {
   constructor() {
     super("validation failed due to running out of cost budget, no further validation rules will be run");
@@ -133,7 +131,6 @@ export class Round {
   constructor(
     private readonly scope: ExpressionScope,
     variables: ReadonlyMap<string, PolicyExpression>,
-    /** The remaining budget. */
     public remaining: number,
   ) {
     if (variables.size === 0) return;
@@ -141,7 +138,7 @@ export class Round {
     scope.variables = this.#composited;
   }
 
-  /** Throws OutOfBudget. */
+  /** Throws OutOfBudget if the budget is exceeded. */
   evaluate({ text, program }: PolicyExpression): Evaluated {
     if ("error" in program) return { error: `compilation error: ${program.error}` };
     const result = program.run(this.scope);

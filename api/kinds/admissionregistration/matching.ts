@@ -4,7 +4,10 @@
  */
 import type { RuleWithOperations } from "../schema/api/admissionregistration.v1.js";
 
-/** What rules look at. `namespace` is the object's own name for a Namespace, "" for other cluster-scoped objects. */
+/**
+ * The request attributes that rules match. `namespace` is the object's own name for a Namespace, "" for other
+ * cluster-scoped objects.
+ */
 export interface AdmissionSubject {
   readonly operation: string;
   readonly group: string;
@@ -50,8 +53,8 @@ export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject)
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 
 /**
- * Webhooks and policies do not judge their own configuration: otherwise a mistake in it could not be corrected. Source:
- * IsExemptAdmissionConfigurationResource.
+ * Webhooks and policies do not apply to their own configuration: otherwise a mistake in it could not be corrected.
+ * Source: IsExemptAdmissionConfigurationResource.
  */
 export const isExempt = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   group === "admissionregistration.k8s.io" && EXEMPT.test(kind);

@@ -103,8 +103,7 @@ export class PolicyCompiler {
   }
 
   /**
-   * Findings on an expression that must have one of the types `wanted`. `has` lists the variables that differ from the
-   * policy's own.
+   * Validates an expression, whose type must be in `expectedTypes`. `overrides` changes which variables are available.
    */
   errors(
     expression: string,

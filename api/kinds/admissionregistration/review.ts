@@ -1,5 +1,5 @@
 /**
- * The question to admission webhooks, and how their answers are read. Source: apiserver
+ * Builds AdmissionReview requests and reads the responses. Source: apiserver
  * pkg/admission/plugin/webhook/request/admissionreview.go.
  */
 import { quote } from "../../machinery/field.js";
@@ -16,9 +16,9 @@ export interface ResourceName {
   readonly resource: string;
 }
 
-/** What the webhook is asked about. Objects and options are JSON text, undefined where there are none. */
+/** The contents of an admission request. Objects and options are JSON text, undefined if there are none. */
 export interface AdmissionQuestion {
-  /** The type by the webhook's rule, and by the request. */
+  /** `kind` and `resource` are those that the webhook's rule matched; the `request…` fields are the client's. */
   readonly kind: GroupVersionKind;
   readonly resource: ResourceName;
   readonly requestKind: GroupVersionKind;
@@ -52,14 +52,13 @@ function userText({ name, uid, groups, extra }: AdmissionQuestion["user"]): stri
   });
 }
 
-/** The request in a review without its uid: everything that the answer depends on. */
+/** The request in a review without its uid: everything that the response depends on. */
 export const questionText = (request: AdmissionQuestion): string =>
   `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
   `"requestKind":${typeText(request.requestKind)},"requestResource":${resourceText(request.requestResource)},${optionalField("requestSubResource", request.subresource)}` +
   `${optionalField("name", request.name)}${optionalField("namespace", request.namespace)}"operation":${goJson(request.operation)},"userInfo":${userText(request.user)},` +
   `"object":${request.object ?? "null"},"oldObject":${request.old ?? "null"},"dryRun":${request.dryRun},"options":${request.options ?? "null"}`;
 
-/** The whole review. */
 export const reviewText = (version: ReviewVersion, uid: string, request: string): string =>
   `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
 
@@ -89,7 +88,7 @@ export interface AdmissionVerdict {
   readonly warnings: readonly string[];
 }
 
-/** What is wrong with the answer of a webhook that speaks v1. Version v1beta1 was never strict. */
+/** Validates a v1 response. Upstream does not validate v1beta1 responses. */
 function verifyAdmissionResponse(
   { kind = "", apiVersion = "", response = {} }: Reviewed,
   uid: string,
@@ -109,7 +108,7 @@ function verifyAdmissionResponse(
   return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
 }
 
-/** The answer in a review, or what is wrong with it. Source: VerifyAdmissionResponse. */
+/** The response in a review, or what is wrong with it. Source: VerifyAdmissionResponse. */
 export function verdictOf(
   review: Reviewed,
   version: ReviewVersion,

@@ -20,7 +20,7 @@ const MUTATING_OPERATIONS: readonly string[] = ["*", "CONNECT", "CREATE", "UPDAT
 const SCOPES = ["*", "Cluster", "Namespaced"];
 const MAX_MATCH_CONDITIONS = 64;
 
-/** Findings on a field with a fixed set of values, which may be required or optional. */
+/** Validates a field with a fixed set of values, which may be required or optional. */
 export function oneOf(
   value: string | null | undefined,
   supported: readonly string[],
@@ -113,14 +113,14 @@ export function validateMatchResources(match: MatchResources | null | undefined,
   ];
 }
 
-/** Findings on the operations in the rules of a mutating policy. */
+/** Validates the operations in the rules of a mutating policy. */
 export const validateMutatingOperations = (match: MatchResources | null | undefined, path: string): FieldError[] =>
   (match?.resourceRules ?? [])
     .flatMap((rule) => rule.operations ?? [])
     .filter((operation) => !MUTATING_OPERATIONS.includes(operation))
     .map((operation) => notSupported(`${path}.resourceRules.operations`, operation, MUTATING_OPERATIONS));
 
-/** Findings on the match constraints of a policy, which are required. */
+/** Validates the match constraints of a policy, which are required. */
 export function validateMatchConstraints(match: MatchResources | null | undefined, path: string): FieldError[] {
   if (!match) return [required(path)];
   return [
@@ -129,7 +129,7 @@ export function validateMatchConstraints(match: MatchResources | null | undefine
   ];
 }
 
-/** Conditions are compiled as written, without trimming white space. */
+/** Conditions are compiled as written, without trimming whitespace. */
 export function validateMatchConditions(
   conditions: readonly MatchCondition[] | null | undefined,
   available: AdmissionVariables,

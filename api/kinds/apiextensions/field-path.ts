@@ -12,7 +12,7 @@ export interface FieldPath {
   readonly schema: Structural | undefined;
 }
 
-/** A token: `.`, `[`, `]`, a text in single quotes, or the text between these. */
+/** A token: `.`, `[`, `]`, a string in single quotes, or the text between these. */
 const TOKEN = /[.[\]]|'(?:\\'|[^'\\]|\\(?!'))*'|'[\s\S]*|[^.[\]]+/gy;
 
 const ESCAPES: Readonly<Record<string, string>> = {

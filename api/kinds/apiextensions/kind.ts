@@ -1,7 +1,6 @@
 /**
- * The kind that a version of a definition makes: the same hooks as a built-in kind, from its schema.
- * Sources: apiextensions-apiserver pkg/apiserver/customresource_handler.go,
- * pkg/registry/customresource/{strategy,status_strategy}.go.
+ * Builds a Kind from a version of a CRD, with the same hooks as a built-in kind. Sources: apiextensions-apiserver
+ * pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
  */
 import { cloneJson, define } from "../../machinery/exact.js";
 import { goPlain, sameJson } from "../go-fmt.js";
@@ -43,7 +42,7 @@ export function kindsOf(definition: CustomResourceDefinition, convert?: Conversi
   return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
 }
 
-/** The kind of one version, the same at every call for one definition object. The version is one of the definition. */
+/** The kind of one of the CRD's versions, cached per CRD object. */
 export function kindOf(definition: CustomResourceDefinition, version: string): Kind {
   let versions = versionsCache.get(definition);
   if (!versions) {
@@ -80,7 +79,7 @@ class DefinedVersions implements Versions {
   }
 }
 
-/** The schema is read when the first object comes: many definitions never have an object. */
+/** Parses the schema on first use, because many CRDs never have an object. */
 class LazySchema implements CustomSchema {
   readonly builtIn = false;
   #structural: Structural | undefined;
@@ -149,7 +148,7 @@ function makeKind(
       return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
     },
     warnings: (object, old) => [...ratchetedWarnings(object), ...finalizerWarnings(object, old)],
-    // the status was reset before, where this request may not write it
+    // if this request may not write the status, it has already been reset
     generation: (object, old) => !sameJson({ ...object, metadata: undefined }, { ...old, metadata: undefined }),
     allowUnconditionalUpdate: false,
     status: subresources?.status ? statusOf(rules, readBack) : undefined,
@@ -182,7 +181,7 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
   warningsOnUpdate: (object) => [...ratchetedWarnings(object)],
 });
 
-/** A selected field as text, "" where there is none. */
+/** A selected field as text, "" if there is none. */
 function textAt(path: string): (object: ApiObject) => string {
   const find = jsonPath(path);
   return (object) => {

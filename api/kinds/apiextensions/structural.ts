@@ -18,7 +18,7 @@ export interface Structural {
 
 const NONE: ReadonlyMap<string, Structural> = new Map();
 
-/** Reads a schema that the validation of its definition found to be structural. */
+/** Builds the tree for a schema that has been validated as structural. */
 export function structuralOf(props: JSONSchemaProps): Structural {
   const { properties, additionalProperties: additional, items } = props;
   return {
@@ -31,7 +31,7 @@ export function structuralOf(props: JSONSchemaProps): Structural {
   };
 }
 
-/** Makes a test of whether a node, or one below it, is such a one. */
+/** Returns a memoized test of whether a node or any of its descendants satisfies the predicate. */
 export function someNode(predicate: (node: Structural) => boolean): (schema: Structural) => boolean {
   const test = compiled((schema: Structural): boolean => {
     const { properties, additional, items } = schema;

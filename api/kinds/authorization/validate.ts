@@ -116,7 +116,7 @@ function validateFieldRequirement(
   return out;
 }
 
-/** Metadata must be empty except for the field `but`; managedFields are ignored, but errors print them. */
+/** Metadata must be empty except for `allowedField`; managedFields are ignored, but errors print them. */
 function emptyMetadata({ metadata }: ApiObject, allowedField = ""): FieldError[] {
   const printedMetadata = internalMetadata(metadata);
   if (Object.keys(printedMetadata).every((name) => name === allowedField || name === "managedFields")) return [];

@@ -25,7 +25,7 @@ export interface Certificate extends SignedContent {
   readonly maxPath: number;
   /** Extended key usages, as object identifiers; empty: any usage. */
   readonly purposes: readonly string[];
-  /** Empty where it has none. */
+  /** Empty if it has none. */
   readonly keyId: Buffer;
   /** Critical extensions that are not understood. */
   readonly unknown: readonly string[];

@@ -44,7 +44,7 @@ export function verifyChain({ certificate, others, authorities, purpose, now }: 
 
 const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while verifying certificate chain";
 
-/** The error of a certificate at the end of a chain, except for its signature. Source: isValid. */
+/** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
   { unknown, notBefore, notAfter, maxPath }: Certificate,
   before: readonly Certificate[],

@@ -141,7 +141,7 @@ export class DerReader {
     return { reader: new DerReader(content), full };
   }
 
-  /** Dotted. */
+  /** Reads an object identifier, in dotted notation. */
   oid(): string {
     return oidOf(this.expect(TAG.oid, false, "ObjectIdentifier").content);
   }
@@ -163,7 +163,6 @@ export class DerReader {
     return this.expect(TAG.octetString, false, "").content;
   }
 
-  /** An optional boolean. */
   optionalBoolean(): boolean {
     if (this.atEnd) return false;
     const found = headerAt(this.bytes, this.#offset);
@@ -223,7 +222,7 @@ export function bitsOf(content: Buffer): Buffer {
   return Buffer.from(bits.map((byte, i) => (byte >> padding) | ((bits[i - 1] ?? 0) << (8 - padding))));
 }
 
-/** Dotted. Source: parseObjectIdentifier. */
+/** Decodes an object identifier to dotted notation. Source: parseObjectIdentifier. */
 export function oidOf(content: Buffer): string {
   if (content.length === 0) throw syntax("zero length OBJECT IDENTIFIER");
   const parts: number[] = [];

@@ -11,7 +11,7 @@ import { pemBlocks } from "./pem.js";
 import { type SignedContent, verifySignature } from "./signature.js";
 import { type CertificateSubject, readSubject } from "./subject.js";
 
-/** Why a request is refused, with Go's message. */
+/** Why a request is rejected, with Go's message. */
 export class RequestError extends Error {}
 
 export interface CertificateRequest extends SignedContent {

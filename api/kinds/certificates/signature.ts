@@ -55,7 +55,7 @@ const SHA1_NAMES: Readonly<Partial<Record<Scheme["key"], string>>> = {
 };
 const MIN_RSA_BITS = 1024;
 
-/** Why Go refuses to use an RSA key. Sources: crypto/rsa checkKeySize, checkPublicKey. */
+/** Why Go rejects to use an RSA key. Sources: crypto/rsa checkKeySize, checkPublicKey. */
 function validateRsaKey(key: KeyObject): string | undefined {
   const { modulusLength: bits = 0, publicExponent = 0n } = key.asymmetricKeyDetails ?? {};
   if (bits < MIN_RSA_BITS)

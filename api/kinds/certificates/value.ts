@@ -21,7 +21,7 @@ function utf8(content: Buffer): string {
 }
 
 /**
- * Two bytes for each character: surrogates and noncharacters are refused, one zero at the end is dropped. Source:
+ * Two bytes for each character: surrogates and noncharacters are rejected, one zero at the end is dropped. Source:
  * parseBMPString.
  */
 function bmp(content: Buffer): string {

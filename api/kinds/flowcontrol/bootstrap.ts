@@ -5,7 +5,7 @@
  */
 import type { FlowSchemaSpec, PriorityLevelConfigurationSpec, Subject } from "../schema/api/flowcontrol.v1.js";
 
-/** The annotation with which the server keeps the spec up to date. */
+/** The annotation that tells the server to keep the spec up to date. */
 export const AUTOUPDATE = "apf.kubernetes.io/autoupdate-spec";
 
 const group = (name: string): Subject => ({ kind: "Group", group: { name } });

@@ -1,6 +1,6 @@
 /**
- * The condition of a flow schema about its priority level. Source: apiserver pkg/util/flowcontrol/apf_controller.go
- * presyncFlowSchemaStatus.
+ * The Dangling condition, which says whether a FlowSchema's priority level is missing. Source: apiserver
+ * pkg/util/flowcontrol/apf_controller.go presyncFlowSchemaStatus.
  */
 import { quote } from "../../machinery/field.js";
 import type { FlowSchema, FlowSchemaCondition } from "../schema/api/flowcontrol.v1.js";

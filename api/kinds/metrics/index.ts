@@ -49,5 +49,5 @@ export const METRICS_KINDS: readonly Kind[] = [nodeMetrics, podMetrics];
 /** The name of their APIService. */
 export const METRICS_API = "v1beta1.metrics.k8s.io";
 
-/** The role that adds metrics to the rights of the role `view`. */
+/** The role that adds metrics to the permissions of the role `view`. */
 export const METRICS_READER = "system:aggregated-metrics-reader";

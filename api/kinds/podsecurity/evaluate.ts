@@ -29,7 +29,7 @@ import {
 } from "./pod.js";
 import { LATEST, type Standard } from "./standards.js";
 
-/** Checks by subject, in the order of their reports. Each has one form for every minor version that changed it. */
+/** Checks by name, in reporting order. Each has a variant for every minor version that changed it. */
 type PodSecurityChecks = Readonly<Record<string, Readonly<Record<number, PodSecurityCheck>>>>;
 
 const unless =
@@ -52,7 +52,7 @@ const BASELINE: PodSecurityChecks = {
   windowsHostProcess: { 0: windowsHostProcess },
 };
 
-/** These run after the baseline checks, and replace those with the same subject. */
+/** These run after the baseline checks, and replace those with the same name. */
 const RESTRICTED: PodSecurityChecks = {
   privilegeEscalation: { 8: privilegeEscalation, 25: unless(isForWindows, privilegeEscalation) },
   capabilities: { 22: unrestrictedCapabilities, 25: unless(isForWindows, unrestrictedCapabilities) },
@@ -103,7 +103,7 @@ function checksOf({ level, version }: Standard): readonly PodSecurityCheck[] {
   return checks;
 }
 
-/** The findings of a standard on a pod or a pod template. */
+/** Returns the violations of a standard in a pod or a pod template. */
 export function findingsOf(
   standard: Standard,
   metadata: Pick<ObjectMeta, "annotations">,

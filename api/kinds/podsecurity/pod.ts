@@ -20,7 +20,7 @@ export interface PodSecuritySubject {
 
 /** Why a pod is forbidden. */
 export interface PodViolation {
-  /** A short text, the same for all pods with this fault. */
+  /** A short text, the same for all pods with this violation. */
   readonly reason: string;
   /** The parts of the pod that are forbidden. */
   readonly detail: string;

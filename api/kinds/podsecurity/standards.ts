@@ -15,7 +15,7 @@ export interface Standard {
   readonly version: string;
 }
 
-/** enforce refuses pods, audit adds an annotation to the audit log, warn sends the client a warning. */
+/** enforce rejects pods, audit adds an annotation to the audit log, warn sends the client a warning. */
 export const MODES = ["enforce", "audit", "warn"] as const;
 export type PodSecurityMode = (typeof MODES)[number];
 export type ModeStandards = Readonly<Record<PodSecurityMode, Standard>>;
@@ -66,8 +66,8 @@ export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf
 export interface NamespacePolicy {
   readonly policy: ModeStandards;
   /**
-   * Errors in the labels. The policy applies all the same: with an error, enforce is as strict as possible, audit and
-   * warn do nothing.
+   * Errors in the labels. The policy applies anyway: with an error, enforce is as strict as possible, audit and warn do
+   * nothing.
    */
   readonly errors: readonly FieldError[];
 }

@@ -1,5 +1,5 @@
 /**
- * Finds rights in some rules that other rules do not cover. Source: component-helpers
+ * Privilege escalation check: finds permissions that a user's own rules do not cover. Source: component-helpers
  * auth/rbac/validation/policy_comparator.go. Upstream splits a rule into one for each verb, group, resource and name,
  * which needs too much memory for the longest rules; mockube skips groups of them that the same rules cover.
  */
@@ -11,7 +11,7 @@ import { pathCovers } from "./rules.js";
 /** A set of rules as the bits of a number, the first rule as the lowest bit. */
 type RuleBits = bigint;
 
-/** Returns which rules contain a value; `any` are those with a wildcard. */
+/** Returns a lookup from a value to the rules that list it. `any` is the set of rules with a wildcard. */
 function indexRules(
   lists: readonly (readonly string[] | null | undefined)[],
   any: RuleBits,
@@ -40,8 +40,7 @@ function memoize<K, V>(make: (key: K) => V): (key: K) => V {
 }
 
 /**
- * The parts of `wanted`, each with one verb, group, resource and name, that no rule of `held` covers; only the first
- * ones if there are too many to report.
+ * Splits `requested` into single permissions, and returns those that no rule in `held` covers, up to the error limit.
  */
 export function findUncoveredRules(held: readonly PolicyRule[], requested: readonly PolicyRule[]): PolicyRule[] {
   const verbs = indexRules(

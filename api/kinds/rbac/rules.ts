@@ -77,6 +77,6 @@ export const quoteAll = (list: readonly string[]): string => `[${list.map(quote)
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** The missing rights, one in each line, as the error about a privilege escalation prints them. */
+/** The missing permissions, one in each line, as the error about a privilege escalation prints them. */
 export const describeMissing = (missing: readonly PolicyRule[]): string =>
   [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");

@@ -1,5 +1,5 @@
 /**
- * The errors and warnings of older versions of Kubernetes, made of those of the newest one. Each rule names the feature
+ * Derives the errors and warnings of older Kubernetes versions from those of the newest. Each rule names the feature
  * gate that changed it.
  */
 import { type FieldError, forbidden, invalid, notSupported } from "../../machinery/field.js";
@@ -97,10 +97,10 @@ function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldErro
 const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
 
 const STRICT_ADDRESS = /: must not (?:have leading 0s|be an IPv4-mapped|have an IPv4-mapped|have bits set beyond)/;
-/** Their addresses were always checked strictly. */
+/** Kinds whose addresses are validated strictly in every version. */
 const STRICT_KINDS = ["IPAddress", "ServiceCIDR", "ResourceClaim"];
 
-/** The findings of validation in this version. */
+/** Adjusts the newest version's validation errors to `release`. */
 export function errorsIn(
   release: Release,
   kind: Kind,
@@ -127,7 +127,7 @@ export function errorsIn(
 
 const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is invalid:/;
 
-/** The same for warnings. */
+/** Adjusts the newest version's warnings to `release`. */
 export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
   if (release === NEWEST) return found;
   const known = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));

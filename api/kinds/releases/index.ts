@@ -1,6 +1,6 @@
 /**
- * The versions of Kubernetes that a cluster can be. Code never compares their numbers: it asks for a fact, such as a
- * feature gate.
+ * The Kubernetes versions that a cluster can emulate. Code checks a fact, such as a feature gate, instead of comparing
+ * version numbers.
  */
 import { NEWEST_RELEASE, OLDER_RELEASES } from "./facts.js";
 import type { ReleaseFacts } from "./types.js";
@@ -28,8 +28,8 @@ const RELEASES: readonly Release[] = [
 export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = RELEASES.map(({ version }) => version);
 
 /**
- * Reads a version as kind and envtest take it: `1.33`, `v1.33.4` or `1.33.x`. The patch version does not count.
- * Undefined: mockube has no such version.
+ * Parses a version as kind and envtest accept it: `1.33`, `v1.33.4` or `1.33.x`. Ignores the patch version. Returns
+ * undefined if the version is not supported.
  */
 export function findRelease(text: string): Release | undefined {
   const [, wanted] = /^v?(\d+\.\d+)(?:\.(?:\d+|x))?$/.exec(text) ?? [];

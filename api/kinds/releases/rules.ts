@@ -7,7 +7,7 @@ import type { KindSchema } from "../schema/schema.js";
 import { type FieldSteps, podSpecIn, stepsText, withoutFields } from "./fields.js";
 import { lacks, NEWEST, type Release } from "./index.js";
 
-/** A decoded object without the fields that the version does not know, and the findings of strict decoding for them. */
+/** Removes the fields that the release does not know, and returns a strict decoding error for each. */
 export function knownIn<T>(
   release: Release,
   schema: KindSchema,
@@ -30,7 +30,7 @@ const withContainers = (
   ephemeralContainers: spec.ephemeralContainers?.map((container) => change(container, false)),
 });
 
-/** A disabled image volume goes as a whole, with its mounts. Source: pkg/api/pod/util.go dropImageVolumes. */
+/** Removes image volumes and their mounts. Source: pkg/api/pod/util.go dropImageVolumes. */
 function withoutImageVolumes(spec: PodSpec): PodSpec {
   const names = new Set(spec.volumes?.flatMap(({ name, image }) => (image ? [name] : [])));
   const others = <T extends { readonly name: string }>(list: readonly T[] | undefined): T[] | undefined =>
@@ -49,7 +49,7 @@ const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
 
 const CONTAINER = "io.k8s.api.core.v1.Container";
 
-/** A pod's spec without what goes together with disabled fields. */
+/** Removes the parts of a pod spec that depend on disabled fields. */
 function withoutDependents(release: Release, spec: PodSpec): PodSpec {
   const kept = lacks(release, "ImageVolume") ? withoutImageVolumes(spec) : spec;
   return release.disabledFields[CONTAINER]?.includes("restartPolicyRules") ? withoutRestartPolicies(kept) : kept;

@@ -9,7 +9,7 @@ export interface ReleaseFacts {
   readonly missingResources: readonly string[];
   /** Fields that its types do not have. */
   readonly unknownFields: FieldNames;
-  /** Fields that its types have, but whose feature gates are off. The server drops them without a word. */
+  /** Fields that its types have, but whose feature gates are off. The server drops them silently. */
   readonly disabledFields: FieldNames;
   /** The beginnings of warnings that it does not give. */
   readonly missingWarnings: readonly string[];

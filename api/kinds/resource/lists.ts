@@ -1,10 +1,9 @@
 /**
- * Lists and maps with a maximum length: items of a list that is too long are not validated, so their number costs
- * nothing. Source: pkg/apis/resource/validation.
+ * Validates lists and maps that have a maximum size. Items of an oversized one are skipped, which bounds the work.
+ * Source: pkg/apis/resource/validation.
  */
 import { duplicate, type FieldError, type PrintedValue, tooMany } from "../../machinery/field.js";
 
-/** Validates one item at its path. */
 type ItemRule<T> = (item: T, path: string) => FieldError[];
 
 /** A list of at most `max` items (no limit when negative). */
@@ -19,7 +18,7 @@ export function validateSlice<T>(
   return items.flatMap((item, i) => rule(item, `${path}[${i}]`));
 }
 
-/** A list whose items differ by their key. A duplicate is shown as its key is. */
+/** Validates a list whose items must have unique keys. Duplicate errors print the key. */
 export function validateSet<T>(
   list: readonly T[] | null | undefined,
   max: number,
@@ -53,12 +52,12 @@ function truncateKey(key: string, max: number): string {
 export interface KeyRules {
   /** How many there may be; negative for no limit. */
   readonly max: number;
-  /** How much of a key a path shows. */
+  /** Longer keys are truncated in error paths. */
   readonly maxKeyLength: number;
   readonly rule: ItemRule<string>;
 }
 
-/** A map, by key. Upstream walks it in any order. */
+/** Validates a map in key order. Upstream's order is random. */
 export function validateMap<T>(
   map: Readonly<Record<string, T>> | null | undefined,
   { max, maxKeyLength, rule: keyRule }: KeyRules,

@@ -12,7 +12,6 @@ import { parseQuantity } from "../../machinery/quantity.js";
 import type { Device, DeviceAttribute, DeviceSelector } from "../schema/api/resource.v1.js";
 import { compileSelector } from "./selector-environment.js";
 
-/** How many compiled expressions are kept. */
 const MAX_CACHED_PROGRAMS = 100;
 const EMPTY: CelValue = {};
 
@@ -56,7 +55,7 @@ export const celDevice = (device: Device, driver: string): CelValue => ({
   capacity: byDomain(device.capacity, driver, ({ value }) => new QuantityValue(parseQuantity(value))),
 });
 
-/** The verdict of selectors: whether they match, or the first error. */
+/** Whether all selectors match, or the first error. */
 export type DeviceMatchResult = boolean | { readonly error: string };
 
 /** Compiles each expression once. */

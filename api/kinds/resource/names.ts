@@ -37,7 +37,7 @@ function validateIdentifier(id: string, path: string): FieldError[] {
   return [...out, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
 }
 
-/** `[domain/]identifier`. Upstream knows that it accepts more than one slash, and keeps this. */
+/** `[domain/]identifier`. Upstream deliberately still accepts more than one slash. */
 export function validateQualifiedName(name: string, path: string): FieldError[] {
   const parts = name.split("/");
   if (parts.length === 1) return validateIdentifier(name, path);
@@ -49,7 +49,7 @@ export function validateQualifiedName(name: string, path: string): FieldError[] 
   ];
 }
 
-/** The same with a required domain. */
+/** Like `validateQualifiedName`, but the domain is required. */
 export function validateFullyQualifiedName(name: string, path: string): FieldError[] {
   const out = validateQualifiedName(name, path);
   if (!name.includes("/"))
@@ -57,7 +57,7 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
   return out;
 }
 
-/** The error of google/uuid for a text, "" when it is valid: with or without hyphens, in braces, as a URN. */
+/** The error of google/uuid for a string, "" when it is valid: with or without hyphens, in braces, as a URN. */
 function uuidError(text: string): string {
   const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
   const formatError = (ok: boolean): string => (ok ? "" : "invalid UUID format");

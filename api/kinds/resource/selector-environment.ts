@@ -9,7 +9,7 @@ const DEVICE = "kubernetes.DRADevice";
 
 let environment: CelEnvironment | undefined;
 
-/** Made when the first expression comes. It contains only declarations. */
+/** Created on first use. */
 const environmentOf = (): CelEnvironment => {
   environment ??= new CelEnvironment({
     variables: { device: DEVICE },

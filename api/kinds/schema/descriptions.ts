@@ -27,13 +27,12 @@ const FILE = "./descriptions.json";
 
 let loaded: Descriptions | undefined;
 
-/** The descriptions, read at the first call. Immutable, the same for every cluster. */
+/** The descriptions, read on first use. Immutable, the same for every cluster. */
 export function descriptions(): Descriptions {
   loaded ??= describe(JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile);
   return loaded;
 }
 
-/** Look-ups in the file's content. */
 export function describe(file: DescriptionsFile): Descriptions {
   const at = (index: number | undefined): string | undefined => (index === undefined ? undefined : file.texts[index]);
   return {

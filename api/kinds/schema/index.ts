@@ -23,7 +23,7 @@ export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
  */
 export const structFact = (name: string): StructFact | undefined => facts().structs[name];
 
-/** The same for names that must exist: throws an error otherwise. */
+/** Like `structFact`, but throws if the struct does not exist. */
 export function mustStruct(name: string): StructFact {
   const found = structFact(name);
   if (!found) throw new Error(`no schema facts of ${name}`);

@@ -1,10 +1,10 @@
 /**
- * The schema of a kind, as a value. Decoders and other forms compiled of it are made at the first use, and kept by it:
- * those of built-in kinds for all clusters.
+ * A kind's schema. Decoders and other compiled forms are built on first use and cached per schema; those of built-in
+ * kinds are shared by all clusters.
  */
 import type { Structural } from "../apiextensions/structural.js";
 
-/** The schema of a built-in kind: a struct of the facts. All clusters of the process share it. */
+/** The schema of a built-in kind: a struct in `facts.json`. All clusters of the process share it. */
 export interface BuiltInSchema {
   readonly builtIn: true;
   /** The definition name in OpenAPI: `io.k8s.api.core.v1.Pod`. */
@@ -19,7 +19,7 @@ export interface CustomSchema {
   readonly builtIn: false;
   /** The definition name in OpenAPI: `com.example.stable.v1.CronTab`. */
   readonly name: string;
-  /** Absent where the definition preserves all unknown fields. */
+  /** Absent if the definition preserves all unknown fields. */
   readonly structural?: Structural;
 }
 

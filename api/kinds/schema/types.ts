@@ -1,6 +1,6 @@
 /**
  * The types of the facts about every served type, which `scripts/facts` prints from k8s.io/api and
- * k8s.io/kubernetes/pkg/generated/openapi. The data is in `facts.json`, the look-ups are in `index.ts`.
+ * k8s.io/kubernetes/pkg/generated/openapi. The data is in `facts.json`, the lookups are in `index.ts`.
  */
 
 /** Go's scalar types in the structs (`int` never occurs; `bytes` is `[]byte`, base64 in JSON). */
@@ -49,7 +49,7 @@ export interface FieldFact {
   readonly omitempty?: true;
   /** Go's `omitzero` option: the field is omitted when its whole value is zero, for structs and times too. */
   readonly omitzero?: true;
-  /** Protobuf field number; absent where the field is not in the protobuf form. */
+  /** Protobuf field number; absent if the field is not in the protobuf form. */
   readonly proto?: number;
   /**
    * Field numbers of the nested messages around the field, outermost first, when its embedded struct is a message of

@@ -40,7 +40,7 @@ export function validatePortNumOrName(port: number | string, path: string): Fiel
   );
 }
 
-/** Refuses addresses that cannot be an endpoint or an external IP. Source: ValidateEndpointIP. */
+/** Rejects addresses that cannot be an endpoint or an external IP. Source: ValidateEndpointIP. */
 export function validateEndpointIP(value: string, path: string): FieldError[] {
   const ip = parseIPSloppy(value);
   if (!ip) return [invalid(path, value, "must be a valid IP address")];

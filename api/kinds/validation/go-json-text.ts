@@ -8,7 +8,7 @@ import { isObject, jsonKind } from "../go-fmt.js";
 
 class JsonSyntaxError extends Error {}
 
-/** Go's limit is 10,000. This scanner is recursive, and no type that is read with it has a tenth of these levels. */
+/** Go's limit is 10,000, but this scanner is recursive, and no type that it reads nests anywhere near this deep. */
 const MAX_DEPTH = 1000;
 
 /** Go's scanner reads bytes, and prints the first byte of a character as if it were a code point. */

@@ -272,7 +272,7 @@ export function validateKubeObjectMeta(
   return [...validateObjectMeta(meta, namespaced, nameRule, path), ...kubeFinalizers(meta, path)];
 }
 
-/** The same for updates. Source: pkg/apis/core/validation ValidateObjectMetaUpdate. */
+/** Like `validateKubeObjectMeta`, for updates. Source: pkg/apis/core/validation ValidateObjectMetaUpdate. */
 export function validateKubeObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path = "metadata"): FieldError[] {
   return [...validateObjectMetaUpdate(meta, old, path), ...kubeFinalizers(meta, path)];
 }
@@ -310,7 +310,7 @@ export function validateImmutableField(value: unknown, old: unknown, path: strin
   return semanticEqual(value, old) ? [] : [invalid(path, value, FIELD_IS_IMMUTABLE)];
 }
 
-/** The same for a string that has a named type in Go, or is behind a pointer. */
+/** Like `validateImmutableField`, for a string that has a named type in Go or is behind a pointer. */
 export const validateImmutableType = (
   value: string | undefined,
   old: string | undefined,

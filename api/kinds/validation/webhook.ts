@@ -49,8 +49,8 @@ function validateWebhookService(
 }
 
 /**
- * The versions of reviews that a webhook reads. `known`: one of them must be known; `missing` is the detail where there
- * are none.
+ * Validates the review versions that a webhook accepts. With `known`, at least one must be supported. `missing` is the
+ * error detail for an empty list.
  */
 export function validateReviewVersions(
   versions: readonly string[],

@@ -27,7 +27,7 @@ export type PolicyPatch =
   | { readonly configuration: Readonly<Record<string, unknown>> }
   | { readonly operations: readonly Readonly<Record<string, unknown>>[] };
 
-/** A value that fits no type of an apply configuration. The text is what errors print of it. */
+/** Renders a value that an apply configuration cannot hold, as Go prints it in errors. */
 function unsupportedValue(value: Converted): RawText {
   if (value === null) return new RawText("NULL_VALUE");
   if (value instanceof Uint8Array)
@@ -68,12 +68,12 @@ export class Mutator {
     return this.#mutations.length;
   }
 
-  /** Whether the match conditions hold, or the error that prevents an answer. */
+  /** Returns whether the match conditions are true, or an error message. */
   judge(scope: ExpressionScope): boolean | string {
     return this.#conditions?.judge(scope) ?? true;
   }
 
-  /** The patch that a mutation makes for the object of the scope. Throws MutationFault. */
+  /** The patch that a mutation makes for the object of the scope. Throws MutationError. */
   patch(index: number, scope: ExpressionScope): PolicyPatch {
     const { isConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);

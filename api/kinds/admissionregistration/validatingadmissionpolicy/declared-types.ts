@@ -26,7 +26,7 @@ const SCALARS: Readonly<Partial<Record<GoScalar, DeclType>>> = {
   bytes: simple(simpleType("bytes")),
 };
 
-/** Expressions cannot read quantities, which are numbers or text, nor free values, as upstream. */
+/** As upstream, expressions cannot read quantities or free-form values, so those are omitted. */
 const SPECIALS: Readonly<Partial<Record<GoSpecial, DeclType>>> = {
   Time: TIME,
   MicroTime: TIME,
@@ -61,7 +61,7 @@ class Struct implements DeclType {
   }
 }
 
-/** Undefined where expressions cannot read such values. */
+/** Undefined if expressions cannot read such values. */
 function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
   switch (ref.k) {
     case "scalar":

@@ -18,7 +18,7 @@ import type {
 import { variableType } from "../variables.js";
 import { declaredObject } from "./declared-types.js";
 
-/** The limit of one rule. */
+/** The maximum number of kinds checked per rule. */
 const MAX_TYPES = 10;
 
 /**
@@ -36,7 +36,7 @@ const kindsFor = (kinds: KindCatalogue, group: string, version: string, resource
       [kind.resource, kind.singular].includes(resource),
   );
 
-/** Undefined for a list that does not name its items. */
+/** Returns the sorted items, or undefined if any contains a wildcard. */
 const withoutWildcards = (items: readonly string[] | undefined): readonly string[] | undefined =>
   items?.some((item) => item.includes("*")) ? undefined : items?.toSorted();
 

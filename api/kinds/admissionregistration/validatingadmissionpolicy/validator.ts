@@ -1,6 +1,6 @@
 /**
- * How a ValidatingAdmissionPolicy judges an object. Source: apiserver pkg/admission/plugin/policy/validating: plugin.go
- * compilePolicy, validator.go.
+ * Evaluates a ValidatingAdmissionPolicy against a request. Source: apiserver pkg/admission/plugin/policy/validating:
+ * plugin.go compilePolicy, validator.go.
  */
 import { CALL_LIMIT } from "../../../cel/evaluate/program.js";
 import { byteLength } from "../../../machinery/names.js";
@@ -15,17 +15,20 @@ import {
   type Round,
 } from "../expressions.js";
 
-/** The cost budget of each sort of expressions. Source: pkg/apis/cel/config.go RuntimeCELCostBudget. */
+/**
+ * The cost budget of the validations, and separately of the audit annotations. Source: pkg/apis/cel/config.go
+ * RuntimeCELCostBudget.
+ */
 export const BUDGET = 10_000_000;
 const MAX_MESSAGE = 5 * 1024;
 /** The highest possible cost of one expression: the step that exceeds the limit ends it. */
 const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
 
-/** Why an object is refused, and by which validation. */
+/** Why an object is rejected, and by which validation. */
 export interface PolicyViolation {
   readonly index: number;
   readonly message: string;
-  /** "" where an error prevented the decision. */
+  /** "" if an error prevented the decision. */
   readonly reason: string;
 }
 
@@ -33,7 +36,7 @@ export interface PolicyResult {
   readonly refusals: readonly PolicyViolation[];
   /** Values for the audit log, by key. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
-  /** Errors in annotations: the request is refused for them, whatever the binding's actions are. */
+  /** Errors in annotations: the request is rejected for them, whatever the binding's actions are. */
   readonly faults: readonly string[];
 }
 
@@ -87,8 +90,8 @@ export class PolicyValidator {
   }
 
   /**
-   * `early`: the scope of the match conditions, which have fewer variables. Expressions for messages and annotations
-   * have no authorizer.
+   * `conditionScope` is the scope of the match conditions, which have fewer variables. Expressions for messages and
+   * annotations have no authorizer.
    */
   judge(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
     const matches = this.#conditions?.judge(conditionScope) ?? true;

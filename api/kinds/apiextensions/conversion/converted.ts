@@ -71,7 +71,7 @@ const IMMUTABLE_FIELDS = [
   ["uid", "UID"],
 ] as const;
 
-/** The object in its new version, from the objects in the webhook's answer. Throws ConversionFault. */
+/** The object in its new version, from the objects in the webhook's response. Throws ConversionReviewError. */
 export function readConvertedObject(original: ApiObject, objects: readonly unknown[], apiVersion: string): ApiObject {
   const { kind = "", metadata = {} } = original as Partial<ApiObject>;
   const webhook = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;

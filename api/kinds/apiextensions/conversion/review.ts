@@ -1,5 +1,5 @@
 /**
- * The question to a conversion webhook, and how its answer is read. Source: apiextensions-apiserver
+ * Builds ConversionReview requests and reads the responses. Source: apiextensions-apiserver
  * pkg/apiserver/conversion/webhook_converter.go.
  */
 import { quote } from "../../../machinery/field.js";
@@ -8,7 +8,7 @@ import { jsonKind } from "../../go-fmt.js";
 import { kindText, knownReviewVersion, type ReviewVersion, validateReviewType } from "../../reviews.js";
 import { isMap } from "../objects/values.js";
 
-/** Why a conversion failed, in Go's words. */
+/** Why a conversion failed, with Go's message. */
 export class ConversionReviewError extends Error {
   override name = "ConversionFault";
 }
@@ -23,7 +23,7 @@ export function reviewVersion(versions: readonly string[] | null | undefined): R
   return found;
 }
 
-/** The question. `object` is JSON text: upstream sends one object at a time, even for lists. */
+/** The request body. `object` is JSON text: upstream sends one object at a time, even for lists. */
 export const reviewText = (version: ReviewVersion, uid: string, desired: string, object: string): string =>
   `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desired)},"objects":[${object}]},` +
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
@@ -52,7 +52,7 @@ const at = (value: unknown, path: readonly string[]): unknown =>
   path.reduce<unknown>((found, key) => (isMap(found) ? found[key] : undefined), value);
 const textAt = (value: unknown, path: readonly string[]): string => (at(value, path) ?? "") as string;
 
-/** Checks that an answer is a ConversionReview of the version that was sent. */
+/** Checks that a response is a ConversionReview of the version that was sent. */
 function checkType(review: unknown, version: ReviewVersion): void {
   const error = validateReviewType(review, GROUP, KIND, version);
   if (error !== undefined) throw new ConversionReviewError(error);
@@ -65,7 +65,9 @@ function checkType(review: unknown, version: ReviewVersion): void {
   }
 }
 
-/** The objects in an answer. Throws ConversionFault with what is wrong, or with the webhook's own error message. */
+/**
+ * The objects in a response. Throws ConversionReviewError with what is wrong, or with the webhook's own error message.
+ */
 export function convertedObjects(review: unknown, version: ReviewVersion, uid: string): readonly unknown[] {
   checkType(review, version);
   const { kind = "", apiVersion = "", response } = review as { kind?: string; apiVersion?: string; response?: unknown };

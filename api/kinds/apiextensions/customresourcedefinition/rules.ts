@@ -1,4 +1,4 @@
-/** How a definition is validated. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go. */
+/** Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go. */
 import { type FieldError, invalid, quote } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { nameIsDNSSubdomain } from "../../../machinery/names.js";
@@ -69,8 +69,8 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
 ];
 
 /**
- * The limit for the texts of all findings together. They repeat values and long paths, so a small definition could
- * cause gigabytes of text.
+ * The limit for the texts of all errors together. They repeat values and long paths, so a small definition could cause
+ * gigabytes of text.
  */
 const MAX_TEXT = 4 * 1024 * 1024;
 

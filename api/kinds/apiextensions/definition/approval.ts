@@ -13,7 +13,7 @@ interface Approval {
   readonly reason: string;
 }
 
-/** Undefined where the group needs no approval. */
+/** Undefined if the group needs no approval. */
 export function approvalOf(group: string, { annotations }: ObjectMeta): Approval | undefined {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(group)) return undefined;
   const text = annotations?.[ANNOTATION] ?? "";

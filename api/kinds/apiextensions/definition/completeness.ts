@@ -1,12 +1,12 @@
 /**
- * A property that a rule below allOf, anyOf, oneOf or not names must also be declared outside of them.
- * Source: apiextensions-apiserver pkg/apiserver/schema/complete.go.
+ * A property named inside allOf, anyOf, oneOf or not must also be declared outside of them. Source:
+ * apiextensions-apiserver pkg/apiserver/schema/complete.go.
  */
 import { type FieldError, required } from "../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { itemOf } from "./walk.js";
 
-/** Looks in `schema`, at `at`, for the properties that `rules`, at `path`, names. */
+/** Checks that `schema` (located at `at`) declares every property named in `rules` (located at `path`). */
 export function validateNestedValueValidation(
   rules: JSONSchemaProps,
   schema: JSONSchemaProps | undefined,

@@ -35,10 +35,7 @@ export const isEquivalentCondition = (
 ): boolean =>
   condition?.status === desired.status && condition.reason === desired.reason && condition.message === desired.message;
 
-/**
- * The conditions with this one in its place, or at the end when it is new. Its transition time changes only with its
- * status.
- */
+/** Replaces or appends a condition. Its transition time changes only with its status. */
 export function withCondition(
   conditions: readonly CustomResourceDefinitionCondition[],
   desired: DefinitionCondition,

@@ -1,6 +1,6 @@
 /**
- * How a definition says who converts between versions. Source: apiextensions-apiserver
- * pkg/apis/apiextensions/validation validateCustomResourceConversion.
+ * Validates a CRD's `spec.conversion`. Source: apiextensions-apiserver pkg/apis/apiextensions/validation
+ * validateCustomResourceConversion.
  */
 import { X509Certificate } from "node:crypto";
 import { type FieldError, forbidden, invalid, notSupportedText, required } from "../../../machinery/field.js";

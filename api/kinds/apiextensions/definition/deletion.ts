@@ -1,5 +1,5 @@
 /**
- * The end of a definition: it stays until all of its objects are gone. Sources: apiextensions-apiserver
+ * CRD deletion: a finalizer keeps the CRD until all of its objects are gone. Sources: apiextensions-apiserver
  * pkg/registry/customresourcedefinition/etcd.go, pkg/controller/finalizer/crd_finalizer.go.
  */
 

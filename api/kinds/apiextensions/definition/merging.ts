@@ -36,7 +36,7 @@ export function validateMapType(schema: JSONSchemaProps, path: string, out: Fiel
   if (!known.includes(mapType)) out.push(notSupportedText(`${path}.x-kubernetes-map-type`, mapType, known));
 }
 
-/** Why the items of a set cannot be compared as a whole: the extension that would have to be atomic. */
+/** Set items must be atomic. Returns the extension that violates this, if any. */
 function nonAtomicExtension(item: JSONSchemaProps | undefined): string | undefined {
   const { type, "x-kubernetes-list-type": listType = "atomic", "x-kubernetes-map-type": mapType } = item ?? {};
   if (type === "array" && listType !== "atomic") return "x-kubernetes-list-type";
@@ -109,7 +109,10 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
   }
 }
 
-/** Items that are found by their keys always have them. Source: validateMapListKeysMapSet. */
+/**
+ * The keys of a map list must be required or have a default, and neither items nor keys may be nullable. Source:
+ * validateMapListKeysMapSet.
+ */
 export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldError[] {
   const { "x-kubernetes-list-type": listType, "x-kubernetes-list-map-keys": keys = [] } = schema;
   const item = itemOf(schema);

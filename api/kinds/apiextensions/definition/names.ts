@@ -1,4 +1,7 @@
-/** Names of a kind, as asked for and as accepted. Source: apiextensions-apiserver pkg/apis/apiextensions/validation. */
+/**
+ * Validates a CRD's `spec.names` and `status.acceptedNames`. Source: apiextensions-apiserver
+ * pkg/apis/apiextensions/validation.
+ */
 import { type FieldError, invalid } from "../../../machinery/field.js";
 import { isDNS1035Label } from "../../../machinery/names.js";
 import type { CustomResourceDefinitionNames } from "../../schema/api/apiextensions.v1.js";

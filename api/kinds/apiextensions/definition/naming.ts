@@ -1,7 +1,6 @@
 /**
- * Which names a definition gets: those that no other definition of its group has. The first definition keeps a name
- * until it is deleted.
- * Source: apiextensions-apiserver pkg/controller/status/naming_controller.go.
+ * Decides which of a CRD's names are accepted. Within a group, the first CRD to claim a name keeps it until it is
+ * deleted. Source: apiextensions-apiserver pkg/controller/status/naming_controller.go.
  */
 import { quote } from "../../../machinery/field.js";
 import { aggregate } from "../../go-fmt.js";

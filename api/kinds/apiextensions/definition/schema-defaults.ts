@@ -16,8 +16,8 @@ import type { Structural } from "../structural.js";
 import { isPlain } from "./walk.js";
 
 /**
- * A position within the metadata, kind or apiVersion of a resource: `schema` is the resource's, `around` makes a
- * resource that has only a value at this position.
+ * Context for a default inside a resource's metadata, kind or apiVersion. `schema` is the resource's schema, and
+ * `around` wraps a value in an otherwise empty resource.
  */
 interface Metadata {
   readonly schema: Structural;
@@ -31,7 +31,6 @@ const asResource = (schema: Structural): Structural =>
     ? schema
     : { ...schema, props: { ...schema.props, "x-kubernetes-embedded-resource": true } };
 
-/** The finding with the path of the value before its field. */
 const withPathPrefix = (error: FieldError, path: string): FieldError => {
   const below = error.field === "<nil>" ? "" : error.field;
   return {
@@ -40,13 +39,12 @@ const withPathPrefix = (error: FieldError, path: string): FieldError => {
   };
 };
 
-/** Findings on the metadata of objects in a value; `path` is the value's. */
+/** Validates the metadata of objects in a value; `path` is the value's. */
 function metadataErrors(value: unknown, schema: Structural, path: string): FieldError[] {
   const { fault: error } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
   return (error ? [error] : validateEmbedded(value as JsonMap, schema)).map((error) => withPathPrefix(error, path));
 }
 
-/** Rules that a default breaks. */
 const ruleErrors = (value: unknown, schema: Structural, path: string): FieldError[] =>
   validateDefault(schema, value).map((error) => withPathPrefix(error, path));
 
@@ -80,7 +78,7 @@ function defaultErrors(
   return [...out, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
 }
 
-/** Findings on all defaults of a structural schema. `pruned`: defaults may contain only fields of the schema. */
+/** Validates all defaults of a structural schema. `pruned`: defaults may contain only fields of the schema. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
   const out: FieldError[] = [];
   const visit = (

@@ -18,7 +18,6 @@ export interface SchemaStrictness {
   readonly mergeKeys: boolean;
 }
 
-/** A node and its position. */
 interface SchemaPosition {
   readonly root: boolean;
   /** Within metadata, kind or apiVersion of a resource. */
@@ -32,7 +31,7 @@ const METADATA = ["metadata", "kind", "apiVersion"];
 
 const isNonEmpty = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
 
-/** Findings on one node alone. Source: specStandardValidatorV3. */
+/** Validates one node alone. Source: specStandardValidatorV3. */
 function validateNode(
   schema: JSONSchemaProps,
   path: string,
@@ -60,7 +59,7 @@ function validateNode(
     unsupported("uniqueItems", "uniqueItems cannot be set to true since the runtime complexity becomes quadratic");
 }
 
-/** All findings on a schema, except for the expressions of its rules. */
+/** Validates a schema, except for the expressions of its rules. */
 export function validateSchema(root: JSONSchemaProps, path: string, strict: SchemaStrictness): FieldError[] {
   const out: FieldError[] = [];
   const visit = (schema: JSONSchemaProps, at: string, position: SchemaPosition): void => {

@@ -1,7 +1,6 @@
 /**
- * A definition's spec as upstream validates it: what is equal in all versions stands at the top, and errors name that
- * position.
- * Source: apiextensions-apiserver pkg/apis/apiextensions/v1/conversion.go.
+ * A CRD's spec in upstream's internal form: fields that are equal in all versions move to the top level, and errors use
+ * that path. Source: apiextensions-apiserver pkg/apis/apiextensions/v1/conversion.go.
  */
 
 import { isObject } from "../../go-fmt.js";
@@ -33,7 +32,7 @@ export function isSame(a: unknown, b: unknown, isMap = false): boolean {
   return true;
 }
 
-/** Fields that stand at the top, or in each version. */
+/** Fields that are set either at the top level or per version. */
 export interface PerVersion {
   readonly schema?: CustomResourceValidation;
   readonly subresources?: CustomResourceSubresources;
@@ -83,7 +82,7 @@ export function specOf(spec: Partial<CustomResourceDefinitionSpec> | undefined):
 export const schemasOf = ({ shared, versions }: DefinitionSpec): JSONSchemaProps[] =>
   [shared, ...versions].flatMap(({ schema }) => (schema?.openAPIV3Schema ? [schema.openAPIV3Schema] : []));
 
-/** The schema of a version, and the fields beside it. Source: GetSchemaForVersion. */
+/** Source: GetSchemaForVersion. */
 export const schemaOf = ({ shared, versions }: DefinitionSpec, name: string): CustomResourceValidation | undefined =>
   versions.some((version) => version.schema)
     ? versions.find((version) => version.name === name)?.schema

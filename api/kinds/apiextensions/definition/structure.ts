@@ -67,7 +67,7 @@ export function findUnsupportedField(schema: JSONSchemaProps): string | undefine
   return error ?? (typeof additionalProperties === "object" ? findUnsupportedField(additionalProperties) : undefined);
 }
 
-/** All findings, sorted by their text. The schema is readable. */
+/** Returns all errors, sorted by message. The schema must have passed `findUnsupportedField`. */
 export function structuralErrors(schema: JSONSchemaProps, path: string): FieldError[] {
   const out: FieldError[] = [];
   validateInvariants(schema, "root", path, out);
@@ -165,7 +165,7 @@ const KEPT_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-k
 
 /**
  * `anyOf` with the types integer and string, and nothing else: the only `anyOf` that may contain types. Upstream
- * compares the structural form with reflect.DeepEqual, for which an empty list is something.
+ * compares the structural form with reflect.DeepEqual, which distinguishes an empty list from a missing one.
  */
 const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>
   anyOf?.length === 2 &&
@@ -195,7 +195,7 @@ function validateValueValidation(
 }
 
 /**
- * Fields that belong to the structure and may not stand below allOf, anyOf, oneOf and not, with the error message for
+ * Fields that belong to the structure and may not appear below allOf, anyOf, oneOf and not, with the error message for
  * each.
  */
 const STRUCTURE: readonly (readonly [keyof JSONSchemaProps, "empty" | "undefined" | "false"])[] = [

@@ -1,5 +1,5 @@
 /**
- * All findings on a definition's spec, in upstream's order. Source: apiextensions-apiserver
+ * Validates a CRD's spec, in upstream's order. Source: apiextensions-apiserver
  * pkg/apis/apiextensions/validation/validation.go.
  */
 import { type FieldError, forbidden, invalid, notSupportedText, required, typed } from "../../../machinery/field.js";
@@ -25,7 +25,7 @@ import { someSchema } from "./walk.js";
 
 const SCOPES = ["Cluster", "Namespaced"];
 
-/** Fields that may stand beside `properties` at the root when there is a status subresource, by their names in Go. */
+/** Fields that may appear beside `properties` at the root when there is a status subresource, by their names in Go. */
 const ALLOWED_AT_ROOT =
   "Description Type Format Title Maximum ExclusiveMaximum Minimum ExclusiveMinimum MaxLength MinLength Pattern MaxItems MinItems UniqueItems MultipleOf Required Items Properties ExternalDocs Example XPreserveUnknownFields XValidations".split(
     " ",
@@ -171,7 +171,7 @@ function deprecationTexts({
   return out;
 }
 
-/** Everything that the findings on a schema depend on. */
+/** Everything that the errors in a schema depend on. */
 interface SchemaValidationOptions
   extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults"> {
   /** Whether there is a status subresource. */

@@ -1,4 +1,4 @@
-/** Every schema in a schema. Source: apiextensions-apiserver pkg/apis/apiextensions/validation SchemaHas. */
+/** Walks nested schemas. Source: apiextensions-apiserver pkg/apis/apiextensions/validation SchemaHas. */
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 
 const SCALARS = new Set<unknown>(["string", "integer", "number", "boolean"]);

@@ -48,7 +48,7 @@ function visitEmbedded(
 
 const child = (path: string, key: string): string => (path ? `${path}.${key}` : key);
 
-/** Stops the walk at the first fault. */
+/** Stops the walk at the first error. */
 class EmbeddedFieldError extends Error {
   constructor(readonly error: FieldError) {
     super(error.message);
@@ -89,8 +89,8 @@ export function coerceEmbedded(
 }
 
 /**
- * Findings on the required fields of every embedded resource. The metadata of resources that came from a default has
- * not been decoded before.
+ * Validates the required fields of every embedded resource. The metadata of resources that came from a default has not
+ * been decoded before.
  */
 export function validateEmbedded(object: JsonMap, schema: Structural | undefined): FieldError[] {
   const errors: FieldError[] = [];

@@ -16,7 +16,7 @@ class JsonPathMismatch extends Error {}
 /** Finds the values of a path such as `.status.conditions[?(@.type=="Ready")].status`. */
 type JsonPath = (object: unknown) => readonly unknown[];
 
-/** Undefined where client-go refuses the path. */
+/** Undefined if client-go rejects the path. */
 export function jsonPath(text: string): JsonPath | undefined {
   if (jsonPathError(`{${text}}`) !== undefined) return undefined;
   const run = walk(steps(text));

@@ -1,4 +1,7 @@
-/** Types of metadata that no decoder has checked: defaults in schemas. Source: the fields of metav1.ObjectMeta. */
+/**
+ * Type-checks metadata that has bypassed the decoder, such as a default in a schema. Source: the fields of
+ * metav1.ObjectMeta.
+ */
 import { jsonKind } from "../../go-fmt.js";
 import type { ReadMetadata } from "./embedded.js";
 import { isMap } from "./values.js";

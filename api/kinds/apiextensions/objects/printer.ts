@@ -9,7 +9,7 @@ import { toInt64 } from "./openapi/numbers.js";
 
 type TableCell = string | number | boolean | null;
 
-/** The column of a definition that names none. Source: getColumnsForVersion. */
+/** The default column of a CRD without printer columns. Source: getColumnsForVersion. */
 const AGE: CustomResourceColumnDefinition = {
   name: "Age",
   type: "date",

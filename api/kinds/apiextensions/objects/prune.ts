@@ -70,7 +70,7 @@ function pruneValue(
   }
   if (!isMap(value)) return;
   for (const key in value) {
-    // fields that `additionalProperties: false` forbids are refused, not dropped
+    // fields that `additionalProperties: false` forbids are rejected, not dropped
     const below = schema?.properties.get(key) ?? (schema?.props.additionalProperties === false || schema?.additional);
     const item = value[key];
     if (item === undefined) continue;

@@ -6,7 +6,7 @@ import type { Structural } from "../structural.js";
 /** Broken rules that were tolerated when an object was validated; the client gets them as warnings. */
 const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
-/** The CEL rules of a schema, as a validation of objects; undefined where it has none. */
+/** The CEL rules of a schema, as a validation of objects; undefined if it has none. */
 export const rulesOf = (
   schema: Structural,
 ): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined =>
@@ -19,7 +19,7 @@ export const rulesOf = (
     : undefined;
 
 /**
- * Rules that an object breaks as it did before the update. Source: apiextensions-apiserver
+ * Warnings for rules that the object already violated before the update. Source: apiextensions-apiserver
  * pkg/apiserver/schema/cel/validation.go.
  */
 export const ratchetedWarnings = (object: ApiObject): readonly string[] => ratcheted.get(object) ?? [];

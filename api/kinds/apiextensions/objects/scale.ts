@@ -7,10 +7,10 @@ import { goPlain, goTypeOf, isInt } from "../../go-fmt.js";
 import type { CustomResourceSubresourceScale } from "../../schema/api/apiextensions.v1.js";
 import { has, isMap, type JsonMap } from "./values.js";
 
-/** `.spec.replicas` in its parts. */
+/** Splits a path such as `.spec.replicas`. */
 export const partsOf = (path: string): string[] => path.replace(/^\./, "").split(".");
 
-/** A value below an object, or why there can be none, with the message of apimachinery's accessors. */
+/** A nested field's value, or the error that apimachinery's accessors return. */
 type Nested = { readonly value: unknown } | { readonly fault: string };
 
 function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested {

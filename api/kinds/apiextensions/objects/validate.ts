@@ -22,7 +22,7 @@ export interface ObjectRules {
   readonly validateRules?: (object: ApiObject, old?: ApiObject) => readonly FieldError[];
 }
 
-/** Findings on a new object, except for its metadata, whose findings are given. */
+/** Validates a new object, whose metadata the caller has already validated. */
 export function validateObject(
   rules: ObjectRules,
   object: ApiObject,
@@ -39,7 +39,7 @@ export function validateObject(
   return withRules(errors, rules, metadataErrors, object);
 }
 
-/** Findings on a changed object. Errors in unchanged values are tolerated. */
+/** Validates a changed object. Errors in unchanged values are tolerated. */
 export function validateObjectUpdate(
   rules: ObjectRules,
   object: ApiObject,
@@ -57,7 +57,7 @@ export function validateObjectUpdate(
   return withRules(errors, rules, metadataErrors, object, old);
 }
 
-/** Findings on a change through `/status`: only the status is validated with the schema. */
+/** Validates a change through `/status`: only the status is validated with the schema. */
 export function validateStatusUpdate(
   rules: ObjectRules,
   object: Unstructured,
@@ -74,7 +74,7 @@ export function validateStatusUpdate(
   return withRules(errors, rules, metadataErrors, object, old);
 }
 
-/** Findings of the OpenAPI schema alone. `base` is the path of the value in its object. */
+/** Errors of the OpenAPI schema alone. `base` is the path of the value in its object. */
 export function validateSchema(value: unknown, { props }: Structural, old?: unknown, base?: string): FieldError[] {
   const report = new SchemaReport();
   validatorOf(props).run(value, "", report, old === undefined ? undefined : new CorrelatedValue(old, props));

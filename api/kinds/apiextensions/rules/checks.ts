@@ -66,12 +66,12 @@ const SCALARS = new Set([
   "type",
 ]);
 
-/** The checks of what a node contains. */
+/** The checks of a node's children. */
 interface ChecksBelow {
   readonly properties: ReadonlyMap<string, RuleChecks>;
   readonly additional: RuleChecks | undefined;
   readonly items: RuleChecks | undefined;
-  /** Rules that stand in an `allOf` of the node. */
+  /** Rules that appear in an `allOf` of the node. */
   readonly all: readonly RuleChecks[];
 }
 
@@ -96,7 +96,7 @@ export class RuleChecks implements ChecksBelow {
     this.all = below.all;
   }
 
-  /** Compiled when the first value comes: many definitions never have an object. */
+  /** Compiled on first use: many definitions never have an object. */
   get rules(): SchemaRules | undefined {
     if (!this.declared || !this.from.props["x-kubernetes-validations"]?.length) return undefined;
     this.compiled ??= rulesOf(this.from, this.node, this.declared, this.isResource);

@@ -13,7 +13,7 @@ import { type DeclType, TypeNames } from "./types.js";
 
 /** An expression that can be run, or why not. */
 export type Runnable = { readonly program: CelProgram } | { readonly error: string };
-/** The same with the result of the type check. */
+/** A `Runnable` that also keeps the result of the type check. */
 export type RuleExpression =
   | { readonly program: CelProgram; readonly checked: CheckedExpression }
   | { readonly error: string };
@@ -68,7 +68,7 @@ function unescapeFieldNames({ tree, facts }: CheckedExpression): void {
 const literalText = (e: Expr | undefined): string | undefined =>
   e?.kind === "literal" && typeof e.value === "string" ? e.value : undefined;
 
-/** `kind` begins the errors of a message expression, which have a text of their own. */
+/** Compiles a rule (type bool) or a messageExpression (type string), whose error messages differ. */
 function compile(environment: CelEnvironment, text: string, wanted: "bool" | "string"): RuleExpression {
   const isMessage = wanted === "string";
   const checked = environment.compile(text);

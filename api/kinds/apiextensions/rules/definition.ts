@@ -1,5 +1,5 @@
 /**
- * Findings on the rules in a definition's schema: rules that do not compile, cost too much, or use `oldSelf` where the
+ * Validates the rules in a definition's schema: rules that do not compile, cost too much, or use `oldSelf` where the
  * old value cannot be found. Source: apiextensions-apiserver pkg/apis/apiextensions/validation/validation.go,
  * cel_validation.go.
  */
@@ -19,7 +19,7 @@ const EXPRESSION_LIMIT = 10_000_000;
 const TOTAL_LIMIT = 100_000_000;
 
 export interface RuleOptions {
-  /** Other findings on the schema: a node that has such findings, in itself or below, is skipped. */
+  /** Errors already found in the schema. Nodes with an error in or below them are skipped. */
   readonly findings?: readonly FieldError[];
   /** Whether single expressions may exceed their limit, as in a schema that has not changed. */
   readonly anyCost?: boolean;
@@ -29,13 +29,13 @@ interface CelSchemaContext {
   /** The type of the values, where a node above has rules. */
   readonly declared: DeclType | undefined;
   readonly isRoot: boolean;
-  /** How many values there can be; Infinity where nothing limits them. */
+  /** How many values there can be; Infinity if nothing limits them. */
   readonly cardinality: number;
   /** The list or map that makes it impossible to find the old value. */
   readonly uncorrelatablePath: string | undefined;
 }
 
-/** How many values a node can have below each of its own. */
+/** The maximum number of items or entries in one value of this node. */
 function maxElements({ props }: Structural): number {
   const { type, maxItems, maxProperties, additionalProperties } = props;
   const limit =
@@ -159,7 +159,7 @@ class RuleValidator {
   }
 }
 
-/** Findings on the rules of a structural schema, which stands at `path`: `spec.validation.openAPIV3Schema`. */
+/** Validates the rules of a structural schema, which appears at `path`: `spec.validation.openAPIV3Schema`. */
 export function ruleErrors(schema: Structural, path: string, options: RuleOptions = {}): FieldError[] {
   const validator = new RuleValidator(options, findSchemasWithRules(schema).nodes);
   validator.visit(schema, path, { declared: undefined, isRoot: true, cardinality: 1, uncorrelatablePath: undefined });

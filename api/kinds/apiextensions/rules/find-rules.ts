@@ -11,7 +11,7 @@ export interface SchemasWithRules {
 
 const hasOwn = (props: JSONSchemaProps): boolean => (props["x-kubernetes-validations"]?.length ?? 0) > 0;
 
-/** Whether there are rules in parts of a schema that are no nodes themselves. */
+/** Whether there are rules in parts of a schema that are not nodes themselves. */
 function within(parts: readonly JSONSchemaProps[] | undefined): boolean {
   return (
     parts?.some((part) => {

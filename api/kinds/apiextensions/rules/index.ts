@@ -1,7 +1,7 @@
 /**
  * `x-kubernetes-validations`: rules in CEL for the objects of a custom kind. `ruleErrors` validates the rules of a
- * definition, `validateRules` validates objects with them.
- * Rules are compiled when the first object comes, and kept with the schema's nodes.
+ * definition, `validateRules` validates objects with them. Rules are compiled on first use, and kept with the schema's
+ * nodes.
  */
 import type { Structural } from "../structural.js";
 import { checksOf } from "./checks.js";

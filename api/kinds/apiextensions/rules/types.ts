@@ -129,7 +129,7 @@ function read(schema: Structural, isResource: boolean): DeclType | undefined {
   }
 }
 
-/** The maximum sizes of the values at a path below a declared one. */
+/** Returns a function that looks up the maximum size of the value at a path. */
 export const sizesOf =
   (declared: DeclType): Sizes =>
   ([, ...steps]) => {
@@ -142,10 +142,7 @@ export const sizesOf =
     return at?.maxElements;
   };
 
-/**
- * Names for the types of objects, by their position. A name is made when a rule uses the type, so a rule costs no more
- * than the types that it uses.
- */
+/** Names object types by their path. Types are registered lazily, as rules refer to them. */
 export class TypeNames {
   private readonly known = new Map<string, DeclType>();
 

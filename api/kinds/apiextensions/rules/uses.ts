@@ -21,7 +21,7 @@ class FieldUses implements Use {
   }
 }
 
-/** The fields that expressions use of some variables, which have the same type. */
+/** Collects the fields that the expressions read from `variables`, which all have the same type. */
 export function usesOf(trees: readonly Expr[], variables: readonly string[]): Use {
   const root = new FieldUses();
   /** The part that a chain of field selections leads to. */

@@ -28,7 +28,7 @@ const MAX_MESSAGE_BYTES = 5 * 1024;
 
 export interface RuleValidationResult {
   readonly errors: readonly FieldError[];
-  /** Findings on values that have not changed since they were stored: they become warnings. */
+  /** Errors in unchanged values, which ratcheting turns into warnings. */
   readonly warnings: readonly string[];
   /** The remaining budget; negative when it was exceeded. */
   readonly budget: number;
@@ -110,7 +110,7 @@ class Evaluation {
   walk(checks: RuleChecks, path: string, value: unknown, old: unknown, history: ValueHistory): void {
     if (value === null || value === undefined) return;
     this.evaluateRules(checks, path, value, old ?? undefined, history);
-    // Whatever stands in an `allOf` is not forgiven by itself.
+    // Rules in an `allOf` are ratcheted only if the enclosing value is unchanged.
     for (const item of checks.all) this.walk(item, path, value, old, { around: history.around });
     if (Array.isArray(value)) this.walkList(checks, path, value, old, history);
     else if (isMap(value)) this.walkMap(checks, path, value, old, history);
@@ -202,7 +202,7 @@ class Evaluation {
     }
   }
 
-  /** A rule that is not kept. `isRatcheted`: it was not kept before either, and nothing has changed. */
+  /** Reports a failed rule: as a warning if `isRatcheted` (the value is unchanged), otherwise as an error. */
   private report(
     compiled: CompiledRule,
     { node, path, value }: ValidatedValue,
@@ -289,7 +289,7 @@ export const validateRules = (
   );
 
 /**
- * Findings on a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver
+ * Validates a default: it must be valid as a new value, and as an unchanged one. Source: apiextensions-apiserver
  * pkg/apiserver/schema/defaulting.
  */
 export function validateDefault(schema: Structural, value: unknown): readonly FieldError[] {

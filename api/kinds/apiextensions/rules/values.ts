@@ -20,7 +20,7 @@ import { withObjectMeta } from "./metadata.js";
 import { isEmbedded } from "./types.js";
 import { type Use, WHOLE } from "./uses.js";
 
-/** A CEL value; an error stands for a value that cannot be converted, until an expression uses it. */
+/** Converts a value. A conversion error is returned as a value, so it surfaces only if an expression reads it. */
 type ValueReader = (value: CelValue) => CelValue | CelError;
 
 const DAY = 86_400_000_000_000n;
@@ -138,8 +138,8 @@ function listReader(node: Structural, keepListTypes: boolean): ValueReader | und
 }
 
 /**
- * Converts values of a node; undefined when they need no conversion. With `exact`, lists remember that they are sets or
- * maps, which matters to rules that compare or add them.
+ * Converts values of a node; undefined when they need no conversion. With `keepListTypes`, lists remember that they are
+ * sets or maps, which matters to rules that compare or add them.
  */
 export function reader(
   schema: Structural,

@@ -11,7 +11,7 @@ import { validateInt64 } from "../../validation/numbers.js";
 
 export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-/** `conversionError` already refused values that Go's ParseInt would not accept. */
+/** `conversionError` already rejected values that Go's ParseInt would not accept. */
 const templateGeneration = (object: DaemonSet): Int64 =>
   parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
 

@@ -47,8 +47,8 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
 }
 
 /**
- * Findings on the selector of a Deployment or ReplicaSet, and its compiled form if it has one. The errors about an
- * empty selector say "deployment" for both kinds.
+ * Validates the selector of a Deployment or ReplicaSet, and compiles it if possible. The error for an empty selector
+ * says "deployment" for both kinds.
  */
 export function validateReplicaSelector(
   selector: LabelSelector | undefined,

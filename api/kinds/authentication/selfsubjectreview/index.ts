@@ -1,4 +1,4 @@
-/** SelfSubjectReview: answered, never stored. Source: pkg/registry/authentication/selfsubjectreview. */
+/** SelfSubjectReview: evaluated on create, never stored. Source: pkg/registry/authentication/selfsubjectreview. */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

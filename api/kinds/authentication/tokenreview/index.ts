@@ -1,4 +1,4 @@
-/** TokenReview: answered, never stored. Source: pkg/registry/authentication/tokenreview. */
+/** TokenReview: evaluated on create, never stored. Source: pkg/registry/authentication/tokenreview. */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

@@ -1,4 +1,7 @@
-/** LocalSubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/localsubjectaccessreview. */
+/**
+ * LocalSubjectAccessReview: evaluated on create, never stored. Source:
+ * pkg/registry/authorization/localsubjectaccessreview.
+ */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

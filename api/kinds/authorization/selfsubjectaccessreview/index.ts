@@ -1,4 +1,7 @@
-/** SelfSubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/selfsubjectaccessreview. */
+/**
+ * SelfSubjectAccessReview: evaluated on create, never stored. Source:
+ * pkg/registry/authorization/selfsubjectaccessreview.
+ */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

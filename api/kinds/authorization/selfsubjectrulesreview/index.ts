@@ -1,4 +1,6 @@
-/** SelfSubjectRulesReview: answered, never stored. Source: pkg/registry/authorization/selfsubjectrulesreview. */
+/**
+ * SelfSubjectRulesReview: evaluated on create, never stored. Source: pkg/registry/authorization/selfsubjectrulesreview.
+ */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

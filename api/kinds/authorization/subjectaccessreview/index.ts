@@ -1,4 +1,4 @@
-/** SubjectAccessReview: answered, never stored. Source: pkg/registry/authorization/subjectaccessreview. */
+/** SubjectAccessReview: evaluated on create, never stored. Source: pkg/registry/authorization/subjectaccessreview. */
 
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";

@@ -1,7 +1,7 @@
 /**
- * Metrics as autoscaling/v1 has them in annotations, and as v2 has them in its fields: specs have `target…`, statuses
- * `current…`, otherwise both are alike. The order of fields is that of Go's structs, as in the annotation's text.
- * Source: pkg/apis/autoscaling/v1/conversion.go.
+ * Converts metrics between autoscaling/v1 annotations and v2 fields. Specs use `target…` fields and statuses
+ * `current…`. Fields keep the order of Go's structs, which shows in the annotation. Source:
+ * pkg/apis/autoscaling/v1/conversion.go.
  */
 import { isZeroQuantity } from "../../../machinery/quantity.js";
 import type {
@@ -29,7 +29,9 @@ const identifier = (name: string | undefined, selector: LabelSelector | undefine
   selector: selector ?? undefined,
 });
 
-/** A metric of v2 as v1 has it. `side` is "target" for specs, "current" for statuses, which have all their values. */
+/**
+ * Converts a v2 metric to v1. `side` is "target" for specs and "current" for statuses, whose missing values become "0".
+ */
 function toV1(metric: MetricSpec | MetricStatus, side: keyof MetricSides): object {
   const { object, pods, resource, containerResource, external } = metric;
   const missing = side === "current" ? "0" : undefined;

@@ -8,7 +8,7 @@ import { wholeNumber } from "../../../machinery/int64.js";
 import { fromLocal, loadLocation, type TimeZone, UTC, ZoneError } from "../../../machinery/time-zone.js";
 import { parseDuration, TimeError } from "../../time.js";
 
-/** A text that is not a schedule; the message is upstream's. */
+/** A string that is not a schedule; the message is upstream's. */
 export class ScheduleError extends Error {}
 
 /** When a schedule fires. */
@@ -171,8 +171,8 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
 }
 
 /**
- * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `shown` is the
- * local time as a Date whose UTC fields show it.
+ * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `localTime`
+ * returns a Date whose UTC fields hold the local time.
  */
 function nextOf(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));

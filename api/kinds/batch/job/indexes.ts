@@ -8,7 +8,7 @@ import { parseInt64 } from "../../../machinery/int64.js";
 /** First and last index, both included. */
 export type IndexInterval = readonly [first: number, last: number];
 
-/** A text that is not such a list; the message is upstream's. */
+/** A string that is not such a list; the message is upstream's. */
 export class IndexesError extends Error {}
 
 /** Source: Go's strconv.Atoi, for signs and digits only. */

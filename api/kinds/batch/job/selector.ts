@@ -15,9 +15,9 @@ const LEGACY_CONTROLLER_UID = "controller-uid";
 const LEGACY_JOB_NAME = "job-name";
 
 /**
- * Labels the template with the Job's name and UID, and selects by the UID. Values of the client stay; validation
- * refuses those that conflict.
- * Writes into the template's own label map, which may also be the Job's (see defaultJob).
+ * Labels the template with the Job's name and UID, and selects by the UID. Labels that the client set are kept;
+ * validation rejects those that conflict. Writes into the template's own label map, which may also be the Job's (see
+ * defaultJob).
  */
 export function generateSelector(job: Job): void {
   const { name = "", uid = "" } = job.metadata;

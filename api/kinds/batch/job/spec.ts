@@ -62,7 +62,7 @@ function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   return out;
 }
 
-/** Pods of a Job must end; defaulting has set a missing policy to "Always", which is refused. */
+/** Pods of a Job must end; defaulting has set a missing policy to "Always", which is rejected. */
 function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
   const policy = spec.template?.spec?.restartPolicy ?? "";
   if (policy === "Always" || policy === "")

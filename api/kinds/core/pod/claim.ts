@@ -11,7 +11,10 @@ import { validateLabelSelector } from "../../validation/metadata.js";
 import { ACCESS_MODES, VOLUME_MODES } from "../storage.js";
 import { validateAmount } from "./resources.js";
 
-/** Errors of the stored claim that an update may keep. Source: ValidationOptionsForPersistentVolumeClaim. */
+/**
+ * Options that let an update keep invalid values of the stored claim. Source:
+ * ValidationOptionsForPersistentVolumeClaim.
+ */
 interface ClaimOptions {
   /** Data sources may have any API group, because the stored claim names one. */
   readonly anyGroup: boolean;

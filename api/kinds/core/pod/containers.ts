@@ -263,7 +263,7 @@ export function validateEphemeralContainers(path: string, ctx: ContainerContext)
   return out;
 }
 
-/** Only for pods: templates may have such images. */
+/** Rejects whitespace around an image name. Applies to pods but not to templates. */
 export const validateImageSpaces = (c: { image?: string }, path: string): FieldError[] =>
   c.image && c.image.trim() !== c.image
     ? [invalid(`${path}.image`, c.image, "must not have leading or trailing whitespace")]

@@ -1,6 +1,7 @@
 /**
  * The fields of kube-apiserver's internal types, in Go's order: some errors print the internal object, so names, order
- * and zero values are part of the API's behaviour. Most internal types have the fields of v1, which the facts know.
+ * and zero values are part of the API's behaviour. Most internal types have the fields of v1, which come from
+ * `schema/facts.json`.
  */
 import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
 

@@ -144,7 +144,7 @@ export function internal(type: string, value: unknown): Record<string, unknown> 
   return out;
 }
 
-/** The internal form as compact JSON, for "Invalid value" in errors. `list` prints a list of objects. */
+/** The internal form as compact JSON, for "Invalid value" in errors. */
 export const showInternal = (type: string, value: unknown): PrintedValue =>
   new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
 

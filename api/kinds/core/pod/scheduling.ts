@@ -230,7 +230,7 @@ export function validateAffinity(
 /** Effects of taints and tolerations, in the order of errors. */
 const TAINT_EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
-/** Checks the number of a toleration that compares: a canonical decimal that Go can parse as int64. */
+/** Validates the value of an Lt or Gt toleration: a canonical decimal that fits in an int64. */
 function decimalInteger(value: string): string[] {
   const out: string[] = [];
   if (value === "") out.push("must be non-empty");

@@ -1,14 +1,14 @@
 /**
- * Pods of one template have the same spec, apart from the random name of the volume with their token. What checks find
- * in it need not be found again for each.
+ * Caches the results of pod spec checks. Pods from one template have the same spec, apart from the random name of their
+ * service account token volume.
  */
 import { cloneJson } from "../../../machinery/exact.js";
 import { sameJson } from "../../go-fmt.js";
 import type { Pod } from "../../schema/api/core.v1.js";
 
-/** Pods of one template mostly come one after the other. */
+/** A small cache is enough, because pods from one template usually arrive consecutively. */
 const MAX_ENTRIES = 4;
-/** Specs with more containers and volumes are not kept. */
+/** Specs with more containers and volumes are not cached. */
 const MAX_PARTS = 32;
 const TOKEN_VOLUME = /^kube-api-access-[a-z0-9]{5}$/;
 
@@ -19,7 +19,8 @@ interface CachedSpec {
 }
 
 /**
- * Undefined if checks look at more than the spec: at annotations, or at the name of the pod, which its own claims have.
+ * Undefined if the pod cannot be cached: it is too large, or checks also depend on its annotations or its name (from
+ * which the names of generated claims derive).
  */
 function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   const { containers, volumes, resourceClaims } = spec;
@@ -29,7 +30,7 @@ function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   return { spec, token: volumes?.find(({ name }) => TOKEN_VOLUME.test(name))?.name };
 }
 
-/** Whether two values are equal, if each has its own token wherever the other has its. */
+/** Deep equality that treats `tokenA` in `a` as equal to `tokenB` in `b`. */
 function equalIgnoringToken(a: unknown, b: unknown, tokenA: string, tokenB: string): boolean {
   if (typeof a === "string") return a === tokenA ? b === tokenB : a === b && b !== tokenB;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return a === b;
@@ -54,8 +55,8 @@ const sameSpec = (a: CachedSpec, b: CachedSpec): boolean =>
     : equalIgnoringToken(a.spec, b.spec, a.token, b.token);
 
 /**
- * A check that does not run for specs like one in which it has found nothing. It must depend on no other part of the
- * pod, except as `cacheKey` says.
+ * Wraps a check so that it skips specs that recently passed. The check may depend only on the spec, apart from the
+ * cases that `cacheKey` excludes.
  */
 export function cacheBySpec<Result, Args extends readonly unknown[]>(
   check: (pod: Pod, ...args: Args) => Result[],

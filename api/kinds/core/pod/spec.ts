@@ -140,7 +140,7 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
   ];
 }
 
-/** `meta` is the pod's own, absent for templates. Findings are in upstream's order. */
+/** `meta` is the pod's own, absent for templates. Errors are in upstream's order. */
 export function validatePodSpec(
   spec: PodSpec,
   meta: ObjectMeta | undefined,

@@ -106,7 +106,7 @@ export function preparePodForUpdate(object: Pod, old: Pod): void {
   dropDisabledPodFields(object.spec, old.spec);
 }
 
-/** Every change of the spec raises the generation, through any subresource. */
+/** Every change of the spec increments the generation, through any subresource. */
 export const podSpecChanged = (object: Pod, old: Pod): boolean => !internalEqual("PodSpec", object.spec, old.spec);
 
 /**

@@ -63,7 +63,7 @@ export const validatePod = cacheBySpec((pod): FieldError[] => {
   ];
 });
 
-/** On updates of pods upstream validates metadata twice, so findings on labels and names repeat. */
+/** On updates of pods upstream validates metadata twice, so errors in labels and names repeat. */
 export const validatePodAgain = (object: Pod, options: PodValidationOptions): FieldError[] => [
   ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain, "metadata"),
   ...validatePodContent(object, options),
@@ -213,5 +213,5 @@ function validateChange(pod: Pod, oldObject: Pod): FieldError[] {
   return out;
 }
 
-/** The options of a check follow from the stored spec, which is this one. */
+/** Cacheable, because the validation options derive from the old spec, which is the same object as the new one. */
 const validateUnchangedSpec = cacheBySpec(validateChange);

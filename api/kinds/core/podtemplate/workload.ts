@@ -33,7 +33,7 @@ export function dropDisabledTemplateFields(template: PodTemplateSpec | undefined
 export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
   internalEqual("PodTemplateSpec", a, b);
 
-/** How new and changed workloads are prepared. `status` is that of a new one. */
+/** The create and update hooks that workloads share. `status` is the initial status. */
 export const workloadStrategy = <T extends TemplateOwner>(
   status: T["status"],
 ): Pick<Kind<T>, "prepareForCreate" | "prepareForUpdate"> => ({

@@ -27,7 +27,7 @@ export const isBootstrapSecret = ({ type, metadata }: Secret): boolean =>
 
 const textAt = ({ data }: Secret, key: string): string => Buffer.from(data?.[key] ?? "", "base64").toString();
 
-/** When a token expires, in milliseconds since the epoch; undefined: never. An invalid time counts as expired. */
+/** When a token expires, in milliseconds since the epoch; undefined means never. An invalid time counts as expired. */
 export function bootstrapExpiry(secret: Secret): number | undefined {
   const text = textAt(secret, "expiration");
   if (text === "") return undefined;

@@ -1,5 +1,5 @@
 /**
- * Warns about a TLS key pair that Go's tls.X509KeyPair refuses. Source: pkg/registry/core/secret warningsForSecret, Go
+ * Warns about a TLS key pair that Go's tls.X509KeyPair rejects. Source: pkg/registry/core/secret warningsForSecret, Go
  * crypto/tls.
  */
 import { createPrivateKey, createPublicKey, type KeyObject, X509Certificate } from "node:crypto";

@@ -1,12 +1,14 @@
-/** Why Go refuses a certificate, with its message. Source: Go's crypto/x509 parseCertificate, on cryptobyte. */
+/**
+ * Checks a certificate's structure, with Go's error messages. Source: Go's crypto/x509 parseCertificate, on cryptobyte.
+ */
 import { DerError, DerReader } from "../../certificates/der.js";
 
-/** The first bytes of elements. */
+/** DER tags. */
 const SEQUENCE = 0x30;
 const INTEGER = 0x02;
 const VERSION = 0xa0;
 
-/** The content of the next element; an error about `what` where there is none of this type. */
+/** Reads the next element's content. Throws a "malformed" error if its tag is not `lead`. */
 function take(reader: DerReader, lead: number, what: string): Buffer {
   try {
     const { full, content } = reader.any();

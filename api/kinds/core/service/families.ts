@@ -48,7 +48,7 @@ function releaseSecondary(spec: PartialServiceSpec, before: PartialServiceSpec):
 
 /**
  * Fills in `ipFamilyPolicy` and `ipFamilies`, in place. `configured` are the cluster's families, the primary one first.
- * Its findings end the request with a 422, without further validation.
+ * Its errors end the request with a 422, without further validation.
  */
 export function initIPFamilies(
   object: Service,

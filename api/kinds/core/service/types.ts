@@ -1,4 +1,4 @@
-/** Questions about a Service's spec. Sources: pkg/api/service/util.go, pkg/registry/core/service. */
+/** Predicates on a Service's spec. Sources: pkg/api/service/util.go, pkg/registry/core/service. */
 import type { ServicePort, ServiceSpec } from "../../schema/api/core.v1.js";
 
 /** A decoded spec: every field may be absent. */

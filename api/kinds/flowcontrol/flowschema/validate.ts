@@ -163,7 +163,7 @@ function validateSpec(object: FlowSchema): FieldError[] {
   return out;
 }
 
-/** Findings on a flow schema; on updates this is also the only validation of its metadata, as upstream. */
+/** Validates a flow schema; on updates this is also the only validation of its metadata, as upstream. */
 export function validateFlowSchema(object: FlowSchema): FieldError[] {
   const out = validateSpec(object);
   const { name = "" } = object.metadata;

@@ -86,7 +86,7 @@ function validateRuleValue(rule: IngressRule, field: string): FieldError[] {
   return paths.flatMap((path, i) => validatePath(path, `${field}.http.paths[${i}]`));
 }
 
-/** Errors of the stored object that an update may keep. */
+/** Options that let an update keep invalid values of the stored Ingress. */
 interface IngressValidationOptions {
   readonly secretNames: boolean;
   readonly wildcardRules: boolean;

@@ -14,7 +14,7 @@ import { validateKubeObjectMetaUpdate, validateLabelSelector } from "../../valid
 const PROTOCOLS = ["TCP", "UDP", "SCTP"];
 const TYPES = ["Ingress", "Egress"];
 
-/** Errors of the stored policy that an update may keep. */
+/** Options that let an update keep invalid values of the stored policy. */
 interface NetworkPolicyValidationOptions {
   readonly labelValues: boolean;
   /** All CIDRs of the stored policy: rules can change their order, so each CIDR is accepted in every rule. */

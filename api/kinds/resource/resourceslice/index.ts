@@ -32,7 +32,7 @@ const COLUMNS: readonly TableColumn[] = [
 
 const devicesOf = (object: ResourceSlice): Device[] => object.spec?.devices ?? [];
 
-/** Taints get their time here and not among the defaults, which know no clock. */
+/** Not part of defaulting, which has no access to the clock. */
 function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
   for (const device of devicesOf(object))
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);

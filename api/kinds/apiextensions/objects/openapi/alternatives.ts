@@ -5,14 +5,14 @@ import { generalError } from "./errors.js";
 import { SchemaReport } from "./report.js";
 import { validatorOf } from "./validator.js";
 
-/** The result of one schema for a value. Errors that the old value had count here too. */
+/** Validates a value against one alternative, without ratcheting. */
 function validate(schema: JSONSchemaProps, value: unknown, path: string): SchemaReport {
   const report = new SchemaReport();
   validatorOf(schema).run(value, path, report);
   return report;
 }
 
-/** Of several schemas that do not fit, the one with the fewest errors. */
+/** Of two failed alternatives, the one that passed more checks. */
 const betterMatch = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
   !best || next.matches > best.matches ? next : best;
 

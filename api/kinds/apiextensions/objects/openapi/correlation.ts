@@ -1,7 +1,6 @@
 /**
- * The value before an update: an error in a value that has not changed is tolerated.
- * Sources: apiextensions-apiserver pkg/apiserver/validation/ratcheting.go, apiserver
- * pkg/cel/common/{equality,maplist}.go.
+ * Correlates new values with old ones for ratcheting, which tolerates errors in unchanged values. Sources:
+ * apiextensions-apiserver pkg/apiserver/validation/ratcheting.go, apiserver pkg/cel/common/{equality,maplist}.go.
  */
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { canonicalJson } from "../go-text.js";
@@ -24,7 +23,7 @@ class CorrelationCache {
   readonly keyed = new Map<object, Map<string, unknown>>();
 }
 
-/** The keys of an item as one scalar for look-ups; undefined when a key is missing. */
+/** The keys of an item as one scalar for lookups; undefined when a key is missing. */
 function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   if (!isMap(item)) return undefined;
   let text = "";
@@ -43,7 +42,7 @@ export class CorrelatedValue {
     readonly cache = new CorrelationCache(),
   ) {}
 
-  /** The old value of the field, if it can be compared. `now` is the new value of the whole object. */
+  /** The old value of the field, if it can be compared. `newValue` is the new value of the whole object. */
   field(newValue: JsonMap, key: string): CorrelatedValue | undefined {
     const schema = propertyOf(this.schema, key);
     return schema && isMap(this.value) && has(this.value, key) && has(newValue, key)

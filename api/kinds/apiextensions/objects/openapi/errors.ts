@@ -1,6 +1,6 @@
 /**
- * Findings in kube-openapi's words, and as the API server shows them. Sources: kube-openapi pkg/validation/errors,
- * apiextensions-apiserver pkg/apiserver/validation.
+ * Validation errors with kube-openapi's messages, and their conversion to field errors. Sources: kube-openapi
+ * pkg/validation/errors, apiextensions-apiserver pkg/apiserver/validation.
  */
 import {
   type FieldError,
@@ -22,14 +22,14 @@ const violation = (name: string, message: string, error: (field: string) => Fiel
   error,
 });
 
-/** Findings that belong to no field: range checks, and alternatives of which one, all or none must fit. */
+/** Errors that belong to no field: range checks, and alternatives of which one, all or none must fit. */
 export const generalError = (message: string): SchemaViolation => ({
   name: undefined,
   message,
   error: (field) => invalid(field, "", message),
 });
 
-/** `value` is the name of the type that was found, or a text that does not have the format. */
+/** `value` is the name of the type that was found, or a string that does not have the format. */
 export function wrongType(name: string, type: string, value: string): SchemaViolation {
   const message = `${name} in body must be of type ${type}: ${quote(value)}`;
   return violation(name, message, (field) => typeInvalid(field, value, message));
@@ -54,7 +54,7 @@ export const tooManyItems = (name: string, size: number, max: number): SchemaVio
 export const tooManyProperties = (name: string, size: number, max: number): SchemaViolation =>
   violation(name, `${name} in body should have at most ${max} properties`, (field) => tooMany(field, size, max));
 
-/** All other findings print the value and the rule. */
+/** All other errors print the value and the rule. */
 export function constraintError(name: string, value: unknown, rule: string): SchemaViolation {
   const message = `${name} in body should ${rule}`;
   return violation(name, message, (field) =>
@@ -74,7 +74,7 @@ export function notPositive(name: string, factor: PrintedValue): SchemaViolation
   return violation(name, message, (field) => invalid(field, factor, message));
 }
 
-/** The finding for an object that stands at `base`, which is undefined for a whole resource. */
+/** Converts a violation to a field error. `base` is the value's path, undefined for a whole resource. */
 export function fieldError({ name, error }: SchemaViolation, base: string | undefined): FieldError {
   const below = name?.replace(/^\./, "");
   return error(below ? (base ? `${base}.${below}` : below) : (base ?? "<nil>"));

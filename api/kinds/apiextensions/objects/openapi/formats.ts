@@ -1,6 +1,6 @@
 /**
- * Formats of strings. The regular expressions here cannot match a text in two ways, so none is slow.
- * Sources: kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver
+ * Formats of strings. The regular expressions here cannot match a string in two ways, so none is slow. Sources:
+ * kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver
  * pkg/apiserver/validation/formats.go.
  */
 
@@ -28,13 +28,13 @@ function isRequestURI(text: string): boolean {
   return !("error" in url) && url.scheme !== "";
 }
 
-/** A function, because V8 takes long to read these classes, and few schemas have the format. */
+/** A function, because V8 takes long to compile these Unicode classes, and few schemas have the format. */
 const hostname = (): RegExp =>
   /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
 const isHostname: FormatCheck = (text) =>
   byteLength(text) <= 255 && hostname().test(text) && text.split(".").every((label) => byteLength(label) <= 63);
 
-/** Characters of words in addresses: all but spaces, control and special characters. */
+/** An RFC 5322 atom character: anything but spaces, control characters and specials. */
 const ATOM = '[^\\x00-\\x20\\x7f()<>[\\]:;@\\\\,".]';
 const QUOTED = '"(?:[^"\\\\\\x00-\\x08\\x0a-\\x1f\\x7f]|\\\\[^\\x00-\\x08\\x0a-\\x1f\\x7f])+"';
 const SPEC = `[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|${QUOTED})@[ \\t]*(?:${ATOM}+(?:\\.${ATOM}+)*|\\[([^[\\]\\\\]+)\\])`;

@@ -1,5 +1,5 @@
 /**
- * Checks of numbers, as Go makes them on int64 and float64. Source: kube-openapi
+ * Validates numbers with Go's int64 and float64 semantics. Source: kube-openapi
  * pkg/validation/validate/{validator,values}.go.
  */
 import { PrintedValue } from "../../../../machinery/field.js";
@@ -35,10 +35,10 @@ function inRange(value: number | bigint, type: string | undefined, format: strin
 const rangeText = (what: string, type: string, format: string, path: string): string =>
   `${what} value must be of type ${type} ${format ? `with format ${format}` : "(default format)"} in ${path}`;
 
-/** What a schema says of numbers. */
+/** A schema's numeric constraints. */
 export interface NumberRules {
   readonly props: JSONSchemaProps;
-  /** Undefined where the schema allows several types or any. */
+  /** Undefined if the schema allows several types or any. */
   readonly type: "integer" | "number" | undefined;
   readonly format: string;
 }

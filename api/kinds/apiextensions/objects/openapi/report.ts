@@ -1,10 +1,10 @@
 /**
- * The findings of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number
- * of passed checks. This number decides which of several alternatives reports its errors.
+ * The errors of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number of
+ * passed checks. This number decides which of several alternatives reports its errors.
  */
 import { type FieldError, MAX_FIELD_ERRORS } from "../../../../machinery/field.js";
 
-/** One finding, before the path of the object is known. `name` is undefined where the finding belongs to no field. */
+/** One error, before the path of the object is known. `name` is undefined if the error belongs to no field. */
 export interface SchemaViolation {
   readonly message: string;
   readonly name: string | undefined;
@@ -20,7 +20,7 @@ export class SchemaReport {
     return this.errors.length;
   }
 
-  /** Whether more findings would not be reported. */
+  /** Whether more errors would not be reported. */
   get isFull(): boolean {
     return this.errors.length >= MAX_FIELD_ERRORS;
   }
@@ -38,7 +38,7 @@ export class SchemaReport {
     this.matches += other.matches;
   }
 
-  /** Removes the findings after the first `size`. */
+  /** Removes the errors after the first `size`. */
   truncate(size: number): void {
     for (const { message } of this.errors.splice(size)) this.#messages?.delete(message);
   }

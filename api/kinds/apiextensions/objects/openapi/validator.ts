@@ -1,7 +1,7 @@
 /**
- * Validation by OpenAPI schema, with the findings of kube-openapi in its order: type, alternatives, text, format,
- * number, list, enum, object.
- * Source: kube-openapi pkg/validation/validate/{schema,type,validator,slice_validator,object_validator}.go.
+ * Validation by OpenAPI schema, with the errors of kube-openapi in its order: type, alternatives, text, format, number,
+ * list, enum, object. Source: kube-openapi
+ * pkg/validation/validate/{schema,type,validator,slice_validator,object_validator}.go.
  */
 import { NumberText } from "../../../../machinery/exact.js";
 import { goRegExp, RegExpError } from "../../../../regexp/index.js";
@@ -151,7 +151,7 @@ class SchemaValidator {
     else report.matches++;
   }
 
-  /** Only the first finding is reported. */
+  /** Only the first error is reported. */
   private checkText(text: string, path: string, report: SchemaReport): void {
     const { maxLength, minLength, pattern } = this.props;
     if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength)
@@ -218,7 +218,10 @@ class SchemaValidator {
   }
 }
 
-/** Go's error for a pattern that it cannot compile: definitions accept such patterns. */
+/**
+ * Returns undefined if the text matches. Otherwise returns a suffix for the error message: empty, or Go's error if the
+ * pattern does not compile.
+ */
 function validatePattern(pattern: string, text: string): string | undefined {
   try {
     return goRegExp(pattern).test(text) ? undefined : "";

@@ -18,7 +18,7 @@ import {
 import type { ResourceQuota } from "../../../schema/api/core.v1.js";
 import { coveredBy, type QuotaEvaluator, type QuotaFacts, type QuotaRequest } from "./evaluator.js";
 
-/** A refusal; its text follows `is forbidden: `. */
+/** A denied request. The message follows `is forbidden: `. */
 interface QuotaDenial {
   readonly refused: string;
 }
@@ -34,10 +34,7 @@ const print = (list: ResourceList): string =>
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
 
-/**
- * The charges of a write, none when it changes no usage; or why it is refused. `quotas` are the current ones of its
- * namespace.
- */
+/** Returns the new usage of each quota that a write affects, or a denial. `quotas` are those of its namespace. */
 export function chargeQuotas(
   evaluator: QuotaEvaluator,
   quotas: readonly ResourceQuota[],
@@ -70,7 +67,7 @@ export function chargeQuotas(
     if (Object.keys(requested).length === 0) continue;
     const before = listOf(quota.status?.used);
     const used = addLists(before, requested);
-    // Status updates by controllers are charged, but never refused.
+    // Status updates by controllers are charged, but never rejected.
     const exceeded =
       request.subresource === "status" ? [] : findExceededResources(maskList(used, Object.keys(requested)), hard);
     if (exceeded.length > 0) {

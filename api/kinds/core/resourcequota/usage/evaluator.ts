@@ -34,7 +34,7 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   handles(request: QuotaRequest<T>): boolean;
   /** The resources of a quota that this evaluator measures. */
   matching(names: readonly string[], facts: QuotaFacts): string[];
-  /** Why an object is refused because it lacks a required value; undefined when nothing is missing. */
+  /** Why an object is rejected because it lacks a required value; undefined when nothing is missing. */
   missing?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
   inScope?(scope: ScopeRequirement, object: T): boolean;
