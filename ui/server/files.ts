@@ -1,5 +1,5 @@
 /** The web UI's static files, which are public. */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import path from "node:path";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
@@ -11,6 +11,11 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 
 /** Adds a route for each file. Browsers that accept gzip get it compressed, which helps on slow networks. */
 export function addFileRoutes(app: FastifyInstance): void {
+  // the other routes also work from source without a build, and in a user's bundle
+  if (!existsSync(FOLDER)) {
+    app.get("/", () => Promise.reject(new Error("the web UI's files are missing from this installation")));
+    return;
+  }
   for (const name of readdirSync(FOLDER)) {
     const content = readFileSync(new URL(name, FOLDER));
     const gzipped = loadOnce(() => promisify(gzip)(content));

@@ -1,4 +1,6 @@
 import { expect, it } from "vitest";
+// The kubelet imports this at the first gRPC probe. From source, that can take longer than it waits for a probe.
+import "../../../kubelet/programs/grpc.js";
 import { statusOf } from "../one-pod.js";
 import { PROGRAMS } from "./programs.js";
 import { type Inhabited, inhabited } from "./world.js";
