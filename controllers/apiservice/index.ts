@@ -16,7 +16,7 @@ interface BackendLookup {
   of(namespace: string, name: string): APIServiceBackend;
 }
 
-/** What the API server knows of aggregated API servers. */
+/** The API server's access to aggregated API servers. */
 export interface AggregatedServers {
   /** Whether the server runs outside the cluster, in which case its Service needs no pods. */
   isOutside(spec: APIServiceSpec): boolean;
@@ -24,7 +24,7 @@ export interface AggregatedServers {
   check(spec: APIServiceSpec): Promise<string | undefined>;
 }
 
-/** How often the controller checks a service again. Source: the resync of the informer, and the limit of the queue. */
+/** How often a Service is rechecked, which is also the maximum retry backoff. */
 const RESYNC_MS = 30_000;
 const FIRST_MS = 100;
 

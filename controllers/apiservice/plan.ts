@@ -47,7 +47,10 @@ export function findBackendProblem(
   return undefined;
 }
 
-/** The new status of an APIService, or undefined if it is unchanged. `fault` is the error of the discovery request. */
+/**
+ * The new status of an APIService, or undefined if it is unchanged. `discoveryError` is set if the discovery request
+ * failed.
+ */
 export function planAvailability(
   object: APIService,
   backend: APIServiceBackend,

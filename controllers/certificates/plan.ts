@@ -45,7 +45,7 @@ export function planApproval(request: CertificateSigningRequest): readonly SelfA
   return spec.username === parsed.subject.commonName ? [self, node] : [node];
 }
 
-/** `seconds`: how long the certificate is valid. */
+/** The certificate's lifetime in seconds, or the reason why the CSR fails. */
 type Signing = { readonly seconds: number } | { readonly fault: string };
 
 /** Decides whether a built-in signer signs or fails a CSR. Source: signer/signer.go. */

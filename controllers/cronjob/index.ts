@@ -10,7 +10,7 @@ import { CRON_JOB, untilNext } from "./plan.js";
 import { createReconcile } from "./reconcile.js";
 import { scheduleOf } from "./schedule.js";
 
-/** Starts Jobs on a schedule. plan.ts decides. */
+/** Starts Jobs on a schedule. The decisions are made in plan.ts. */
 export const cronJobController: Controller = {
   name: "cronjob-controller",
   start(ctx) {

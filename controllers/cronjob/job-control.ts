@@ -24,7 +24,7 @@ interface JobControl {
 }
 
 export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<Job>): JobControl {
-  /** Deletes a Job with its pods. Returns the status without it, or the old status when that fails. */
+  /** Deletes a Job and its pods. Returns the updated status and whether the deletion succeeded. */
   const remove = async (
     job: Job,
     status: CronJobStatus,

@@ -69,7 +69,7 @@ export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Sch
   } catch (error) {
     if (!(error instanceof UnschedulableError)) throw error;
   }
-  // A schedule without a next start is checked again when a client changes it.
+  // A schedule that never fires is not requeued until the CronJob changes.
   return (schedule.next(from) ?? Number.POSITIVE_INFINITY) + REQUEUE_MARGIN_MS - now;
 }
 
@@ -136,7 +136,7 @@ export const referenceTo = ({ metadata }: Job): ObjectReference => ({
   resourceVersion: metadata.resourceVersion,
 });
 
-/** How a Job has ended, if it has. */
+/** The type of the Job's terminal condition, if it has one. */
 export const endOf = (job: Job): "Complete" | "Failed" | undefined =>
   job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True")?.type as
     | "Complete"

@@ -33,7 +33,7 @@ interface Cleanup {
   stop(): void;
 }
 
-/** The resource in its served versions, the stored one first. */
+/** The served versions of the resource, storage version first. */
 function versionsOf({ spec }: CustomResourceDefinition): ResourceRef[] {
   const { group, names, versions } = spec;
   const served = (versions ?? []).filter((version) => version.served);

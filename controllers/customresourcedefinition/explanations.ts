@@ -14,7 +14,7 @@ const aboutOf = ({ metadata }: ApiObject): NamedObject => ({
 const nameOf = ({ kind, name, namespace }: NamedObject): string =>
   `${kind.toLowerCase()} ${name}${namespace ? ` in namespace ${namespace}` : ""}`;
 
-/** Why a deleted CRD still exists. `left`: its objects. */
+/** Explains why a deleted CRD still exists, given its remaining objects. */
 export function explainTerminatingDefinition(
   definition: CustomResourceDefinition,
   left: readonly ApiObject[],

@@ -12,7 +12,7 @@ import { createReconcile } from "./reconcile.js";
 const NAME = "daemonset-controller";
 const BY_NODE = "daemonset-node";
 
-/** Keeps one pod of each DaemonSet on every node that it selects. plan.ts and nodes.ts decide. */
+/** Keeps one pod of each DaemonSet on every node that it selects. The decisions are made in plan.ts and nodes.ts. */
 export const daemonSetController: Controller = { name: NAME, start };
 
 function start(ctx: ControllerContext): RunningController {
@@ -62,13 +62,13 @@ function start(ctx: ControllerContext): RunningController {
   const remove = [
     sets.handle({ add: enqueue, update: enqueue, delete: (set) => deps.notes.state(keyOf(set)) }),
     pods.handle(dependents, CHANGES_ONLY),
-    // a new revision that already has an owner needs no sync Source: addHistory
+    // A new revision that already has an owner needs no sync. Source: addHistory
     revisions.handle({ ...dependents, add: (revision) => !controllerOf(revision) && dependents.add(revision) }),
     nodes.handle({
       canWait: true,
       add: ({ metadata: { name = "" } }) => {
         nodeQueue.add(name);
-        // the pods of a node that was deleted and created again were not counted in between
+        // if the node was deleted and recreated, its existing pods must be counted again
         for (const key of setsOn(name)) queue.add(key);
       },
       update: (node, old) => {

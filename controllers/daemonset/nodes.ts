@@ -10,7 +10,7 @@ import { fitsNodeAffinity, untoleratedTaint } from "../../client/helpers/nodes.j
 import { podFromTemplate } from "../../client/helpers/pod-template.js";
 
 export const DAEMON_SET = { apiVersion: "apps/v1", kind: "DaemonSet" } as const;
-/** On pods and revisions: the hash of their template. */
+/** The label that holds the template hash on pods and revisions. */
 export const REVISION_HASH = "controller-revision-hash";
 /** The label that was used before there were revisions, and the annotation that it is copied from. */
 const POD_GENERATION = "pod-template-generation";

@@ -11,7 +11,7 @@ import { isUpdated, REVISION_HASH, shouldRun } from "./nodes.js";
 export interface DaemonSetState {
   readonly set: DaemonSet;
   readonly nodes: readonly Node[];
-  /** The set's pods by their node, without those that have ended and are being deleted. */
+  /** The DaemonSet's pods by node name, excluding terminated pods that are being deleted. */
   readonly pods: ReadonlyMap<string, readonly Pod[]>;
   /** The hash of the current template. */
   readonly hash: string;
@@ -20,15 +20,15 @@ export interface DaemonSetState {
 }
 
 export interface DaemonSetPlan {
-  /** Nodes that get a pod, by name. */
+  /** The names of the nodes that need a pod. */
   readonly create: readonly string[];
-  /** Pods by name. */
+  /** The names of the pods to delete. */
   readonly delete: readonly string[];
 }
 
 /** The first step of each sync: the pods to create and delete, apart from a rolling update. */
 export interface DaemonSetUpkeep extends DaemonSetPlan {
-  /** Pods that have ended and are replaced. */
+  /** Terminated pods that will be replaced. */
   readonly ended: readonly { readonly pod: Pod; readonly node: string }[];
   /** Milliseconds until the next failed pod may be replaced. */
   readonly retryMs: number | undefined;

@@ -32,7 +32,7 @@ import {
 import { DaemonRevisions } from "./revisions.js";
 import { calculateStatus } from "./status.js";
 
-/** The maximum number of pods created or deleted, in one sync. */
+/** The maximum number of pods created or deleted in one sync. */
 const BURST = 250;
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {

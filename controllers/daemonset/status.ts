@@ -4,7 +4,7 @@ import { isPodAvailable, isPodReady } from "../../client/helpers/pod-util.js";
 import { isUpdated, shouldRun } from "./nodes.js";
 import { byNodeAndAge, type DaemonSetState } from "./plan.js";
 
-/** The new counts with the rest of the old status; in Go's field order, without the zero values that Go omits. */
+/** Returns the status with updated counts. As in Go, fields are in struct order and zero values are omitted. */
 export function calculateStatus({ set, nodes, pods, hash, now }: DaemonSetState): DaemonSetStatus {
   let desired = 0;
   let current = 0;

@@ -25,7 +25,7 @@ const UNCOPIED_ANNOTATIONS = new Set([
   ROLLBACK_TO,
 ]);
 
-/** The revision in the object's annotation: 0 when it has none, undefined when it is no number. */
+/** The revision in the object's annotation: 0 when it has none, undefined when it is not a number. */
 export function revisionOf(object: ApiObject): Int64 | undefined {
   const text = object.metadata.annotations?.[REVISION];
   return text === undefined ? 0 : parseInt64(text);

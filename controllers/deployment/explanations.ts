@@ -26,7 +26,7 @@ const aboutOf = (d: Deployment): NamedObject => ({
 });
 const isShort = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < sizeOf(set);
 
-/** A sync that ended with an error. */
+/** Explains a sync that failed. */
 export const failed = (d: Deployment, because: string): DecisionStatement => ({
   about: aboutOf(d),
   state: say`is not rolled out`,

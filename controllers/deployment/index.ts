@@ -7,7 +7,7 @@ import { createReconcile } from "./reconcile.js";
 
 const NAME = "deployment-controller";
 
-/** Rolls Deployments out over ReplicaSets. plan.ts and replica-counts.ts decide. */
+/** Rolls out Deployments by scaling their ReplicaSets. The decisions are made in plan.ts and replica-counts.ts. */
 export const deploymentController: Controller = {
   name: NAME,
   start(ctx) {

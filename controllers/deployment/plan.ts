@@ -59,7 +59,7 @@ export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
   return { newSet, oldSets: sorted.filter((set) => set !== newSet) };
 }
 
-/** Whether the Deployment's size has changed since its active sets got their annotations. */
+/** Whether `spec.replicas` differs from the desired-replicas annotation of an active ReplicaSet. */
 export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
   activeOf(allOf(sets)).some((set) => {
     const annotated = nonNegative(set, DESIRED_REPLICAS);
@@ -67,8 +67,8 @@ export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
   });
 
 /**
- * Scaling outside a rollout: a single active set takes all replicas, a saturated new set replaces the old ones, and
- * otherwise each set takes its share.
+ * Plans scaling outside a rollout. A single active ReplicaSet gets all replicas. If the new ReplicaSet is saturated,
+ * the old ones are scaled to 0. Otherwise all are scaled proportionally.
  */
 export function planScaling(d: Deployment, sets: Sets): Scale[] {
   const all = allOf(sets);
@@ -92,8 +92,8 @@ export function planNewSet(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale
 }
 
 /**
- * Rolling update, second half: unhealthy old pods go first, then as many others as the available pods allow. A set can
- * appear twice, once for each half.
+ * Rolling update, second half: removes unhealthy old pods, then as many healthy ones as maxUnavailable allows. A
+ * ReplicaSet can appear twice in the result, once for each of these steps.
  */
 export function planOldSets(d: Deployment, newSet: ReplicaSet, sets: Sets): Scale[] {
   const old = activeOf(sets.oldSets).sort(byAge);

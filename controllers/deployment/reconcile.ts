@@ -140,7 +140,7 @@ class Sync {
     return sortSets(this.d, this.own);
   }
 
-  /** Scaling and pausing: changes sizes and counts without a rollout. */
+  /** Scales the ReplicaSets and updates the status, without advancing the rollout. */
   private async scaleOnly(): Promise<ReconcileResult> {
     const sets = this.sets();
     await this.scaleAll(planScaling(this.d, sets));
@@ -153,7 +153,7 @@ class Sync {
     const sets = this.sets();
     const newSet = sets.newSet!;
     if ((await this.scaleAll(planNewSet(this.d, newSet, sets))) > 0) return this.reportRollout(sets);
-    // A failure here waits for the next sync: upstream ignores it too.
+    // As upstream, ignore errors here: the next sync retries.
     const shrunk = await this.scaleAll(planOldSets(this.d, newSet, sets)).catch(() => 0);
     if (shrunk > 0) return this.reportRollout(sets);
     if (isComplete(this.d, this.d.status)) await this.cleanup(sets);
@@ -173,7 +173,7 @@ class Sync {
     return this.reportRollout(sets);
   }
 
-  /** Whether old pods run, or an old set still counts some; finished pods do not count, terminating ones do. */
+  /** Whether an old ReplicaSet still has or reports pods. Terminating pods count, but finished ones do not. */
   private hasOldPods({ newSet, oldSets }: Sets): boolean {
     if (oldSets.some((set) => (set.status?.replicas ?? 0) > 0)) return true;
     return this.own.some(

@@ -45,7 +45,7 @@ export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : a.metadata.name === b.metadata.name ? 0 : 1);
 
-/** The new set has all replicas, all are available, and its annotation says so. */
+/** Whether the ReplicaSet's size, available count and desired-replicas annotation all equal `spec.replicas`. */
 export const isSaturated = (d: Deployment, set: ReplicaSet | undefined): boolean =>
   set !== undefined &&
   sizeOf(set) === desiredReplicas(d) &&

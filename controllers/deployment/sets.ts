@@ -21,7 +21,7 @@ const MAX_NAME = 253;
 const setName = (deployment: string, hash: string): string =>
   `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
 
-/** The set to create for the Deployment's template. */
+/** Builds the ReplicaSet for the Deployment's template. */
 export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[]): ReplicaSet {
   const template = structuredClone(d.spec.template);
   const hash = computeHash(template, d.status?.collisionCount);
@@ -75,10 +75,7 @@ export function refreshNewSet(
   });
 }
 
-/**
- * Sets size and count annotations of a set, and records the Event. Returns the changed set, or undefined when there was
- * nothing to change.
- */
+/** Scales a ReplicaSet, updates its replica annotations and records an Event. Returns undefined if nothing changed. */
 export async function scaleSet(
   client: ResourceClient<ReplicaSet>,
   recorder: EventRecorder,

@@ -60,10 +60,7 @@ function terminating(sets: readonly ReplicaSet[]): number | undefined {
   return total;
 }
 
-/**
- * Counts and the Available condition; `sets` are all sets, the new one included. In Go's field order, without the zero
- * values that Go omits.
- */
+/** Computes the replica counts and the Available condition. `sets` includes the new ReplicaSet. */
 export function calculateStatus(
   d: Deployment,
   sets: readonly ReplicaSet[],
@@ -121,7 +118,7 @@ export function isComplete(d: Deployment, status: DeploymentStatus | undefined):
   );
 }
 
-/** There are more new pods, fewer old ones, or more that are ready or available than in the last status. */
+/** Whether the rollout has more updated, ready or available pods, or fewer old ones, than in the last status. */
 function isProgressing(d: Deployment, next: DeploymentStatus): boolean {
   const old = d.status ?? {};
   const outdated = (s: DeploymentStatus): number => (s.replicas ?? 0) - (s.updatedReplicas ?? 0);
@@ -133,7 +130,7 @@ function isProgressing(d: Deployment, next: DeploymentStatus): boolean {
   );
 }
 
-/** The last sign of progress is older than the deadline. */
+/** Whether the progress deadline has been exceeded. */
 function isTimedOut(d: Deployment, conditions: DeploymentConditions, now: number): boolean {
   const progress = findCondition(conditions, "Progressing");
   if (!progress || progress.reason === "NewReplicaSetAvailable") return false;
@@ -190,8 +187,7 @@ export function nextProgressCheck(d: Deployment, status: DeploymentStatus, now: 
   const current = findCondition(d.status?.conditions, "Progressing");
   if (!hasProgressDeadline(d) || !current || isComplete(d, status) || current.reason === "ProgressDeadlineExceeded")
     return undefined;
-  // A rollout that was complete does not time out when it loses pods (DeploymentTimedOut). Upstream checks every 5 ms
-  // all the same.
+  // A completed rollout cannot time out, even if it loses pods (DeploymentTimedOut), so it needs no recheck.
   if (current.reason === "NewReplicaSetAvailable") return undefined;
   const after = (parseTime(current.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 - now;
   // Add a second, as upstream does, so that the deadline has passed at the next check.

@@ -83,7 +83,7 @@ export const deviceTaintEvictionController: Controller = {
       claims.handle({ add: consider, update: consider }),
       pods.handle({
         update: (pod, old) => {
-          // A claim is reserved before its pod gets the node.
+          // Claims are reserved before the pod is bound, so check again once it has a node.
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
         delete: ({ metadata }) => void planned.delete(metadata.uid ?? ""),

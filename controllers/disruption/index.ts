@@ -38,7 +38,7 @@ const selects = (budget: PodDisruptionBudget, pod: Pod): boolean =>
   matchesLabelSelector(budget.spec.selector, pod.metadata.labels);
 
 /**
- * Keeps the status of disruption budgets, from which the API server decides about evictions. plan.ts decides. Source:
+ * Maintains the status of PodDisruptionBudgets, which the API server uses to allow or deny evictions. Source:
  * pkg/controller/disruption.
  */
 export const disruptionController = (served: ServedResources): Controller => ({

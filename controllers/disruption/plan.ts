@@ -5,7 +5,7 @@ import type { Pod, PodDisruptionBudget } from "../../client/api.js";
 import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime, timestamp } from "../../client/helpers/time.js";
 
-/** After an approved eviction a pod has this long to be deleted; then it counts again. */
+/** If an evicted pod is not deleted within this time, it counts as healthy again. */
 const DELETION_TIMEOUT = 120_000;
 /** How long a pod may have the DisruptionTarget condition without being deleted. */
 const STALE_TIMEOUT = 120_000;
@@ -66,7 +66,7 @@ export function disrupted(budget: PodDisruptionBudget, pods: readonly Pod[], now
   return { pods: out, overdue, ...(recheckAt === undefined ? {} : { recheckAt }) };
 }
 
-/** Pods that are ready, and neither being deleted nor about to be. */
+/** Counts the ready pods that are neither terminating nor recently evicted. */
 export const healthy = (pods: readonly Pod[], gone: Readonly<Record<string, string>>, now: number): number =>
   pods.filter((pod) => {
     const since = gone[pod.metadata.name ?? ""];
@@ -74,7 +74,7 @@ export const healthy = (pods: readonly Pod[], gone: Readonly<Record<string, stri
     return !pod.metadata.deletionTimestamp && !condemned && isPodReady(pod);
   }).length;
 
-/** The new status. When no pods are expected, it allows no disruption: the first pods may be about to come. */
+/** Builds the new status. If no pods are expected, no disruptions are allowed, as pods may be about to be created. */
 export function statusOf(
   budget: PodDisruptionBudget,
   { expected, desired }: Expectation,

@@ -15,7 +15,7 @@ import { planEndpoints } from "./plan.js";
 
 const LEADER = "control-plane.alpha.kubernetes.io/leader";
 
-/** The legacy Endpoints object of each service with a selector. Source: pkg/controller/endpoint. */
+/** Maintains the legacy Endpoints object of each Service with a selector. Source: pkg/controller/endpoint. */
 export const endpointsController: Controller = {
   name: "endpoints-controller",
   start(ctx) {

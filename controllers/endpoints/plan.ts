@@ -39,7 +39,7 @@ function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
   };
 }
 
-/** The subsets that the service's pods make up. Source: pkg/controller/endpoint syncService. */
+/** Builds the endpoint subsets from the Service's pods. Source: pkg/controller/endpoint syncService. */
 export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubset[] {
   const tolerant = service.spec?.publishNotReadyAddresses === true;
   const subsets: EndpointSubset[] = [];
@@ -78,8 +78,8 @@ const count = (subsets: readonly EndpointSubset[], of: "addresses" | "notReadyAd
   subsets.reduce((n, s) => n + (s[of]?.length ?? 0), 0);
 
 /**
- * Cuts subsets to the capacity in proportion, ready addresses first (truncateEndpoints). Returns the same list when it
- * fits.
+ * Truncates the subsets proportionally to `max` addresses, preferring ready ones. Returns the same list if it fits.
+ * Source: truncateEndpoints.
  */
 export function truncate(subsets: EndpointSubset[], max = MAX_ADDRESSES): EndpointSubset[] {
   const ready = count(subsets, "addresses");

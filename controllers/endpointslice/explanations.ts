@@ -8,7 +8,7 @@ import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 /** The maximum number of pods named in a message. */
 const MAX_PODS_SHOWN = 3;
 
-/** `selected`: the pods that the service selects; `byHand`: whether a client has made endpoints for it. */
+/** `selected` are the pods that match the selector. `hasManualEndpoints` is true if a client has created endpoints. */
 export function explainService(service: Service, selected: readonly Pod[], byHand: boolean): DecisionStatement[] {
   const { namespace, name = "" } = service.metadata;
   const about: NamedObject = { kind: "Service", namespace, name };

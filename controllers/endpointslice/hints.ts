@@ -65,7 +65,7 @@ function changeAll({ changes, unchanged }: HintInput, change: (endpoint: Endpoin
   };
 }
 
-/** Updates `state`, which holds the Service's previous topology hints for all address types. */
+/** Adds hints to the planned slices. Also updates `state`, the Service's cached topology hints. */
 export function withHints(
   input: HintInput,
   state: HintState,

@@ -27,7 +27,7 @@ const SERVICE_INDEX = "endpointslice/service";
 
 const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === CONTROLLER_NAME;
 
-/** EndpointSlices of services with a selector. Source: pkg/controller/endpointslice. */
+/** Maintains the EndpointSlices of Services with a selector. Source: pkg/controller/endpointslice. */
 export const endpointSliceController: Controller = {
   name: "endpointslice-controller",
   start(ctx) {
@@ -47,7 +47,7 @@ export const endpointSliceController: Controller = {
     });
     const times = new TriggerTimeTracker();
     /**
-     * Slices that the controller is writing now: the next event of each comes from that write. Source:
+     * Slices with a write in flight. The informer event caused by that write is ignored. Source:
      * k8s.io/endpointslice/util EndpointSliceTracker.
      */
     const writing = new Set<string>();

@@ -20,7 +20,7 @@ import {
 } from "./slices.js";
 
 export const MIRRORING_NAME = "endpointslicemirroring-controller.k8s.io";
-/** mirroringMaxEndpointsPerSubset. */
+/** The default of --mirroring-max-endpoints-per-subset. */
 const MAX_PER_SUBSET = 1000;
 const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
@@ -52,7 +52,7 @@ interface EndpointGroup {
 }
 
 /**
- * The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices go. Source:
+ * The changes that make the slices match the Endpoints. Without Endpoints to mirror, all slices are deleted. Source:
  * endpointslicemirroring/reconciler.go.
  */
 export function planMirror(endpoints: Endpoints | undefined, existing: readonly EndpointSlice[]): MirrorPlan {

@@ -13,13 +13,13 @@ const INDEX = "endpointslicemirroring/service";
 
 const isManaged = (slice: EndpointSlice): boolean => slice.metadata.labels?.[MANAGED_BY] === MIRRORING_NAME;
 
-/** Whether the Endpoints are mirrored: not where their label forbids it, nor for old leader election records. */
+/** Endpoints are mirrored unless they have the skip-mirror label or are a legacy leader election record. */
 const mirrored = (endpoints: Endpoints): boolean =>
   endpoints.metadata.labels?.["endpointslice.kubernetes.io/skip-mirror"] !== "true" &&
   endpoints.metadata.annotations?.["control-plane.alpha.kubernetes.io/leader"] === undefined;
 
 /**
- * EndpointSlices of hand-made Endpoints, for services without a selector. Source:
+ * Mirrors the Endpoints of Services without a selector into EndpointSlices. Source:
  * pkg/controller/endpointslicemirroring.
  */
 export const endpointSliceMirroringController: Controller = {

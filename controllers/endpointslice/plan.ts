@@ -26,7 +26,7 @@ interface SlicePlanInput {
   /** Pods that the service selects, in the order in which they are put into slices. */
   readonly pods: readonly Pod[];
   node(name: string): Node | undefined;
-  /** The service's slices of this controller that are not being deleted. */
+  /** The Service's slices that this controller manages, excluding terminating ones. */
   readonly existing: readonly EndpointSlice[];
   readonly maxEndpoints?: number;
   /** Each zone's share for topology hints; undefined if the nodes do not allow hints. */
@@ -197,7 +197,7 @@ function placeGroup(
       ? slice
       : { ...slice, endpoints: [...endpointsOf(slice), ...waiting.splice(0, room)] };
   };
-  // Fills the slices that are written anyway first, the fullest before the others.
+  // First fill the slices that need an update anyway, starting with the fullest.
   changes.update.push(...updated.sort((a, b) => endpointsOf(b).length - endpointsOf(a).length).map(fill));
   while (waiting.length > 0) {
     const target = waiting.length < max ? bestFit(unchanged, waiting.length, max) : undefined;

@@ -31,7 +31,7 @@ export const portsKey = (ports: readonly SlicePort[] | null | undefined): string
     .map(dumpSlicePort)
     .join();
 
-/** Identity of an endpoint among others: hashEndpoint in endpointset.go. */
+/** A key that identifies an endpoint. Source: endpointset.go hashEndpoint. */
 export const endpointKey = (e: Endpoint): string =>
   JSON.stringify([
     [...(e.addresses ?? [])].sort(),
@@ -62,7 +62,9 @@ export const sameMap = (a: Readonly<Record<string, string>>, b: Readonly<Record<
 const unreserved = (labels: Readonly<Record<string, string>> | undefined): Record<string, string> =>
   Object.fromEntries(Object.entries(labels ?? {}).filter(([k]) => !RESERVED.has(k)));
 
-/** The labels of a service's slices, and whether `slice` lacks some of the service's own (setEndpointSliceLabels). */
+/**
+ * The labels for a Service's slices. `moved` is true if those of `slice` are outdated. Source: setEndpointSliceLabels.
+ */
 export function sliceLabels(
   slice: EndpointSlice | undefined,
   service: Service,
@@ -106,7 +108,7 @@ export const ownedBy = (slice: EndpointSlice, service: Service): boolean =>
     (o) => o.uid === service.metadata.uid && o.kind === "Service" && o.apiVersion === "v1",
   );
 
-/** The slice with the trigger time, or without one (addTriggerTimeAnnotation). */
+/** Sets or removes the trigger time annotation. Source: addTriggerTimeAnnotation. */
 export function withTriggerTime(slice: EndpointSlice, time: string | undefined): EndpointSlice {
   const { [LAST_CHANGE_TRIGGER_TIME]: _, ...rest } = slice.metadata.annotations ?? {};
   const annotations = time ? { ...rest, [LAST_CHANGE_TRIGGER_TIME]: time } : rest;
@@ -123,8 +125,8 @@ export const identity = ({
 });
 
 /**
- * Updates the slices that would be deleted instead of creating new ones, where address type and owner allow it
- * (Reconciler.finalize).
+ * Turns pairs of a delete and a create into one update, if address type and owner allow it. Source:
+ * Reconciler.finalize.
  */
 export function recycle(changes: SliceChanges, may: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];

@@ -153,12 +153,12 @@ function exchanges(
 }
 
 interface TopologyHints {
-  /** The slices to write: `written` in their order, and those of `unchanged` whose hints do not fit any more. */
+  /** The slices to write: all of `written`, in order, followed by those of `unchanged` with outdated hints. */
   readonly slices: EndpointSlice[];
   readonly perZone: ReadonlyMap<string, number>;
 }
 
-/** The hints of all endpoints that are ready, or why there are none. Source: AddHints. */
+/** Assigns zone hints to all ready endpoints, or returns the reason why that is impossible. Source: AddHints. */
 export function hintsByTopology(
   written: readonly EndpointSlice[],
   unchanged: readonly EndpointSlice[],

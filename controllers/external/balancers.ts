@@ -21,7 +21,7 @@ import {
 } from "./plan.js";
 
 const BY_ADDRESS = "external/address";
-/** How long the controller waits after a failure. */
+/** The initial and the maximum retry backoff. */
 const [RETRY_MS, MAX_RETRY_MS] = [5_000, 300_000];
 
 /**

@@ -7,7 +7,7 @@ import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 
 const STATE = say`has no external address`;
 
-/** The user may set the address instead, to test the programs that read it. */
+/** The command that sets an address manually, for testing programs that read it. */
 const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
@@ -19,7 +19,7 @@ const serviceRef = ({ metadata }: Service): NamedObject => ({
   name: metadata.name ?? "",
 });
 
-/** `isCloud`: the environment has a cloud that makes load balancers. */
+/** `isCloud` is true if the simulated environment provisions load balancers. */
 export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = serviceRef(service);

@@ -7,7 +7,9 @@ import { hasBalancers } from "./plan.js";
 export { createBalancerController } from "./balancers.js";
 export { hasBalancers } from "./plan.js";
 
-/** Only reports what is missing: load balancers and ingress controllers are not part of Kubernetes' own components. */
+/**
+ * Explains missing external addresses for `mockube why`. Kubernetes itself has no load balancer or ingress controller.
+ */
 export const createExternalAddresses = (environment: ClusterEnvironment): Controller => ({
   name: "external-addresses",
   start(ctx) {

@@ -58,7 +58,7 @@ function awsHostname({ metadata: { uid = "", annotations = {} } }: Service, regi
   return `${name}-${1e9 + (Number.parseInt(id.slice(0, 8), 16) % 1e9)}.${awsRegion}.elb.amazonaws.com`;
 }
 
-/** Ranges reserved for documentation (RFC 5737), so no real host has these addresses. Source: RFC 5737. */
+/** Ranges reserved for documentation, so no real host has these addresses. Source: RFC 5737. */
 const NETWORKS = ["203.0.113", "198.51.100"];
 
 interface BalancerFacts {
@@ -66,7 +66,7 @@ interface BalancerFacts {
   isTaken(address: string): boolean;
 }
 
-/** The addresses of a new load balancer, or why the provider makes none. */
+/** The addresses of a new load balancer, or the provider's error message. */
 export function balancerAddresses(
   environment: ClusterEnvironment,
   service: Service,
@@ -86,5 +86,5 @@ export function balancerAddresses(
   return "no address is left";
 }
 
-/** The environments whose cloud makes load balancers. */
+/** Whether the environment provisions load balancers. */
 export const hasBalancers = (environment: ClusterEnvironment): boolean => ["eks", "gke", "aks"].includes(environment);

@@ -18,7 +18,7 @@ const UPKEEP_MS = 60_000;
 const RESTORE_KEY = "";
 
 /**
- * Sets the Dangling condition of flow schemas, and restores the server's own objects once a minute. Sources: apiserver
+ * Sets the Dangling condition of flow schemas, and restores the default objects once a minute. Sources: apiserver
  * pkg/util/flowcontrol/apf_controller.go, pkg/registry/flowcontrol/rest.
  */
 export const flowControlController: Controller = {

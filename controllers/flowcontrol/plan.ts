@@ -9,7 +9,7 @@ import {
 import type { ApiObject, SpecAndStatus } from "../../api/kinds/object.js";
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 
-/** A write that restores one of the server's own objects. */
+/** A write that restores one of the default flow control objects. */
 type FlowControlWrite =
   | { readonly action: "create"; readonly object: SpecAndStatus }
   | { readonly action: "update"; readonly object: SpecAndStatus }
@@ -21,7 +21,7 @@ const parseBool = (text: string | undefined): boolean | undefined => {
 };
 
 /**
- * The writes for the server's own objects of one kind: mandatory objects are always restored, suggested ones unless a
+ * Plans the writes for the default objects of one kind: mandatory objects are always restored, suggested ones unless a
  * user has taken them over, and obsolete ones are deleted. Source: pkg/registry/flowcontrol/ensurer.
  */
 export function planUpkeep(
@@ -40,7 +40,7 @@ export function planUpkeep(
     }
     const autoUpdate = parseBool(current.metadata.annotations?.[AUTOUPDATE]);
     const keep = Object.hasOwn(mandatory, name) || (autoUpdate ?? current.metadata.generation === 1);
-    // the administrator decides how much the exempt level lends
+    // keep the exempt level's settings, which an administrator may change
     const wanted =
       name === "exempt" && kind === "PriorityLevelConfiguration" ? { ...spec, exempt: current.spec?.exempt } : spec;
     const stale = keep && !internalEqual(`${kind}Spec`, wanted, current.spec);

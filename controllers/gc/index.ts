@@ -310,8 +310,8 @@ class GarbageCollector implements RunningController {
   }
 
   /**
-   * The resourceVersion guards the references that the decision depends on; when only other fields have changed, the
-   * deletion is retried (operations.go deleteObject).
+   * Deletes an object with a resourceVersion precondition. Retries on a conflict unless its owner references have
+   * changed. Source: operations.go deleteObject.
    */
   private async delete(
     graphKey: GraphKey,

@@ -13,12 +13,12 @@ type Propagation = "Background" | "Foreground" | "Orphan";
 /** What the collector does about one object. */
 export type GarbageDecision =
   | { readonly do: "nothing" }
-  /** Removes its UID from its dependents' references, then its orphan finalizer. */
+  /** Remove the object from its dependents' owner references, then remove its orphan finalizer. */
   | { readonly do: "orphan dependents" }
   /** The dependents that block its deletion are deleted first. */
   | { readonly do: "wait for dependents" }
   | { readonly do: "drop finalizer" }
-  /** Removes references to owners that are gone, or that wait for this very object. */
+  /** Remove references to owners that no longer exist or are in foreground deletion. */
   | { readonly do: "drop references"; readonly uids: readonly string[] }
   | { readonly do: "delete"; readonly policy: Propagation; readonly unblock: boolean };
 
@@ -63,7 +63,7 @@ export function decide(
   };
 }
 
-/** Source: objectReference.String in graph.go; the text of OwnerRefInvalidNamespace. */
+/** The message of the OwnerRefInvalidNamespace Event. Source: graph.go objectReference.String. */
 export const invalidNamespaceMessage = (ref: OwnerReference, namespace: string): string =>
   `ownerRef [${ref.apiVersion}/${ref.kind}, namespace: ${namespace}, name: ${ref.name}, uid: ${ref.uid}] does not exist in namespace "${namespace}"`;
 

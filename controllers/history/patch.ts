@@ -6,7 +6,7 @@ import { RawText } from "../../api/machinery/exact.js";
 import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
 
-/** A value as Go writes it after it was read into a map: sorted keys, and every number a float. */
+/** Normalizes a value like a JSON round trip through a Go map: keys are sorted, and numbers become floats. */
 function throughMap(value: unknown): unknown {
   if (typeof value === "bigint") return Number(value);
   if (value instanceof RawText) return throughMap(JSON.parse(value.text));
@@ -22,10 +22,7 @@ export const templatePatch = (template: PodTemplateSpec): object =>
 
 const patchTexts = new WeakMap<PodTemplateSpec, string>();
 
-/**
- * The text of `templatePatch`, made once for each template: informers return frozen objects, and a new status keeps the
- * template object.
- */
+/** The serialized `templatePatch`. It is cached by template object, which is frozen and survives status updates. */
 export function patchText(template: PodTemplateSpec): string {
   let text = patchTexts.get(template);
   if (text === undefined) {

@@ -23,7 +23,7 @@ const EXTERNAL = "external.metrics.k8s.io";
 /** Versions that the client of custom metrics supports, the latest first. */
 const CUSTOM_VERSIONS = ["v1beta2", "v1beta1"];
 const EXTERNAL_VERSION = "v1beta1";
-/** The window of metrics that name none. Source: metricServerDefaultMetricWindow. */
+/** The default window of a metric. Source: metricServerDefaultMetricWindow. */
 const WINDOW_SECONDS = 60;
 
 /** Resolves to the JSON response, or rejects with client-go's message. */
@@ -87,7 +87,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     return ours.map(({ spec }) => spec?.version as string);
   };
 
-  /** `pods`, `ingresses.networking.k8s.io` */
+  /** The qualified resource name, such as `pods` or `ingresses.networking.k8s.io`. */
   const resourceOf = ({ apiVersion = "", kind }: CrossVersionObjectReference): string => {
     const group = groupOf(apiVersion);
     const found = served.list().find((resource) => resource.group === group && resource.kind === kind);
@@ -99,7 +99,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     return group === "" ? found.resource : `${found.resource}.${group}`;
   };
 
-  /** `labelSelector`: selects the objects; absent for a single object. */
+  /** Fetches a custom metric. `labelSelector` is omitted for a single object. */
   async function custom(
     version: string,
     namespace: string,

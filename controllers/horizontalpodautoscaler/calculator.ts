@@ -7,8 +7,8 @@ import { isPodReady, podCondition } from "../../client/helpers/pod-util.js";
 import type { AutoscalerSample, PodAmounts, Samples } from "./samples.js";
 
 /**
- * --horizontal-pod-autoscaler-cpu-initialization-period: for so long after its start, the cpu usage of an unready pod
- * does not count.
+ * The CPU usage of an unready pod is ignored for this long after its start
+ * (--horizontal-pod-autoscaler-cpu-initialization-period).
  */
 const INITIALIZATION_MS = 5 * 60_000;
 /** --horizontal-pod-autoscaler-initial-readiness-delay. */
@@ -22,7 +22,7 @@ export interface Tolerances {
 
 const isWithin = ({ up, down }: Tolerances, usage: number): boolean => 1 - down <= usage && usage <= 1 + up;
 
-/** The pods of the target, and what is known of them. */
+/** The target's pods and their metrics. */
 export interface CalculatorInput {
   readonly resource: string;
   readonly replicas: number;
@@ -129,7 +129,7 @@ function groupsOf(measured: CalculatorInput): GroupedPods {
   return groups;
 }
 
-/** For a target in percent of the pods' requests. `requestsOf` throws where a pod has no request. */
+/** Proposes replicas for a Utilization target. `requestsOf` throws if a pod has no resource request. */
 export function byUtilization(
   measured: CalculatorInput,
   percent: number,
@@ -155,7 +155,7 @@ export function byUtilization(
   });
 }
 
-/** For a target amount per pod, in thousandths. */
+/** Proposes replicas for an AverageValue target, given in milli-units. */
 export function byAverage(measured: CalculatorInput, amount: number): ReplicaProposal {
   return propose(measured, groupsOf(measured), {
     ratio(samples) {
@@ -169,7 +169,7 @@ export function byAverage(measured: CalculatorInput, amount: number): ReplicaPro
 }
 
 /**
- * For a value that all pods share, such as the length of a queue. Both are in thousandths. Source:
+ * Proposes replicas for a Value target, such as a queue length. Values are in milli-units. Source:
  * getUsageRatioReplicaCount.
  */
 export function byValue(
@@ -183,8 +183,8 @@ export function byValue(
 }
 
 /**
- * For a shared value with a per-pod target. `running` is the current number of pods. Source:
- * GetExternalPerPodMetricReplicas.
+ * Proposes replicas for an Object or External metric with an AverageValue target. `running` is the current number of
+ * pods. Source: GetExternalPerPodMetricReplicas.
  */
 export function byShare(running: number, tolerances: Tolerances, value: number, each: number): ReplicaProposal {
   const replicas = isWithin(tolerances, value / (each * running)) ? running : Math.ceil(value / each);

@@ -11,7 +11,7 @@ import { byAverage, byShare, byValue } from "./calculator.js";
 import type { MetricFailure, MetricProposal, MetricsContext } from "./metrics.js";
 import type { AutoscalerSample } from "./samples.js";
 
-/** One value of a metric, in thousandths. `name`: the object that it is about. */
+/** A metric value in milli-units, with the name of the object that it describes. */
 export interface MetricReading extends AutoscalerSample {
   readonly name: string;
 }

@@ -13,7 +13,7 @@ interface ScaleRecord {
 export interface ScaleHistory {
   /** The recommended replica counts, before limits. */
   readonly recommendations: readonly ScaleRecord[];
-  /** By how many replicas the target has grown and shrunk. Only behaviors use these. */
+  /** Recent scale-up and scale-down events, which only `spec.behavior` uses. */
   readonly grown: readonly ScaleRecord[];
   readonly shrunk: readonly ScaleRecord[];
 }
@@ -46,7 +46,7 @@ export interface Allowed {
 /** --horizontal-pod-autoscaler-downscale-stabilization, in seconds. */
 const STABILIZATION = 300;
 
-/** Without behaviors, the target may double at once, or grow to four. */
+/** Without `spec.behavior`, one step scales up to at most twice the current size, or to 4 if that is more. */
 const GROWTH = { factor: 2, least: 4 };
 
 const READY: ScalingReason = { reason: "ReadyForNewScale", message: "recommended size matches current size" };
@@ -185,7 +185,7 @@ function boundedBy(
   return unlimited(desired);
 }
 
-/** How many replicas are allowed now, where the metrics ask for `desired`. */
+/** Applies stabilization and scaling limits to the replica count that the metrics propose. */
 export function allow(history: ScaleHistory, wanted: ScalingRequest): Allowed {
   const { behavior } = wanted;
   const up = behavior?.scaleUp ?? {};

@@ -10,8 +10,8 @@ import type { Autoscaler } from "./plan.js";
 import { AUTOSCALERS, createReconcile, SYNC_MS } from "./reconcile.js";
 
 /**
- * Scales the targets of HorizontalPodAutoscalers to what their metrics ask for, within their bounds. As upstream, the
- * first sync comes one period after the autoscaler. Without autoscalers there is no timer.
+ * Scales the targets of HorizontalPodAutoscalers. As upstream, an autoscaler is first synced one period after its
+ * creation.
  */
 export const horizontalPodAutoscalerController = (served: ServedResources, askServer: AskServer): Controller => ({
   name: "horizontal-pod-autoscaler",

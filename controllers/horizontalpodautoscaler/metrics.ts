@@ -12,7 +12,9 @@ import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, t
 import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./custom-metrics.js";
 import { requestsOf, samplesOf } from "./samples.js";
 
-/** A metric that is not available: reason and text of its Event and condition, and the text for the summary. */
+/**
+ * An unavailable metric. `reason` and `message` go into its Event and condition, `error` into the summary of failures.
+ */
 export interface MetricFailure {
   readonly reason: string;
   readonly message: string;
@@ -22,12 +24,12 @@ export interface MetricFailure {
 /** How many replicas a metric proposes. */
 export interface MetricProposal {
   readonly replicas: number;
-  /** The metric's name in the reason of a change. */
+  /** The metric's description in the rescale Event. */
   readonly name: string;
   readonly status: MetricStatus;
 }
 
-/** What is known of a target. */
+/** The state and metrics of a scale target. */
 export interface MetricsContext {
   readonly namespace: string;
   readonly replicas: number;
@@ -36,7 +38,7 @@ export interface MetricsContext {
   readonly pods: readonly Pod[];
   /** A string is client-go's error message. */
   readonly metrics: readonly PodMetrics[] | string;
-  /** The adapters' responses for metrics that Kubernetes does not have itself. */
+  /** The responses of the custom and external metrics APIs. */
   readonly answers?: AdapterResponses;
   readonly tolerances: Tolerances;
   readonly now: number;
@@ -56,7 +58,7 @@ function measured(resource: string, container: string, { metrics, ...known }: Me
 const amount = (resource: string, milli: number): string =>
   formatQuantity({ unscaled: BigInt(milli), scale: -3, format: resource === "memory" ? "BinarySI" : "DecimalSI" });
 
-/** `container`: "" for the whole pod. Throws when the metric is not available. */
+/** An empty `container` means the whole pod. Throws if the metric is unavailable. */
 function resourceProposal(
   { name, target }: ResourceMetricSource,
   container: string,

@@ -28,14 +28,11 @@ interface AutoscalerEvent {
 export interface ScaleTarget {
   readonly replicas: number;
   readonly selector: string;
-  /**
-   * Why the selector cannot be used: it is invalid, or another autoscaler selects the same pods. Reason and text of an
-   * Event.
-   */
+  /** Set if the selector is invalid, or if another autoscaler selects the same pods. */
   readonly selectorFault?: { readonly reason: "AmbiguousSelector" | "InvalidSelector"; readonly message: string };
   /** The pods that the selector matches. */
   readonly pods: readonly Pod[];
-  /** What the pods use, or why that is not known. Read only when it matters: see `asksForMetrics`. */
+  /** The pods' resource usage, or an error message. Fetched only if `asksForMetrics` is true. */
   readonly metrics: MetricsContext["metrics"];
   /** The adapters' responses. */
   readonly answers?: MetricsContext["answers"];
@@ -46,7 +43,7 @@ export interface ScaleTarget {
 export interface AutoscalerPlan {
   readonly status: AutoscalerStatus;
   readonly events: readonly AutoscalerEvent[];
-  /** The new size of the target; absent: it keeps its size. */
+  /** Absent if the target keeps its size. */
   readonly rescale?: { readonly replicas: number; readonly reason: string };
   /** Absent if the history is unchanged. */
   readonly history?: ScaleHistory;
@@ -115,7 +112,7 @@ export function planWithoutScale(hpa: Autoscaler, error: string, now: number): A
   };
 }
 
-/** The size that the bounds require, whatever the metrics say. */
+/** The rescale that is needed if the replica count is outside minReplicas and maxReplicas. */
 function boundOf({ spec }: Autoscaler, current: number): AutoscalerPlan["rescale"] {
   const { maxReplicas, minReplicas = 1 } = spec;
   if (current > maxReplicas)
@@ -131,7 +128,7 @@ export const asksForMetrics = (
   { replicas, selector, selectorFault }: Pick<ScaleTarget, "replicas" | "selector" | "selectorFault">,
 ): boolean => replicas !== 0 && !boundOf(hpa, replicas) && selector !== "" && !selectorFault;
 
-/** The bounds come first, as they need no metrics. */
+/** Plans one sync. The replica bounds are checked first, as they need no metrics. */
 export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?: ScaleHistory): AutoscalerPlan {
   const current = target.replicas;
   const history = before ?? beginHistory(current, now);
@@ -160,7 +157,7 @@ export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?:
   return { history, ...(selected ?? planMetrics(hpa, target, able, now, history)) };
 }
 
-/** Keeps the current number of replicas. `status`: what is known so far. */
+/** The plan after a failure: keeps the replica count and adds a warning Event. */
 const failed = (
   hpa: Autoscaler,
   status: AutoscalerStatus,

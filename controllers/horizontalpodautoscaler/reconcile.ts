@@ -32,7 +32,7 @@ const POD_METRICS = { group: "metrics.k8s.io", version: "v1beta1", resource: "po
 const GVK = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler" };
 /** --horizontal-pod-autoscaler-sync-period. */
 export const SYNC_MS = 15_000;
-/** retry.DefaultRetry. */
+/** The number of attempts in client-go's retry.DefaultRetry. */
 const ATTEMPTS = 5;
 
 interface AutoscalerDeps {
@@ -59,7 +59,7 @@ interface Reconciling {
   ofNamespace(namespace?: string): readonly string[];
 }
 
-/** Reconciles one key; each is reconciled again after the sync period, even after an error. */
+/** Each autoscaler is requeued after the sync period, even after an error. */
 export function createReconcile(deps: AutoscalerDeps): Reconciling {
   const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selectors of targets, to find two autoscalers for the same pods. */
@@ -141,7 +141,7 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
   const ofNamespace = (namespace?: string): readonly string[] =>
     [...selectors.keys()].filter((key) => splitKey(key).namespace === namespace);
 
-  /** What the pods use, or client-go's error message. */
+  /** The pods' resource usage, or client-go's error message. */
   async function metricsOf(namespace: string, labelSelector: string): Promise<ScaleTarget["metrics"]> {
     try {
       return (await client.resource<PodMetrics>(POD_METRICS).list(namespace, { labelSelector })).items;

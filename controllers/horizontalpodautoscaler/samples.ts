@@ -1,6 +1,6 @@
 /**
- * What the pods of a target use and request, in thousandths. Sources: pkg/controller/podautoscaler/metrics/client.go,
- * replica_calculator.go calculateRequests.
+ * The resource usage and requests of a target's pods, in milli-units. Sources:
+ * pkg/controller/podautoscaler/metrics/client.go, replica_calculator.go calculateRequests.
  */
 import { podRequirements } from "../../api/kinds/core/pod/requirements.js";
 import { isSidecar } from "../../api/kinds/core/pod/visit.js";
@@ -23,7 +23,7 @@ export interface AutoscalerSample {
 
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
 
-/** `container`: "" for the whole pod. Leaves out a pod when one of its containers has no such metric. */
+/** An empty `container` means the whole pod. A pod is skipped if one of its containers lacks the metric. */
 export function samplesOf(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {

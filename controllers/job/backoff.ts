@@ -27,7 +27,7 @@ export function nextRecord(record: BackoffRecord, succeeded: readonly Pod[], fai
   return after.length === 0 ? NO_FAILURES : { failures: after.length, lastFailure: after.at(-1) as number };
 }
 
-/** 10 s after the first failure, doubling up to 10 min; minus the time that has passed. */
+/** The remaining backoff. It starts at 10 s and doubles with each failure, up to 10 min. */
 export function remainingTime({ failures, lastFailure }: BackoffRecord, now: number): number {
   if (failures === 0 || lastFailure === undefined) return 0;
   return Math.max(0, Math.min(BASE * 2 ** Math.min(failures - 1, 20), MAX) - (now - lastFailure));

@@ -29,8 +29,8 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
 }
 
 /**
- * A Job that is not finished. `waitMs`: how long failures delay new pods; `failure`: the error from creating or
- * deleting pods.
+ * Explains an unfinished Job. `waitMs` is the remaining backoff, and `failure` is the error from creating or deleting
+ * pods.
  */
 export function explainRunningJob(
   job: Job,

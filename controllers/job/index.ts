@@ -16,7 +16,7 @@ const selects = (job: Job, labels: Record<string, string> | undefined): boolean 
 
 const NAME = "job-controller";
 
-/** Runs Jobs to completion. plan.ts decides, and track.ts counts the pods. */
+/** Runs Jobs to completion. plan.ts makes the decisions, and track.ts counts finished pods. */
 export const jobController: Controller = {
   name: NAME,
   start(ctx) {

@@ -14,7 +14,7 @@ export class Indexes {
     return new Indexes([...new Set(indexes)].sort((a, b) => a - b).map((index): IndexInterval => [index, index]));
   }
 
-  /** Reads the text of a status or a rule. Malformed parts, and indexes from `completions` on, are left out. */
+  /** Parses a list such as `0,2-5`, skipping malformed parts and indexes of `completions` or above. */
   static parse(text: string | undefined, completions: number): Indexes {
     const out: IndexInterval[] = [];
     for (const part of (text ?? "") === "" ? [] : (text as string).split(",")) {
@@ -79,7 +79,7 @@ export class Indexes {
     return out;
   }
 
-  /** Two neighbours are listed singly, three or more as a range. */
+  /** Formats two consecutive indexes as `1,2`, and three or more as `1-3`. */
   toString(): string {
     return this.intervals
       .map(([first, last]) => (last === first ? `${first}` : `${first}${last === first + 1 ? "," : "-"}${last}`))

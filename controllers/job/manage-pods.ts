@@ -30,7 +30,7 @@ export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void
 export const firstFailure = (results: readonly PromiseSettledResult<unknown>[]): unknown =>
   results.find((r) => r.status === "rejected")?.reason;
 
-/** What was changed by acting on a plan. */
+/** The pod counts after a plan was applied, and the first error. */
 export interface ManagedPods {
   readonly active: number;
   readonly ready: number;

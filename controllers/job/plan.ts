@@ -68,8 +68,8 @@ export function deadline(job: Job): number | undefined {
 }
 
 /**
- * The terminal condition of the Job, apart from reaching its completions. Checks in upstream's order: an existing
- * condition, failure, success policy.
+ * The condition that ends the Job early, if any. As upstream, checks existing conditions, then failures, then the
+ * success policy.
  */
 export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number): JobCondition | undefined {
   const failure = (reason: string, message: string): JobCondition =>
@@ -113,7 +113,7 @@ export interface JobPlan {
   /** How many pods to create; for Indexed Jobs `indexes` names them. */
   readonly create: number;
   readonly indexes?: readonly number[];
-  /** Milliseconds for which earlier failures delay new pods. */
+  /** The remaining backoff before pods may be created. */
   readonly waitMs?: number;
 }
 
@@ -148,7 +148,7 @@ function wantedActive(job: Job, { succeeded, active }: Survey): number {
   return Math.max(0, Math.min(completions - succeeded, parallelism));
 }
 
-/** Indexes without a pod that have neither succeeded nor failed for good. */
+/** Indexes without a pod that have neither succeeded nor failed permanently. */
 function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: number): number[] {
   const busy = replacesOnlyFailed(job) ? [...active, ...pods.filter(isPodTerminating)] : active;
   const taken = Indexes.of(busy.flatMap((pod) => completionIndex(pod) ?? []));

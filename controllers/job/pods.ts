@@ -10,7 +10,7 @@ import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 
 export const FINALIZER = "batch.kubernetes.io/job-tracking";
-/** The name of an annotation and of a label. */
+/** Used as both an annotation and a label. */
 export const COMPLETION_INDEX = "batch.kubernetes.io/job-completion-index";
 export const FAILURE_COUNT = "batch.kubernetes.io/job-index-failure-count";
 export const IGNORED_FAILURE_COUNT = "batch.kubernetes.io/job-index-ignored-failure-count";
@@ -37,7 +37,7 @@ function count(pod: Pod, annotation: string): number {
   return n < 0 || n > MAX_INT32 ? 0 : n;
 }
 
-/** Earlier failures of the pod's index: those that count for the limit, and all of them. */
+/** The number of earlier failures of the pod's index that count toward the backoff limit. */
 export const indexFailures = (pod: Pod): number => count(pod, FAILURE_COUNT);
 export const ignoredIndexFailures = (pod: Pod): number => count(pod, IGNORED_FAILURE_COUNT);
 export const allIndexFailures = (pod: Pod): number => indexFailures(pod) + ignoredIndexFailures(pod);
@@ -46,7 +46,7 @@ export const allIndexFailures = (pod: Pod): number => indexFailures(pod) + ignor
 export const replacesOnlyFailed = (job: Job): boolean =>
   job.spec.podReplacementPolicy === "Failed" || job.spec.podFailurePolicy !== undefined;
 
-/** Deleted pods count as failed: pods of a lost node never reach that phase. */
+/** A terminating pod counts as failed by default, because pods on a lost node never reach the Failed phase. */
 export function isPodFailed(pod: Pod, job: Job): boolean {
   if (pod.status?.phase === "Failed") return true;
   if (replacesOnlyFailed(job)) return false;

@@ -33,7 +33,7 @@ function matchExitCodes(pod: Pod, rule: PodFailurePolicyOnExitCodesRequirement):
   return pod.status?.containerStatuses?.find(matches) ?? pod.status?.initContainerStatuses?.find(matches);
 }
 
-/** What the rule matched, in the words of a FailJob message; undefined when it does not match. */
+/** Describes the match for a FailJob message. Returns undefined if the rule does not match. */
 function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
   const name = `${pod.metadata.namespace}/${pod.metadata.name}`;
   if (rule.onExitCodes) {

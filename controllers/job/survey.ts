@@ -23,7 +23,7 @@ export interface Survey {
   readonly active: readonly Pod[];
   readonly ready: number;
   readonly terminating: number;
-  /** Pods that succeeded, counted or not; for an Indexed Job, the indexes that succeeded. */
+  /** The number of succeeded pods, including uncounted ones. For an Indexed Job, the number of succeeded indexes. */
   readonly succeeded: number;
   /** The failures that count toward the backoff limit. */
   readonly failed: number;
@@ -31,10 +31,10 @@ export interface Survey {
   readonly record: BackoffRecord;
   /** For Indexed jobs. */
   readonly indexes?: {
-    /** From the current status. */
+    /** The completed indexes in the current status. */
     readonly before: Indexes;
     readonly succeeded: Indexes;
-    /** Only with a backoff limit for each index. */
+    /** Set only with `backoffLimitPerIndex`. */
     readonly failed?: Indexes;
     /**
      * The last failed pod of each index that has no replacement yet. It keeps its finalizer, as the replacement reads

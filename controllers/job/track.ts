@@ -41,11 +41,11 @@ export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatu
 export const trackedUids = (pods: readonly Pod[]): Set<string> => new Set(pods.filter(isTracked).map(uidOf));
 
 export interface Tracking {
-  /** The status to write before any finalizer is removed; the given object when nothing changes. */
+  /** The status to write before any finalizer is removed. It is the input object if nothing changed. */
   readonly status: JobStatus;
   /** Pods whose finalizer is removed after that. */
   readonly release: readonly Pod[];
-  /** The last condition, to add once all pods are counted and none is terminating. */
+  /** The terminal condition, to add once all pods are counted and none is terminating. */
   readonly final?: JobCondition;
   /** There are more pods than one sync counts, so the Job cannot finish yet. */
   readonly more: boolean;
@@ -144,7 +144,7 @@ function withIndexes(
   };
 }
 
-/** FailureTarget and SuccessCriteriaMet are written at once; Failed and Complete, which they announce, come last. */
+/** Adds the interim condition (FailureTarget or SuccessCriteriaMet), and returns the terminal one to add later. */
 function conclude(
   status: JobStatus,
   finished: JobCondition | undefined,
@@ -159,8 +159,8 @@ function conclude(
 }
 
 /**
- * The status of a finished Job: the last condition, and the completion time for a success. Undefined while pods are
- * still terminating.
+ * Adds the terminal condition, and the completion time on success. Returns undefined while pods are uncounted or
+ * terminating.
  */
 export function finish(status: JobStatus, final: JobCondition, terminating: number): JobStatus | undefined {
   const { succeeded = [], failed = [] } = status.uncountedTerminatedPods ?? {};

@@ -89,7 +89,7 @@ export function conditionsAfter(
 }
 
 /**
- * How many seconds the pods may still take to end; 0 after that. Times in milliseconds. Source:
+ * Estimates the pods' termination time in seconds, or 0 once it has passed. Arguments are in milliseconds. Source:
  * estimateGracefulTermination.
  */
 export function podEstimate(pods: readonly Pod[], deletedAt: number, now: number): number {

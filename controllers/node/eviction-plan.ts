@@ -3,8 +3,8 @@ import { type Int64, milliseconds } from "../../api/machinery/int64.js";
 import { tolerates } from "../../client/helpers/nodes.js";
 
 /**
- * Milliseconds for which a pod may stay on a node with these taints: 0 not at all, undefined forever. Only NoExecute
- * counts. Source: pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
+ * How many milliseconds a pod tolerates the NoExecute taints, or undefined for forever. Source:
+ * pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
  */
 export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | undefined {
   let least: Int64 | undefined;

@@ -39,7 +39,7 @@ export const taintEvictionController: Controller = {
     const podsOn = indexByNode(pods);
     const work = new Map<string, TimedEviction>();
 
-    /** The pod is named without its UID: emitPodDeletionEvent. */
+    /** As in upstream's emitPodDeletionEvent, the Event has no pod UID. */
     const recordEvent = (key: string, what: string): void => {
       const { namespace, name } = splitKey(key);
       recorder.event(
@@ -62,7 +62,7 @@ export const taintEvictionController: Controller = {
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
-        // without the node, no new deadline is calculated, and a current one stays
+        // if the node is gone, keep any existing deadline
         const stay = node ? getTolerationTime(pod, noExecute(node)) : work.get(key)?.due;
         if (stay === undefined) {
           cancel(key);

@@ -9,14 +9,12 @@ import type { Node } from "../../client/api.js";
 import { readyCondition } from "../../client/helpers/nodes.js";
 import { parseTime } from "../../client/helpers/time.js";
 
-/** --node-monitor-grace-period: how long a node may be silent after its last report. */
+/** --node-monitor-grace-period: how long a node may go without a heartbeat. */
 export const GRACE_MS = 50_000;
 /** --node-startup-grace-period: the same for a node that has not reported yet. */
 export const STARTUP_GRACE_MS = 60_000;
 
-/**
- * The last seen state of a node, and when it last changed by the controller's clock: the node's own clock may be wrong.
- */
+/** The last observed heartbeat of a node. `probe` uses the controller's clock, because the node's may be wrong. */
 export interface NodeHealth {
   readonly probe: number;
   /** Whether the node had a Ready condition, and the heartbeat in it. */
@@ -59,9 +57,7 @@ export const isSilent = ({ probe, reported }: NodeHealth, now: number): boolean 
 /** The control plane sets NetworkUnavailable, not the node. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
-/**
- * The conditions of a node that does not report; undefined when its Ready condition is Unknown already. `now` is RFC 3339.
- */
+/** The conditions of an unresponsive node; undefined when its Ready condition is Unknown already. `now` is RFC 3339. */
 export function silentConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];

@@ -12,8 +12,8 @@ export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
 
 /**
- * Turns nodes' conditions into taints, finds nodes that do not report, and writes Events when nodes join and leave.
- * Source: pkg/controller/nodelifecycle.
+ * Taints nodes according to their conditions, detects unresponsive nodes, and records Events when nodes are added or
+ * removed. Source: pkg/controller/nodelifecycle.
  */
 export const nodeLifecycleController: Controller = {
   name: "node-lifecycle-controller",

@@ -27,7 +27,7 @@ const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 /** Whether this is one of the controller's NoExecute taints. */
 export const evicts = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
 
-/** The taint that evicts pods for the node's Ready condition; undefined when the node has it already. */
+/** The NoExecute taint that the node's Ready condition requires, if the node lacks it. */
 export function missingEviction(node: Node): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && BY_CONDITION.Ready[ready.status];

@@ -22,7 +22,10 @@ export function zoneOf({ metadata: { labels = {} } }: Node): string {
   return zone || region ? `${region}:\u0000:${zone}` : "";
 }
 
-/** `whole`: none of its nodes is ready; `part`: three or more, and most of them, are not. */
+/**
+ * `whole` is upstream's FullDisruption (no node is ready). `part` is PartialDisruption (at least 3 and 55% are not
+ * ready).
+ */
 type ZoneState = "initial" | "normal" | "part" | "whole";
 
 /** Source: ComputeZoneState. */
@@ -51,7 +54,7 @@ function take(bucket: Bucket, now: number): number {
   if (bucket.rate === 0) return Number.POSITIVE_INFINITY;
   bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.at) / 1000) * bucket.rate);
   bucket.at = now;
-  // the sum of ten tenths may be a little less than one
+  // allow for floating-point error
   if (bucket.tokens < 1 - 1e-9) return Math.ceil(((1 - bucket.tokens) / bucket.rate) * 1000);
   bucket.tokens = 0;
   return 0;

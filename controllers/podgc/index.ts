@@ -49,7 +49,7 @@ export const podGCController: Controller = {
     };
 
     /**
-     * Sets the phase to Failed first: otherwise clients that watch the pod would see it go while it is Running. Source:
+     * Deletes a pod after setting its phase to Failed, so that watchers do not see a Running pod disappear. Source:
      * markFailedAndDeletePodWithCondition.
      */
     const end = async ({ pod, orphan }: Collected): Promise<void> => {

@@ -33,7 +33,7 @@ function byDeletionOrder(a: Pod, b: Pod): number {
 const isOutOfService = (node: Node | undefined): boolean =>
   node !== undefined && !isNodeReady(node) && (node.spec?.taints ?? []).some((t) => t.key === OUT_OF_SERVICE);
 
-/** A pod to delete without a grace period. `orphan`: because its node is gone. */
+/** A pod to force-delete. `orphan` is true if its node no longer exists. */
 export interface Collected {
   readonly pod: Pod;
   readonly orphan: boolean;
@@ -45,7 +45,7 @@ export interface PodGCInput {
   nodeOf(name: string): Node | undefined;
   /** Missing nodes, and until when the controller waits for them. The plan updates this map. */
   readonly quarantine: Map<string, number>;
-  /** How many ended pods may stay (--terminated-pod-gc-threshold); 0: any number. */
+  /** The number of terminated pods to keep (--terminated-pod-gc-threshold); 0 means no limit. */
   readonly threshold: number;
   readonly now: number;
 }

@@ -1,4 +1,4 @@
-/** What a set of pods waits for, for `mockube why`. */
+/** What a ReplicaSet or ReplicationController waits for, for `mockube why`. */
 import type { Pod, ReplicaSet } from "../../client/api.js";
 import type { DecisionStatement } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -6,10 +6,7 @@ import { errorMessage } from "../../client/errors.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
-/**
- * `active`: the pods that the sync has seen; `failure`: the error from creating or deleting pods; `kind`: the set's
- * kind.
- */
+/** `active` are the active pods, and `failure` is the error from creating or deleting pods. */
 export function statementsOf(
   kind: string,
   set: ReplicaSet,

@@ -7,10 +7,10 @@ import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { type Flavour, REPLICA_SET, REPLICATION_CONTROLLER } from "./flavours.js";
 import { createReconcile } from "./reconcile.js";
 
-/** Maintains the replica count of ReplicaSets. plan.ts and rank.ts decide. */
+/** Maintains the replica count of ReplicaSets. The decisions are made in plan.ts and rank.ts. */
 export const replicaSetController: Controller = controllerOfSets(REPLICA_SET);
 
-/** The same for ReplicationControllers, as upstream's adapter does it. */
+/** Runs the ReplicaSet logic for ReplicationControllers, as upstream does. */
 export const replicationControllerController: Controller = controllerOfSets(REPLICATION_CONTROLLER);
 
 function controllerOfSets(flavour: Flavour): Controller {

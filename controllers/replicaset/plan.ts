@@ -11,8 +11,8 @@ export interface ReplicaSetPlan {
 }
 
 /**
- * `active`: the set's pods that neither finished nor are being deleted; `related` is called only when some of them must
- * go. Times in milliseconds.
+ * `active` excludes finished and terminating pods. `related` lists the pods of sibling ReplicaSets, and is called only
+ * to scale down.
  */
 export function plan(
   set: ReplicaSet,

@@ -44,7 +44,7 @@ export function calculateStatus(
   };
 }
 
-/** A failure condition that is there already keeps its text. */
+/** An existing ReplicaFailure condition keeps its message. */
 function nextConditions(set: ReplicaSet, active: number, failure: unknown, now: number): ReplicaSetCondition[] {
   const conditions = set.status?.conditions ?? [];
   const reported = conditions.some((c) => c.type === REPLICA_FAILURE);

@@ -19,7 +19,7 @@ import { BY_POD, ResourceClaims } from "./reconcile.js";
 
 /**
  * Creates claims from templates, reserves them for running pods, and frees them afterwards. The scheduler allocates
- * them. plan.ts decides.
+ * them.
  */
 export const resourceClaimController: Controller = {
   name: "resource-claim-controller",

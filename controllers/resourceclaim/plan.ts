@@ -13,7 +13,7 @@ type Consumer = v1.ResourceClaimConsumerReference;
 
 /** Protects an allocated claim. The scheduler adds it, and the component that removes the allocation removes it too. */
 export const FINALIZER = "resource.kubernetes.io/delete-protection";
-/** On a claim: which entry of the pod's spec.resourceClaims it was created for. */
+/** Names the entry of the pod's `spec.resourceClaims` that a claim was created for. */
 export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
 const MAX_BASE = 57;
 const MAX_CONSUMERS = 256;
@@ -51,8 +51,7 @@ export function claimFrom(template: ResourceClaimTemplate, pod: Pod, entry: core
 const isPod = (consumer: Consumer): boolean => !consumer.apiGroup && consumer.resource === "pods";
 
 /**
- * The reservation that a pod with a node needs in an allocated claim; undefined when the claim has it already, or
- * cannot take it.
+ * The reservation to add for a scheduled pod. Undefined if the claim is unallocated, full or already reserved for it.
  */
 export function reservation(pod: Pod, claim: ResourceClaim): Consumer | undefined {
   const { allocation, reservedFor = [] } = claim.status ?? {};
@@ -69,7 +68,7 @@ const filterReservations = (claim: ResourceClaim, podOf: (name: string) => Pod |
     return pod !== undefined && pod.metadata.uid === consumer.uid && !isDone(pod);
   });
 
-/** What a claim needs: another status, the removal of its finalizer, or its deletion. */
+/** The writes for a claim: a status update, the removal of its finalizer, or its deletion. */
 interface ClaimPlan {
   readonly status?: v1.ResourceClaimStatus;
   readonly unprotect?: true;
@@ -82,7 +81,7 @@ export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | u
   const { allocation, reservedFor = [], ...rest } = claim.status ?? {};
   const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
   if (left.length < reservedFor.length) {
-    // Without consumers, the claim gives its devices back, so that the scheduler can allocate them again.
+    // Deallocate a claim without consumers, so that its devices can be reused.
     const kept = left.length === 0 && guarded ? undefined : allocation;
     plan.status = { ...rest, ...(kept ? { allocation: kept } : {}), ...(left.length ? { reservedFor: left } : {}) };
     if (guarded && !kept) plan.unprotect = true;

@@ -125,10 +125,7 @@ export class ResourceClaims {
     }
   }
 
-  /**
-   * Removes reservations of pods that are gone or have ended, and deletes the claim where it was created for one of
-   * them.
-   */
+  /** Removes the reservations of deleted or terminated pods, and deletes a claim that was generated for such a pod. */
   async syncClaim(key: string): Promise<void> {
     const { namespace, name } = splitKey(key);
     const claim = this.claims.get(namespace, name);
@@ -150,7 +147,7 @@ export class ResourceClaims {
     if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }
 
-  /** A claim that is gone needs no write. */
+  /** Modifies a claim, ignoring NotFound. */
   private async change(
     namespace: string,
     name: string,

@@ -59,7 +59,7 @@ class Quotas implements RunningController {
   private readonly queue;
   /** For urgent recounts. */
   private readonly priorityQueue;
-  /** By quota: what objects have released since its last count. */
+  /** The usage freed since the last recount, by quota key. */
   private readonly released = new Map<string, ResourceList>();
   private readonly handlers: (() => void)[] = [];
   /** Resources that a quota limits, whose objects are watched. */
@@ -113,7 +113,7 @@ class Quotas implements RunningController {
     this.priorityQueue.stop();
   }
 
-  /** Counts at once if the usual delay could make admission refuse objects that replace deleted ones. */
+  /** Recounts immediately if the batch delay could make admission reject replacements for deleted objects. */
   private recountIfFull(quota: ResourceQuota): void {
     const released = this.released.get(keyOf(quota));
     if (released && blocksReplacements(quota, released)) this.priorityQueue.add(keyOf(quota));
@@ -179,8 +179,7 @@ class Quotas implements RunningController {
     try {
       // The resourceVersion guards the write: usage that admission has added meanwhile must not be lost.
       await this.client.updateStatus(namespace, { ...quota, status });
-      // Before this write, admission did not count objects for limits without a usage, so the controller counts once
-      // more.
+      // Admission does not charge a limit until it has a usage, so recount to catch objects created before this write.
       if (!isComplete(quota)) return { requeueAfterMs: 0 };
     } catch (error) {
       if (isConflict(error)) return { requeueAfterMs: 0 };

@@ -16,7 +16,7 @@ export const byProgress = (a: Pod, b: Pod): number =>
   phaseRank(a) - phaseRank(b) ||
   Number(isPodReady(a)) - Number(isPodReady(b));
 
-/** Often restarted first. */
+/** Pods with more restarts first. */
 export function byRestarts(a: Pod, b: Pod): number {
   const [restartsA, restartsB] = [maxRestarts(a), maxRestarts(b)];
   return restartsB.regular - restartsA.regular || restartsB.sidecar - restartsA.sidecar;

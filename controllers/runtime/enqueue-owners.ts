@@ -24,7 +24,6 @@ interface EnqueueOwnersOptions<T extends ApiObject> {
   readonly owners: Informer<T>;
   readonly kind: string;
   selectorOf(owner: T): LabelSelector | undefined;
-  /** Puts an owner into the queue. */
   enqueue(key: string): void;
 }
 

@@ -26,7 +26,7 @@ export const podRef = (pod: Pod): NamedObject => ({
   name: pod.metadata.name ?? "",
 });
 
-/** The first names, and the number of the others. */
+/** Formats a list as `a, b, c and 2 more`. */
 export const formatNameList = (names: readonly (string | undefined)[]): Phrase =>
   names.length <= MAX_NAMES_SHOWN
     ? verbatim(names.join(", "))

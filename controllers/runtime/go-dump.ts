@@ -10,7 +10,7 @@ type StructFields = Readonly<Record<string, unknown>>;
 
 const NIL = "<nil>";
 
-/** Prints the struct of a definition name (`io.k8s.api.core.v1.PodTemplateSpec`), with its type first. */
+/** Formats a value as the Go struct with this OpenAPI definition name, such as `io.k8s.api.core.v1.PodTemplateSpec`. */
 export const goDump = (struct: string, value: object): string =>
   `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
 
@@ -32,7 +32,7 @@ function dumpStruct(name: string, value: StructFields): string {
   return `{${out.join(" ")}}`;
 }
 
-/** `Name:(type)` of each printed field, and the text for an unset field: a cache of most of the text. */
+/** Caches each field's `Name:(type)` prefix, and its full text when unset. */
 const labels = new WeakMap<FieldFact, readonly [label: string, unset: string]>();
 
 function dumpField(field: FieldFact, value: StructFields): string {
@@ -90,10 +90,7 @@ function dumpSpecialType(name: string, value: unknown): string {
 
 const WORD = 1n << 64n;
 
-/**
- * The fields of a quantity in Go: an int64 and a scale where they can hold it, else a number of any size, in
- * billionths.
- */
+/** Formats Go's resource.Quantity: as an int64 with a scale if it fits, otherwise as a big decimal in nano-units. */
 function dumpQuantity({
   unscaled,
   scale,

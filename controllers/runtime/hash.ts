@@ -9,7 +9,7 @@ export function fnv1(text: string): number {
   return h >>> 0;
 }
 
-/** FNV-1a of 32 bits over bytes, those of UTF-8 for a text (Go's fnv.New32a). */
+/** 32-bit FNV-1a (Go's fnv.New32a). Strings are hashed as UTF-8. */
 export function fnv1a(text: string | Buffer): number {
   const bytes = typeof text === "string" ? Buffer.from(text) : text;
   let h = 0x811c9dc5;

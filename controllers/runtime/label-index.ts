@@ -3,7 +3,7 @@
 import type { ApiObject } from "../../client/api.js";
 import type { Informer } from "../../client/client.js";
 
-/** Each index costs a little for each change of an object. Clusters select by a few keys, such as `app`. */
+/** Limited because each index slows down every update. Most clusters select by only a few keys, such as `app`. */
 const MAX_LABEL_INDEXES = 16;
 
 /** The keys of labels for which an informer has an index. */
@@ -23,7 +23,10 @@ function hasIndex<T extends ApiObject>(informer: Informer<T>, key: string): bool
   return true;
 }
 
-/** The objects of a namespace that `matches` accepts, sorted by name. `wanted`: labels that all of them have. */
+/**
+ * The objects of a namespace that `matches` accepts, sorted by name. `wanted` holds labels that every match must have,
+ * for the index lookup.
+ */
 export function listByLabels<T extends ApiObject>(
   informer: Informer<T>,
   namespace: string,

@@ -9,7 +9,7 @@ import type { EventRecorder } from "../../client/component/types.js";
 import { errorMessage, isNamespaceTerminating, isNotFound } from "../../client/errors.js";
 
 interface PodControl {
-  /** Throws errors, but not when the namespace is being deleted and takes no pods. */
+  /** Ignores the error if the namespace is terminating. */
   create(parent: ApiObject, pod: Pod): Promise<void>;
   /** A pod that is gone already is not an error. */
   delete(parent: ApiObject, name: string): Promise<void>;

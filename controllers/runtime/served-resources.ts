@@ -9,7 +9,7 @@ export interface ServedResource extends ResourceRef {
 /** Names a resource without its version. */
 export const groupResourceKey = ({ group, resource }: ResourceRef): string => `${group}/${resource}`;
 
-/** Whether a watch of one resource also serves for the other. */
+/** Whether two resources can share a watch. */
 const isSameResource = (a: ServedResource, b: ServedResource | undefined): boolean =>
   b !== undefined &&
   a.group === b.group &&
@@ -21,7 +21,7 @@ const isSameResource = (a: ServedResource, b: ServedResource | undefined): boole
 /** The served resources. The list changes with custom resource definitions. */
 export interface ServedResources {
   list(): readonly ServedResource[];
-  /** Whether a kind is served in this version. Absent: in any version. */
+  /** Whether a kind is served in this version. If absent, all versions count as served. */
   serves?(apiVersion: string, kind: string): boolean;
   /** Calls back after the list has changed; returns a function that stops this. */
   onChange?(listener: () => void): () => void;

@@ -1,7 +1,4 @@
-/**
- * The maximum number of writes of one batch: pkg/controller/statefulset MaxBatchSize; the ReplicaSet's burst of 500 is
- * the same.
- */
+/** The maximum number of writes in a batch. Source: pkg/controller/statefulset MaxBatchSize. */
 const MAX_BATCH = 500;
 
 /**

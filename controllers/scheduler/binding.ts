@@ -29,7 +29,7 @@ import { claimReadiness, hasBindingConditions, READY_WITHIN_MS } from "./readine
 import { DeviceReservations } from "./reservations.js";
 import type { VolumeChoice } from "./volumes.js";
 
-/** How long volumes may take, in milliseconds: the VolumeBinding plugin's default. */
+/** The default bind timeout of the VolumeBinding plugin. */
 const VOLUME_LIMIT = { ms: 600_000, message: "binding volumes: context deadline exceeded" };
 
 interface BindingWaiter {
@@ -54,7 +54,7 @@ export class BindingCycle {
     this.reservations = new DeviceReservations(client, () => ctx.clock.now());
   }
 
-  /** Ends all waits without an error; the next start continues from what was written. */
+  /** Abandons all pending bindings. After a restart, they resume from the stored state. */
   stop(): void {
     for (const timer of this.timers) this.ctx.clock.clearTimeout(timer);
     this.timers.clear();
@@ -125,7 +125,7 @@ export class BindingCycle {
       );
   }
 
-  /** Waits until drivers have made the devices ready, where they ask for that. */
+  /** Waits until the binding conditions of the devices are met. */
   private async awaitDevices(pod: Pod, node: string, names: readonly string[]): Promise<void> {
     const { namespace = "", name: podName = "", uid = "" } = pod.metadata;
     const { informers } = this.ctx;

@@ -23,7 +23,7 @@ export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
   return limit === undefined || limit === null ? undefined : Math.ceil(amount(limit));
 }
 
-/** Whether the storage is available on a node. Without a topology it is on none, with an empty one on all. */
+/** Whether the storage is accessible from a node. A missing topology matches no node, and an empty one matches all. */
 const reaches = (capacity: CSIStorageCapacity, labels: Readonly<Record<string, string>>): boolean =>
   !!capacity.nodeTopology && labelSelectorAsSelector(capacity.nodeTopology).matches(labels);
 

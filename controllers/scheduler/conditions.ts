@@ -3,8 +3,8 @@ import { timestamp } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
 
 /**
- * The pod with PodScheduled False; undefined when nothing would change. `nominated`: the nominated node, "" for none,
- * undefined to keep the current one.
+ * Sets PodScheduled to False, or returns undefined if nothing changes. An empty `nominated` clears the nominated node,
+ * and undefined keeps it.
  */
 export function withPodScheduled(
   pod: Pod,

@@ -24,7 +24,7 @@ export interface DeviceFacts extends AllocatorFacts, ExtendedFacts {
 /** A pod's ResourceClaims. */
 export type DeviceClaims = readonly ResourceClaim[];
 
-/** A claim of a pod that gets a node; `allocation` when the claim has none yet. */
+/** A claim to reserve for the pod. `allocation` is set if the claim is not allocated yet. */
 export interface ClaimChoice {
   readonly claim: ResourceClaim;
   readonly allocation?: AllocationResult;
@@ -41,8 +41,7 @@ export interface DeviceDemand {
 }
 
 /**
- * The claims that a pod uses; undefined while one is missing, being deleted or another pod's: then the pod is not
- * scheduled.
+ * The pod's ResourceClaims. Undefined if one is missing, terminating or owned by another pod, which blocks scheduling.
  */
 export function deviceClaims(pod: Pod, facts: Pick<DeviceFacts, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];

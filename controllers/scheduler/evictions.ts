@@ -22,7 +22,7 @@ export class Evictions {
     private readonly again: (key: string) => void,
   ) {}
 
-  /** Whether the pod must wait until the requests for all its victims are sent; `again` is called then. */
+  /** Whether the pod's victims are still being deleted. If so, `again` is called afterwards. */
   defers(key: string): boolean {
     if (!this.running.has(key)) return false;
     this.running.set(key, true);

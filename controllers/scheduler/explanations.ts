@@ -42,7 +42,7 @@ const claimRefs = (keys: readonly string[]): NamedObject[] =>
     name: key.slice(key.indexOf("/") + 1),
   }));
 
-/** No node fits. `claims`: the keys of the pod's claims. */
+/** Explains that no node fits. `claims` are the keys of the pod's PersistentVolumeClaims. */
 export function unschedulable(
   pod: Pod,
   because: string,
@@ -111,7 +111,7 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
   );
 }
 
-/** The claims that wait for a pod which has no node because of missing volumes. */
+/** Explains the pod's unbound claims for which no node has a volume. */
 export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFacts): DecisionStatement[] {
   const claims = podClaims(pod, volumes);
   if (!("delayed" in claims)) return [];
@@ -135,7 +135,7 @@ export function preempts(pod: Pod, node: string, victims: readonly PodInfo[]): D
   };
 }
 
-/** The node is chosen; the pod is bound to it after its claims. */
+/** Explains that the pod has a node, but is waiting for its claims to be bound. */
 export function waitsForClaims(pod: Pod, node: string, claims: readonly string[]): DecisionStatement {
   const names = claims.map((key) => key.slice(key.indexOf("/") + 1)).join(", ");
   return {
@@ -158,7 +158,7 @@ export function explainUnscheduledClaim(
     !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;
   if (!waits || pods.length === 0 || storageClass(claimClass(claim))?.volumeBindingMode !== "WaitForFirstConsumer")
     return [];
-  // the claim waits for the pod that the scheduler handles
+  // at least one of the pods does go through the scheduler
   if (pods.some((pod) => !pod.spec.nodeName)) return [];
   const names = formatNameList(pods.map((pod) => pod.metadata.name));
   return [
@@ -172,7 +172,7 @@ export function explainUnscheduledClaim(
   ];
 }
 
-/** The pod could not be bound. */
+/** Explains a scheduling or binding error. */
 export const refused = (pod: Pod, error: string): DecisionStatement => ({
   about: podRef(pod),
   state: STATE,
@@ -181,8 +181,7 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
 });
 
 /**
- * A pod that the scheduler does not handle yet. `ours`: this scheduler's name; `waitsForDevices`: its ResourceClaims do
- * not exist yet.
+ * Explains why a pod is not in the scheduling queue. `waitsForDevices` is true if its ResourceClaims do not exist yet.
  */
 export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];

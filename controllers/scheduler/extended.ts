@@ -1,6 +1,6 @@
 /**
- * Extended resources that devices provide: a pod asks for `example.com/gpu`, a class has that name, and the scheduler
- * makes a claim for the pod. Pure. Source: dynamicresources/extendeddynamicresources.go.
+ * Extended resources backed by DRA: if a pod requests `example.com/gpu` and a DeviceClass provides it, the scheduler
+ * creates a ResourceClaim for the pod. Pure. Source: dynamicresources/extendeddynamicresources.go.
  */
 import type { Container, ContainerExtendedResourceRequest } from "../../api/kinds/schema/api/core.v1.js";
 import type { DeviceRequest } from "../../api/kinds/schema/api/resource.v1.js";
@@ -11,7 +11,7 @@ import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The annotation of claims that the scheduler makes. */
 export const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
-/** No claim in the API can have this name. */
+/** A placeholder name, which is invalid in the API. */
 const UNNAMED = "<extended-resources>";
 /** Each class is also an extended resource with this prefix. */
 const IMPLICIT = "deviceclass.resource.kubernetes.io/";
@@ -22,7 +22,7 @@ export const resourcesOfClass = ({ metadata, spec }: DeviceClass): string[] => [
   ...(spec.extendedResourceName ? [spec.extendedResourceName] : []),
 ];
 
-/** The resources of a pod that a class provides, with the name of the class. */
+/** Maps each DRA-backed extended resource of a pod to the name of its DeviceClass. */
 export type ExtendedResources = ReadonlyMap<string, string>;
 
 export interface ExtendedFacts {
@@ -34,7 +34,7 @@ export interface ExtendedFacts {
 
 export interface ExtendedState {
   readonly resources: ExtendedResources;
-  /** The UID of the claim until it is stored. */
+  /** A temporary UID for the claim, until it is created. */
   readonly uid: string;
   /** A claim from an earlier attempt, which must be deleted first. */
   readonly stale?: ResourceClaim;
@@ -54,7 +54,7 @@ export function extendedState({ pod, requests }: PodInfo, facts: ExtendedFacts):
   return { resources, uid: facts.newId(), ...(stale ? { stale } : {}) };
 }
 
-/** Whether the node has the resource only as devices. */
+/** Whether the resource must come from DRA, because it is not in the node's allocatable resources. */
 export const comesFromDevices = (
   state: ExtendedState | undefined,
   resource: string,
@@ -91,8 +91,8 @@ interface ExtendedRequests {
 }
 
 /**
- * The requests for one resource. Init containers use the devices of later containers, and share what they need beyond
- * those.
+ * Builds the device requests for one resource. Init containers reuse the devices of later containers, and share one
+ * extra request for any shortfall.
  */
 function requestsFor(
   places: readonly ContainerPlace[],
@@ -133,7 +133,7 @@ function requestsFor(
   };
 }
 
-/** The claim for the resources that the node has only as devices; undefined when it needs none. */
+/** Builds the claim for the resources that must come from DRA on this node, if there are any. */
 export function extendedClaim(
   pod: Pod,
   state: ExtendedState,

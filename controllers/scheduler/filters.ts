@@ -81,7 +81,7 @@ export interface CycleState {
   readonly affinity: AffinityState | undefined;
   /** The pod's ResourceClaims; none for most pods. */
   readonly devices: DeviceClaims;
-  /** Its extended resources that classes of devices provide; undefined for most pods. */
+  /** The pod's DRA-backed extended resources, if any. */
   readonly extended: ExtendedState | undefined;
   /** How much longer devices may be searched for the pod. */
   readonly budget: SearchBudget;
@@ -153,8 +153,8 @@ export const portTaken = (wanted: HostPort, used: readonly HostPort[]): boolean 
   );
 
 /**
- * NodeResourcesFit: names every resource that is short. Preemption cannot help a request that is larger than the whole
- * node.
+ * NodeResourcesFit: names every resource that is insufficient. Preemption cannot help a request that is larger than the
+ * whole node.
  */
 function fitResources({ info, extended }: CycleState, node: NodeInfo): Rejection | undefined {
   const reasons: string[] = [];
@@ -182,7 +182,7 @@ export interface SchedulingChoice extends VolumeChoice {
 
 type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
-/** The choices for the pod's claims when the node fits, or the first reason against it. */
+/** Runs the filter plugins on a node. Returns the chosen volumes and devices, or the first rejection. */
 function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const { info, claims, volumes } = state;
   const { pod } = info;
@@ -199,7 +199,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): F
   if (node.hasRoomFor !== info.requests) {
     const insufficient = fitResources(state, node);
     if (insufficient) return insufficient;
-    // extended resources can come from devices, which change without the node
+    // do not cache the result for extended resources: devices can change without a node update
     if (!state.extended) node.hasRoomFor = info.requests;
   }
   if (state.hasDisks && disksClash(pod, node.pods.values()))

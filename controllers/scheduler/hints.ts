@@ -1,5 +1,5 @@
 /**
- * Which changes may help an unschedulable pod: each plugin that rejected it has its own list. Pure. Source:
+ * Queueing hints: for each plugin, the cluster changes that may make a pod that it rejected schedulable. Pure. Source:
  * EventsToRegister of pkg/scheduler/framework/plugins, with its queueing hints.
  */
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
@@ -73,7 +73,7 @@ const factsOf = (node: Node): SelectableNode => ({
 const taintsAllow = (pod: Pod, node: Node): boolean =>
   !untoleratedTaint(pod.spec.tolerations, node.spec?.taints, ["NoSchedule", "NoExecute"]);
 
-/** The whole node is large enough for the pod, and larger than before. */
+/** Whether the node's allocatable resources have grown, and are enough for the pod. */
 function hasGrown({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const size = fromList(now.status?.allocatable);
@@ -106,7 +106,7 @@ function freesVolume({ waiting, now, old }: HintChange<Pod>): boolean {
   return disksClash(waiting.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waiting.claims.includes(key));
 }
 
-/** A claim changes many times while it is bound. Only its spec, its deletion and its binding count. */
+/** Whether one of the waiting pod's claims was created, or its spec, deletion or binding state changed. */
 function ownClaim({ waiting, now, old }: HintChange<PersistentVolumeClaim>): boolean {
   if (!now || !waiting.claims.includes(keyOf(now))) return false;
   return (
@@ -214,8 +214,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     CSINode: migrated,
     Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
   },
-  // A class may turn a claim that must be bound first into one that waits for its pod. Nodes change only the number in
-  // the message.
+  // A new class may switch a claim to WaitForFirstConsumer. A new node only changes the count in the message.
   Claims: { Node: wasAdded, Claim: ownClaim, Class: classFits },
   VolumeZone: {
     Node: relabelled,
@@ -246,7 +245,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   },
 };
 
-/** Whether a pod that these plugins rejected is retried. An empty set: there was no node. */
+/** Whether a change requeues a pod that these plugins rejected. `plugins` is empty if the cluster had no nodes. */
 export function shouldRequeuePod<K extends keyof HintResources>(
   what: K,
   plugins: ReadonlySet<SchedulerPlugin>,

@@ -75,7 +75,7 @@ export class DeviceInventory implements DeviceFacts {
     return this.pending.has(uidOf(claim));
   }
 
-  /** Returns functions that stop this. */
+  /** Watches claims, classes and slices. Returns functions that remove the handlers. */
   watch(changed: Changed): (() => void)[] {
     const onClaim = (now: ResourceClaim, old?: ResourceClaim): void => {
       if (old && uidOf(old) !== uidOf(now)) this.allocated.set(uidOf(old), undefined);

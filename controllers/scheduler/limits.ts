@@ -23,7 +23,7 @@ export interface LimitFacts {
   attachments(node: string): readonly VolumeAttachment[];
 }
 
-/** Volumes by a unique name, with their drivers. */
+/** Maps unique volume names to their drivers. */
 type CountedVolumes = Map<string, string>;
 
 /** In-tree plugins whose volumes count for their CSI driver. Source: utils.go isCSIMigrationOn. */

@@ -4,11 +4,11 @@ import type { NodeInfo, PodInfo } from "./node-info.js";
 /** A selector for pods of one namespace. */
 export interface PodMatcher {
   matches(labels: Readonly<Record<string, string>>): boolean;
-  /** The same text for the same selector. */
+  /** A cache key, which is equal for equal selectors. */
   toString(): string;
 }
 
-/** How many pods of a group are on each node that has any. */
+/** The number of matching pods on each node. Nodes without any are omitted. */
 export type PodsByNode = ReadonlyMap<NodeInfo, number>;
 
 interface KnownMatcher {

@@ -1,6 +1,5 @@
 /**
- * The pods on each node, with their sums, so that checking a node needs no list of pods. A pod counts from the moment
- * its node is chosen (assumed), before the API server knows it.
+ * Caches the pods on each node and their total requests. A pod is counted as soon as it is assumed, before it is bound.
  */
 
 import { HOSTNAME, ZONE } from "../../api/kinds/core/node/labels.js";
@@ -62,7 +61,7 @@ function shared(asked: SchedulerResources): SchedulerResources {
   return known ?? recent[0];
 }
 
-/** `neighbour`: a pod that may be of the same template. */
+/** The computed requests of `neighbour` are reused if both pods come from the same template. */
 export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInfo {
   const affinity = pod.spec.affinity;
   const similar = neighbour && sharesRequests(pod, neighbour.pod) ? neighbour : undefined;
@@ -85,7 +84,7 @@ export class NodeInfo {
   readonly requested = noResources();
   readonly nonZero = noResources();
   readonly ports: HostPort[] = [];
-  /** How many volumes its pods may have attached, at most. */
+  /** An upper bound on the number of volumes that its pods attach. */
   volumes = 0;
   allocatable: SchedulerResources = noResources();
   maxPods = 0;
@@ -209,17 +208,17 @@ export class ClusterInfo {
     else this.owned.set(owner, pods);
   }
 
-  /** By node, the pods of an owner, without those that are being deleted. */
+  /** Counts an owner's pods by node, excluding terminating ones. */
   podsOf(owner: string): PodsByNode {
     return this.owned.get(owner) ?? NO_PODS;
   }
 
-  /** By node, the pods of a namespace that the selector matches, without those that are being deleted. */
+  /** Counts the matching pods of a namespace by node, excluding terminating ones. */
   matchingPods(namespace: string, matcher: PodMatcher): PodsByNode {
     return this.matching.countsFor(namespace, matcher, this.byName.values());
   }
 
-  /** Counts a pod on a node, and replaces an earlier count of it. */
+  /** Adds a pod to a node, replacing any earlier entry for it. */
   setPod(info: PodInfo, nodeName: string): void {
     this.removePod(info.key);
     const node = this.ensure(nodeName);
@@ -230,7 +229,7 @@ export class ClusterInfo {
     for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
-  /** Replaces the object of a pod without relevant changes, so that the old object can be freed. */
+  /** Swaps in a newer pod object after an irrelevant update, so that the old one can be garbage-collected. */
   renewPod(key: string, pod: Pod): void {
     const info = this.placements.get(key)?.info;
     if (info) info.pod = pod;

@@ -60,8 +60,8 @@ function numFeasibleNodesToFind(total: number): number {
 }
 
 /**
- * `start`: the node to begin with, so that all nodes of a large cluster get their turn. Returns where the next cycle
- * begins.
+ * The search begins at node index `start`, which rotates through a large cluster. The result's `next` is the following
+ * cycle's `start`.
  */
 export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): SchedulePlan & { readonly next: number } {
   const all = facts.cluster.nodes;
@@ -72,7 +72,7 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
   if ("reason" in state) {
     const because = `0/${total} nodes are available: ${state.reason}`;
     const plugins = new Set([state.plugin]);
-    // Without the state of later plugins, upstream's first PostFilter plugin fails with this text.
+    // Upstream appends "not found", because its first PostFilter plugin has no PreFilter state to read.
     if (state.plugin !== "DynamicResources")
       return { message: `${because}. not found`, because, plugins, victims: [], next: start };
     return { ...postFilter(info, because, NO_CLAIMS, new Map(), facts), because, plugins, next: start };

@@ -7,7 +7,7 @@ import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 /** Labels of a namespace, for terms that choose namespaces by selector. */
 export type NamespaceLabels = (name: string) => Readonly<Record<string, string>> | undefined;
 
-/** A term with its parsed selectors. `owner`: the pod that has it. */
+/** A pod affinity term with parsed selectors. */
 interface AffinityTerm {
   readonly topologyKey: string;
   matches(pod: Pod): boolean;

@@ -91,7 +91,10 @@ function splitByBudget(
   return [violating, others];
 }
 
-/** The fewest victims that make room on the node, or why even that does not help. Source: SelectVictimsOnNode. */
+/**
+ * The fewest victims that make room on the node, or the reasons why preemption does not help. Source:
+ * SelectVictimsOnNode.
+ */
 function victimsOn(
   info: PodInfo,
   node: NodeInfo,
@@ -132,10 +135,10 @@ function victimsOn(
 const COSTS: readonly ((candidate: PreemptionCandidate) => number)[] = [
   ({ violations }) => violations,
   ({ victims }) => victims[0].priority,
-  // every pod counts, even one with a negative priority
+  // the offset makes every victim add to the cost, even with a negative priority
   ({ victims }) => victims.reduce((sum, { priority }) => sum + priority + 2 ** 31, 0),
   ({ victims }) => victims.length,
-  // the first victim has the highest priority and started first
+  // prefer the node whose highest-priority victim started last
   ({ victims }) => -startOf(victims[0].pod),
 ];
 

@@ -20,7 +20,7 @@ interface Parked {
 }
 
 /**
- * The backoff after an error, doubled each time. A rejected pod has no backoff, as upstream with an empty queue
+ * The initial backoff after an error. Unschedulable pods have none, as upstream when its active queue is empty
  * (SchedulerPopFromBackoffQ).
  */
 const BACKOFF_MS = 1_000;
@@ -37,12 +37,12 @@ export class SchedulingQueue {
 
   constructor(
     private readonly clock: Clock,
-    /** Called when the first pod becomes active. */
+    /** Called when a pod becomes active. */
     private readonly wake: () => void,
     private readonly priorityOf: (key: string) => number | undefined,
   ) {}
 
-  /** Makes a pod active, whatever it waited for; a pod that is gone is removed. */
+  /** Moves a pod to the active queue, or drops it if it no longer exists. */
   add(key: string): void {
     this.parked.delete(key);
     this.dropBackoff(key);
@@ -79,7 +79,7 @@ export class SchedulingQueue {
     return this.active.has(key) || this.parked.has(key) || this.backoff.has(key);
   }
 
-  /** Whether a pod that could not be bound waits for its next attempt. */
+  /** Whether the pod is in backoff. */
   isDelayed(key: string): boolean {
     return this.backoff.has(key);
   }
@@ -90,7 +90,7 @@ export class SchedulingQueue {
     this.parked.set(info.key, { info, plugins, since: this.clock.now() });
   }
 
-  /** Tries a pod that could not be bound again, after a backoff. */
+  /** Requeues a pod with backoff after an error. */
   retry(key: string): void {
     if (this.backoff.has(key)) return;
     const errors = this.errors.get(key) ?? 0;
@@ -121,7 +121,7 @@ export class SchedulingQueue {
     for (const [key, parked] of this.parked) if (parked.since <= before) this.add(key);
   }
 
-  /** The pod is placed or gone. */
+  /** Forgets a pod that was bound or deleted. */
   remove(key: string): void {
     this.parked.delete(key);
     this.errors.delete(key);

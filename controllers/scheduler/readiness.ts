@@ -29,7 +29,7 @@ export function claimReadiness(claim: ResourceClaim): boolean | string {
   return true;
 }
 
-/** Whether the devices are not ready and never will be, or not in time. Then the claim needs others. */
+/** Whether the binding conditions have failed or timed out, so that the claim must be reallocated. */
 export function hasFailed(claim: ResourceClaim, now: number): boolean {
   if (!hasBindingConditions(claim)) return false;
   const readiness = claimReadiness(claim);

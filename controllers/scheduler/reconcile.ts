@@ -1,6 +1,5 @@
 /**
- * The scheduler's loop: informers update its view and the queue; pods are planned one after the other and bound at the
- * same time.
+ * The scheduler's loop. Informers update the cache and the queue; pods are scheduled serially and bound concurrently.
  */
 import type { Client } from "../../client/client.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
@@ -186,7 +185,7 @@ export class Scheduler implements RunningController {
     }
   }
 
-  /** Keeps room for the pod on this node, or on none (""). Room that it gives up may help other pods. */
+  /** Nominates a node for the pod; "" clears the nomination. Releasing a node may make other pods schedulable. */
   private nominate(info: PodInfo, node: string): void {
     const before = this.view.nominations.nodeOf(info.key) ?? "";
     if (before === node) return;

@@ -13,7 +13,7 @@ import { nameOfClaim } from "./allocator/requests.js";
 import type { ClaimChoice } from "./devices.js";
 import { EXTENDED_CLAIM } from "./extended.js";
 
-/** Keeps an allocated claim until its devices are given back. */
+/** Blocks the deletion of a claim until it is deallocated. */
 const FINALIZER = "resource.kubernetes.io/delete-protection";
 
 const isReservedFor = ({ status }: ResourceClaim, pod: Pod): boolean =>

@@ -7,7 +7,7 @@ import type { Container, ContainerStatus } from "../../api/kinds/schema/api/core
 import { amount } from "../volume/amount.js";
 import type { Pod } from "../volume/api.js";
 
-/** cpu in thousandths, everything else in units; `scalars` has only amounts above zero. */
+/** CPU is in millicores, everything else in whole units. */
 export interface SchedulerResources {
   cpu: number;
   memory: number;
@@ -22,8 +22,8 @@ const DEFAULT_MEMORY = 200 * 1024 * 1024;
 export const noResources = (): SchedulerResources => ({ cpu: 0, memory: 0, ephemeral: 0, scalars: new Map() });
 
 /**
- * Whether a resource counts beside the native ones: extended resources, huge pages and attachable volumes. Source:
- * pkg/scheduler/util IsScalarResourceName.
+ * Whether this is an extended resource, huge pages or attachable volumes. Source: pkg/scheduler/util
+ * IsScalarResourceName.
  */
 const isScalar = (name: string): boolean =>
   name.includes("/") || name.startsWith("hugepages-") || name.startsWith("attachable-volumes-");
@@ -46,7 +46,7 @@ export function amountOf(resources: SchedulerResources, name: string): number {
   return name === "ephemeral-storage" ? resources.ephemeral : (resources.scalars.get(name) ?? 0);
 }
 
-/** Adds `b`, `sign` times, to `a` in place. */
+/** Adds `b` to `a` in place, or subtracts it if `sign` is -1. */
 export function addTo(a: SchedulerResources, b: SchedulerResources, sign: 1 | -1 = 1): void {
   a.cpu += sign * b.cpu;
   a.memory += sign * b.memory;
@@ -124,10 +124,7 @@ export const sharesRequests = (a: Pod, b: Pod): boolean =>
   sameItems(a.status?.initContainerStatuses, b.status?.initContainerStatuses, sameStatus) &&
   isInfeasible(a) === isInfeasible(b);
 
-/**
- * What a pod needs from a node. `nonZero`: containers without requests for cpu or memory count with the defaults of
- * scoring.
- */
+/** The total requests of a pod. With `nonZero`, missing CPU and memory requests get the scoring defaults. */
 export function podRequests(pod: Pod, nonZero = false): SchedulerResources {
   const { spec } = pod;
   const requestsOf = (container: Container): SchedulerResources => {

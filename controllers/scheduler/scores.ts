@@ -1,7 +1,6 @@
 /**
- * How well a node suits a pod, among those that fit. Pure and not random: equal nodes are ordered by their number of
- * pods, then by name. Names and weights are those of the default profile. Source: pkg/scheduler/framework/plugins,
- * apis/config/v1/default_plugins.go.
+ * Scores the feasible nodes for a pod. Pure and deterministic: ties are broken by pod count, then by name. Names and
+ * weights are those of the default profile. Source: pkg/scheduler/framework/plugins, apis/config/v1/default_plugins.go.
  */
 
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
@@ -47,8 +46,8 @@ function balanceOf(cpu: number, memory: number, size: SchedulerResources): numbe
 }
 
 /**
- * Whether the pod makes the node more balanced (above 75) or less. A pod without requests changes nothing. Source:
- * noderesources balanced_allocation.go.
+ * Scores above 75 if the pod improves the node's CPU and memory balance, and below if it worsens it. A pod without
+ * requests scores 0. Source: noderesources balanced_allocation.go.
  */
 export function balanceScore({ requests }: PodInfo, { requested, allocatable }: NodeInfo): number {
   if (requests.cpu === 0 && requests.memory === 0) return 0;
@@ -120,7 +119,7 @@ function totalScores(input: ScoreInput): number[] {
   return totals;
 }
 
-/** The best of the nodes; there must be one. */
+/** The node with the highest score. `nodes` must not be empty. */
 export function chooseNode(input: ScoreInput): NodeInfo {
   const { nodes } = input;
   if (nodes.length === 1) return nodes[0];

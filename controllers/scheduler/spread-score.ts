@@ -62,7 +62,7 @@ function defaultConstraints(
 
 const domainOf = (node: NodeInfo, key: string): string | undefined => (key === ZONE ? node.zone : node.labels[key]);
 
-/** The pods of the group by the values of the topology key, for the values that fitting nodes have. */
+/** Counts the matching pods in each topology domain that has a feasible node. */
 function podsByDomain(
   c: ScoredConstraint,
   fitting: readonly NodeInfo[],
@@ -91,7 +91,7 @@ export function scoreSpread(
     ? defaultConstraints(info, cluster, serviceSelector)
     : ownConstraints(info.pod, cluster);
   if (constraints.length === 0) return nodes.map(() => 0);
-  // With the default constraints, nodes without a zone still count by their name.
+  // With the default constraints, nodes without a zone are still scored by hostname.
   const isCounted = (node: NodeInfo): boolean => isDefault || hasTopology(constraints, node);
   const scored = isDefault ? nodes : nodes.filter(isCounted);
   const raw = scored.map(() => 0);

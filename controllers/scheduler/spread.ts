@@ -56,7 +56,9 @@ export const hasTopology = (constraints: readonly Pick<SpreadConstraint, "topolo
 
 export interface SpreadState {
   readonly constraints: readonly SpreadConstraint[];
-  /** For each constraint: pods by the value of its topology key, on nodes that have all the keys. */
+  /**
+   * For each constraint, the number of matching pods by topology domain. Nodes that lack a topology key are ignored.
+   */
   readonly domains: readonly ReadonlyMap<string, number>[];
 }
 

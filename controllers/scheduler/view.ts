@@ -31,7 +31,7 @@ import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
 import { Nominations } from "./nominations.js";
 
-/** The free volumes of a class, and those of each claim. */
+/** Indexes volumes by storage class and claim reference. */
 const VOLUMES_BY_USE = "volume.use";
 const useOf = (storageClass: string, claim = ""): string => `${storageClass} ${claim}`;
 
@@ -48,7 +48,7 @@ export class SchedulerCache {
   readonly pods: Informer<Pod>;
   readonly devices: DeviceInventory;
   readonly facts: SchedulerFacts;
-  /** Pods with a chosen node, until the API server reports it: key to UID. */
+  /** The UIDs of assumed pods by key. Their node is chosen, but the binding has not been observed yet. */
   readonly assumed = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
   private readonly volumes: Informer<PersistentVolume>;
@@ -149,7 +149,7 @@ export class SchedulerCache {
       : claim;
   }
 
-  /** Counts the pod on its node, and its claims as served, from now on. */
+  /** Assumes the pod on its node, with the chosen volumes and devices, before any of this is written. */
   assume(info: PodInfo, node: string, choice: SchedulingChoice): void {
     this.assumed.set(info.key, info.pod.metadata.uid ?? "");
     this.nominations.delete(info.key);

@@ -32,7 +32,7 @@ export interface VolumeFacts extends CapacityFacts, LimitFacts {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   storageClass(name: string): StorageClass | undefined;
-  /** The volumes of the claim's class that are free or name this claim; others may be among them. */
+  /** Candidate volumes for a claim: at least those of its class that are available or pre-bound to it. */
   volumesFor(claim: PersistentVolumeClaim): readonly PersistentVolume[];
   /** Whether a pod with a node uses the claim. */
   claimInUse(key: string): boolean;
@@ -72,8 +72,8 @@ const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
   !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
 
 /**
- * PreFilter: the pod's claims sorted by what they need, or why no node can fit. `volume`: a volume is missing, not a
- * claim.
+ * PreFilter: splits the pod's claims into bound and delayed ones, or returns why no node can fit. `volume` is set if a
+ * PersistentVolume is missing.
  */
 export function podClaims(
   pod: Pod,
@@ -138,7 +138,7 @@ const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
 const NOT_ENOUGH = "node(s) did not have enough free storage";
 
-/** MatchTopologySelectorTerms: no terms match all, an empty term none. */
+/** Without terms, every node matches. An empty term matches none. Source: MatchTopologySelectorTerms. */
 function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<string, string>>): boolean {
   const terms = storageClass.allowedTopologies;
   if (!terms?.length) return true;
@@ -148,7 +148,7 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
   });
 }
 
-/** VolumeBinding's Filter on one node: a choice, or reasons. */
+/** The VolumeBinding filter: returns the volumes to bind or provision on a node, or the reasons why it does not fit. */
 export function chooseVolumes(
   claims: PodClaims,
   node: NodeInfo,
@@ -226,7 +226,7 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFa
 export const ownDisks = (pod: Pod): Volume[] =>
   (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
 
-/** Whether the pod's own volumes include a disk that it cannot share with another of these pods. */
+/** Whether one of the pod's inline disks conflicts with a disk of the other pods. */
 export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
   const disks = ownDisks(pod);
   if (disks.length === 0) return false;

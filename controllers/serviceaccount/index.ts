@@ -15,7 +15,7 @@ const isActive = (namespace: Namespace | undefined): boolean =>
 const ignorePermanentErrors = ignoreErrors(isNamespaceTerminating, isNotFound, isAlreadyExists);
 
 /**
- * A ServiceAccount "default" in every active namespace. Source:
+ * Creates the ServiceAccount "default" in every active namespace. Source:
  * pkg/controller/serviceaccount/serviceaccounts_controller.go.
  */
 export const serviceAccountController: Controller = {
@@ -57,7 +57,8 @@ interface RootCAOptions {
 }
 
 /**
- * ConfigMap kube-root-ca.crt in every namespace. Source: pkg/controller/certificates/rootcacertpublisher/publisher.go.
+ * Publishes the ConfigMap kube-root-ca.crt in every namespace. Source:
+ * pkg/controller/certificates/rootcacertpublisher/publisher.go.
  */
 export function createRootCAPublisher(options: RootCAOptions): Controller {
   return {

@@ -28,7 +28,7 @@ export const rootCAIsCorrect = (map: ConfigMap, caCert: string): boolean => {
 const NAME_KEY = "kubernetes.io/service-account.name";
 const UID_KEY = "kubernetes.io/service-account.uid";
 
-/** Whether a Secret is made to hold the token of an account. */
+/** Whether this is a ServiceAccount token Secret. */
 export const isTokenSecret = ({ type, metadata }: Secret): boolean =>
   type === "kubernetes.io/service-account-token" && Boolean(metadata.annotations?.[NAME_KEY]);
 
@@ -46,7 +46,7 @@ export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject
 
 const encoded = (text = ""): string => Buffer.from(text).toString("base64");
 
-/** Whether the Secret lacks a part of what a token Secret contains. */
+/** Whether a token Secret is missing data or has an outdated CA certificate. */
 export const lacks = ({ data }: Secret, caCert: string): boolean =>
   data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
 

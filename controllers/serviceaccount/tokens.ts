@@ -46,7 +46,9 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       );
     }
 
-    /** Keys are `namespace/secret`, or `namespace/secret/account` where the account may still name a deleted Secret. */
+    /**
+     * Keys are `namespace/secret`, or `namespace/secret/account` to remove a deleted Secret from its ServiceAccount.
+     */
     const queue = createWorkQueue(ctx, {
       name: "serviceaccount-tokens",
       workers: 5,

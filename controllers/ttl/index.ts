@@ -17,7 +17,7 @@ export const ttlController: Controller = {
     const nodes = ctx.informers.informer(NODES);
     const client = controllerClient(ctx.client, NAME).resource(NODES);
     let nodeCount = 0;
-    /** Undefined if the annotation is right. */
+    /** The node with an updated annotation, or undefined if it is up to date. */
     const annotated = (node: Node): Node | undefined => {
       const { annotations } = node.metadata;
       const ttl = nodeTtl(nodeCount, annotations?.[TTL_ANNOTATION]);

@@ -13,8 +13,8 @@ const POLICIES = typedResource<ValidatingAdmissionPolicy>(
 const MANAGER = "validatingadmissionpolicy-status";
 
 /**
- * Checks the expressions of each policy against the types of its resources, and writes which generation was checked.
- * Source: pkg/controller/validatingadmissionpolicystatus.
+ * Type-checks the expressions of each policy, and writes the warnings to its status. Source:
+ * pkg/controller/validatingadmissionpolicystatus.
  */
 export const createPolicyStatusController = (kinds: KindCatalogue): Controller => ({
   name: `${MANAGER}-controller`,

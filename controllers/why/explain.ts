@@ -34,7 +34,7 @@ function linked(
   };
   const follow = (waited: NamedObject, path: readonly NamedObject[]): DecisionChain[] => {
     const all = decisions(waited).filter((decision) => !leadsBack(decision, path));
-    // the statements about the object itself; those about other objects only when there are none
+    // prefer statements about the object itself to those about other objects
     const own = all.filter((decision) => isSameObject(decision.of, waited));
     const fresh = (own.length > 0 ? own : all).filter((decision) => {
       const id = idOf(decision);
@@ -46,8 +46,8 @@ function linked(
 }
 
 /**
- * Decisions about `object`, each with its chain below. A decision that is in another's chain appears only there.
- * `decisions`: the `about` of a journal.
+ * The decisions about `object`, each with the chain of decisions that it waits for. A decision that is part of
+ * another's chain is not repeated at the top level.
  */
 export function explain(
   object: NamedObject,

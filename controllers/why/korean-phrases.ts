@@ -1,7 +1,7 @@
 /**
- * The phrases of reasons in Korean, by their English templates. What unblocks an object is a condition ("-면"), which
- * `continues when` completes. Terms are those of the Korean documentation of Kubernetes.
- * After a value, write a particle as 은(는) or (으)로: `resolveParticles` chooses its form.
+ * Korean translations, keyed by English template. An `unblocks` phrase is a conditional clause ("-면"), which `continues
+ * when` completes. Terms are those of the Korean documentation of Kubernetes. After a value, write a particle as 은(는)
+ * or (으)로: `resolveParticles` chooses its form.
  */
 export const KOREAN: Readonly<Record<string, string>> = {
   // how reasons are put together

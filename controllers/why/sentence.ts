@@ -48,8 +48,8 @@ function clause(link: DecisionChain, now: number, first: boolean, tell: PhraseTe
 export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.below.flatMap(chain)];
 
 /**
- * `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in CrashLoopBackOff, next try in 20
- * s`. `now` in milliseconds.
+ * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
+ * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
  */
 export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): string =>
   chain(link)

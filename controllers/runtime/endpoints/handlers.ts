@@ -4,8 +4,8 @@ import { CHANGES_ONLY, type Informer } from "../../../client/client.js";
 import { indexServices, labelsChanged, podEndpointsChanged } from "./pods.js";
 
 /**
- * Adds a service's key whenever the service changes, or a pod that it selects or has selected. Returns a function that
- * stops this.
+ * Enqueues a Service when it changes, or when a pod that it selects or used to select changes. Returns functions that
+ * remove the handlers.
  */
 export function watchServicesAndPods(
   services: Informer<Service>,

@@ -15,7 +15,7 @@ export function fnv128a(text: string): string {
 /** A discovery/v1 EndpointPort. */
 export type SlicePort = discoveryV1.EndpointPort;
 
-// These functions write the text that k8s.io/utils/dump ForHash makes of the Go structs.
+// The functions below format Go structs as k8s.io/utils/dump ForHash does.
 const pointer = (type: string, value: string | number | null | undefined): string => `(*${type})${value ?? "<nil>"}`;
 
 export const dumpSlicePort = (p: SlicePort): string =>

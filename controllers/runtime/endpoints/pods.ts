@@ -122,7 +122,7 @@ export class TriggerTimeTracker {
     return least === undefined ? undefined : timestamp(least);
   }
 
-  /** How many pods with a Ready condition the service had last. */
+  /** The number of pods with a Ready condition at the Service's last sync. */
   podCount(key: string): number {
     return this.seen.get(key)?.pods.size ?? 0;
   }

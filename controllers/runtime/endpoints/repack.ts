@@ -11,8 +11,8 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
   compare(a.ip, b.ip) || compare(a.targetRef?.uid ?? "", b.targetRef?.uid ?? "");
 
 /**
- * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address that is not ready
- * anywhere counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
+ * The canonical form of subsets: each set of addresses once, with all its ports, sorted. An address listed as both
+ * ready and not ready counts as not ready. Source: pkg/api/v1/endpoints RepackSubsets.
  */
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   const known = new Map<string, EndpointAddress>();

@@ -6,7 +6,7 @@
 import type { AllocationResult, DeviceRequestAllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
 import { addQuantity, parseQuantity, type Quantity, subQuantity } from "../../../api/machinery/quantity.js";
 
-/** Identifies a device in the cluster; drivers and devices have no slashes in their names. */
+/** Identifies a device in the cluster. Unambiguous, because driver and device names cannot contain slashes. */
 export const deviceId = (driver: string, pool: string, device: string): string => `${driver}/${pool}/${device}`;
 
 /** The used part of a device that several claims share. */
@@ -32,7 +32,7 @@ export class SharedDevice {
   }
 }
 
-/** Counts shares of devices by their ids. */
+/** Tracks the usage of shared devices, by device ID. */
 export class SharedDevices {
   private readonly devices = new Map<string, SharedDevice>();
 
@@ -51,7 +51,7 @@ export class SharedDevices {
   }
 }
 
-/** The devices of all allocated claims; kept up to date claim by claim, so that no pod has to go through all claims. */
+/** The devices of all allocated claims. Updated incrementally, so that scheduling a pod does not scan all claims. */
 export class AllocatedDevices {
   private readonly byClaim = new Map<string, AllocationResult>();
   private readonly holders = new Map<string, number>();

@@ -16,10 +16,7 @@ function attributeOf({ device, pool }: DeviceCandidate, name: string): string | 
   return value && `${value[0]}:${value[1]}`;
 }
 
-/**
- * A constraint with the values of the devices that are chosen so far. More devices never satisfy a constraint that is
- * violated.
- */
+/** Tracks a constraint during the search. Once it is violated, adding more devices cannot satisfy it. */
 export class ConstraintState {
   private readonly values: string[] = [];
 

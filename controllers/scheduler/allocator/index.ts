@@ -1,4 +1,4 @@
-/** Allocates devices for claims on one node. Pure, except for the ids of shares. */
+/** Allocates devices for claims on one node. Pure, except for generating share IDs. */
 import type { AllocationResult } from "../../../api/kinds/schema/api/resource.v1.js";
 import type { SelectableNode } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
@@ -12,7 +12,10 @@ export interface AllocatorFacts extends SearchFacts {
   newId(): string;
 }
 
-/** An allocation for each claim, or why the node has none. Throws an AllocationError when no node can be chosen. */
+/**
+ * Returns an allocation for each claim, or the reason why the node does not fit. Throws AllocationError for errors that
+ * abort scheduling.
+ */
 export function allocateDevices(
   claims: readonly ResourceClaim[],
   node: SelectableNode,

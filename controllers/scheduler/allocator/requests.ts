@@ -9,7 +9,7 @@ import type { DeviceCandidate } from "./pools.js";
 /** The maximum number of devices of one claim. */
 export const MAX_DEVICES = 32;
 
-/** No node can be chosen: something is wrong with the claim, a class or a slice. The message is upstream's. */
+/** An error in a claim, class or slice that aborts the scheduling cycle. The message is upstream's. */
 export class AllocationError extends Error {}
 
 /** One way to satisfy a request: the request itself, or one of its `firstAvailable`. */

@@ -29,7 +29,7 @@ function resultOf({ option, candidate, share }: ChosenDevice, newId: () => strin
   };
 }
 
-/** The configurations of the classes, each once, and those of the claim that are about the chosen options. */
+/** Collects the configuration of each class used, and the claim's configuration for the chosen requests. */
 function configOf({ claim, chosen, requests }: ClaimSearch): DeviceAllocationConfiguration[] {
   const options = requests.map(
     (alternatives) =>

@@ -22,8 +22,8 @@ import {
 } from "./requests.js";
 
 /**
- * How long the devices for one pod may be searched, on all nodes together: half a second. Upstream gives up after ten
- * seconds on one node.
+ * The search steps left for one pod across all nodes, about half a second's worth. Upstream allows ten seconds per
+ * node.
  */
 export interface SearchBudget {
   steps: number;
@@ -39,7 +39,7 @@ export interface SearchFacts {
 export interface ChosenDevice {
   readonly option: RequestOption;
   readonly candidate: DeviceCandidate;
-  /** What the claim gets of a device that it shares with others. */
+  /** The capacity that the claim consumes, if the device is shared. */
   readonly share?: Record<string, string>;
 }
 
@@ -133,8 +133,8 @@ export class DeviceSearch {
   }
 
   /**
-   * Finds the remaining devices of a request, and all that comes after it. `from`: the first candidate that is not
-   * tried yet.
+   * Allocates the remaining devices of a request, then all later requests. `from` is the index of the first untried
+   * candidate.
    */
   private nextDevice(place: SearchPlace, count: number, from: number): SearchOutcome {
     if (--this.budget.steps < 0) throw new AllocationError(`node ${this.node}: timed out trying to allocate devices`);
