@@ -10,7 +10,7 @@ import { type APIServiceBackend, findBackendProblem, planAvailability } from "./
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
-const NONE: APIServiceBackend = { service: undefined, slices: [] };
+const NO_BACKEND: APIServiceBackend = { service: undefined, slices: [] };
 
 interface BackendLookup {
   of(namespace: string, name: string): APIServiceBackend;
@@ -26,13 +26,13 @@ export interface AggregatedServers {
 
 /** How often a Service is rechecked, which is also the maximum retry backoff. */
 const RESYNC_MS = 30_000;
-const FIRST_MS = 100;
+const INITIAL_BACKOFF_MS = 100;
 
 /** Sets the Available condition of each APIService. Source: kube-aggregator pkg/controllers/status. */
 export const createAvailabilityController = (servers: AggregatedServers): Controller => ({
   name: "apiservice-availability-controller",
   start(ctx: ControllerContext): RunningController {
-    const backoff = exponentialBackoff(FIRST_MS, RESYNC_MS);
+    const backoff = exponentialBackoff(INITIAL_BACKOFF_MS, RESYNC_MS);
     const client = ctx.client.as("system:apiserver", "kube-apiserver").resource(API_SERVICES);
     const apiServices = ctx.informers.informer(API_SERVICES);
     const stops: (() => void)[] = [];
@@ -47,7 +47,7 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
         const ref = found.spec?.service as { namespace: string; name: string } | undefined;
         if (ref) backends ??= watchBackends();
         const isOutside = ref !== undefined && servers.isOutside(found.spec);
-        const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NONE;
+        const backend = ref && backends ? { ...backends.of(ref.namespace, ref.name), isOutside } : NO_BACKEND;
         const shouldCheck = ref !== undefined && !findBackendProblem(found, backend);
         const discoveryError = shouldCheck ? await servers.check(found.spec) : undefined;
         if (discoveryError === undefined) backoff.forget(name);
@@ -79,16 +79,17 @@ export const createAvailabilityController = (servers: AggregatedServers): Contro
     function watchBackends(): BackendLookup {
       const services = ctx.informers.informer(SERVICES);
       const slices = ctx.informers.informer(ENDPOINT_SLICES);
-      const about = (namespace: string | undefined, service: string | undefined): void => {
+      const enqueueUsersOf = (namespace: string | undefined, service: string | undefined): void => {
         for (const name of remote) {
           const ref = apiServices.get("", name)?.spec?.service;
           if (ref?.namespace === namespace && ref?.name === service) queue.add(name);
         }
       };
-      const ofService = ({ metadata }: ApiObject): void => about(metadata.namespace, metadata.name);
-      const ofSlice = ({ metadata }: ApiObject): void => about(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
-      stops.push(services.handle({ add: ofService, update: ofService, delete: ofService }));
-      stops.push(slices.handle({ add: ofSlice, update: ofSlice, delete: ofSlice }));
+      const onServiceChange = ({ metadata }: ApiObject): void => enqueueUsersOf(metadata.namespace, metadata.name);
+      const onSliceChange = ({ metadata }: ApiObject): void =>
+        enqueueUsersOf(metadata.namespace, metadata.labels?.[SERVICE_NAME]);
+      stops.push(services.handle({ add: onServiceChange, update: onServiceChange, delete: onServiceChange }));
+      stops.push(slices.handle({ add: onSliceChange, update: onSliceChange, delete: onSliceChange }));
       const slicesOf = (namespace: string, name: string): EndpointSlice[] =>
         slices.list(namespace).filter((s) => s.metadata.labels?.[SERVICE_NAME] === name);
       return {

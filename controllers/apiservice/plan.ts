@@ -29,19 +29,19 @@ export function findBackendProblem(
 ): readonly [reason: string, message: string] | undefined {
   const ref = object.spec.service ?? {};
   const port: number = ref.port ?? 443;
-  const which = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
-  if (!service) return ["ServiceNotFound", `${which} is not present`];
+  const serviceLabel = `service/${ref.name} in ${JSON.stringify(ref.namespace)}`;
+  if (!service) return ["ServiceNotFound", `${serviceLabel} is not present`];
   const { type, ports = [] } = service.spec ?? {};
   if (type === "ClusterIP") {
     const found = ports.find((p) => p.port === port);
-    if (!found) return ["ServicePortError", `${which} is not listening on port ${port}`];
+    if (!found) return ["ServicePortError", `${serviceLabel} is not listening on port ${port}`];
     if (isOutside) return undefined;
-    if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${which}`];
+    if (slices.length === 0) return ["EndpointsNotFound", `cannot find endpointslices for ${serviceLabel}`];
     const name = found.name ?? "";
     if (!hasEndpoint(slices, name))
       return [
         "MissingEndpoints",
-        `endpointslices for ${which} have no addresses with port name ${JSON.stringify(name)}`,
+        `endpointslices for ${serviceLabel} have no addresses with port name ${JSON.stringify(name)}`,
       ];
   }
   return undefined;
@@ -55,7 +55,7 @@ export function planAvailability(
   object: APIService,
   backend: APIServiceBackend,
   now: number,
-  fault?: string,
+  discoveryError?: string,
 ): { readonly conditions: APIServiceCondition[] } | undefined {
   const conditions = object.status?.conditions ?? [];
   const current = conditions.find((c) => c.type === "Available");
@@ -63,7 +63,7 @@ export function planAvailability(
   if (object.spec?.service) {
     const [reason, message] =
       findBackendProblem(object, backend) ??
-      (fault === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", fault]);
+      (discoveryError === undefined ? ["Passed", "all checks passed"] : ["FailedDiscoveryCheck", discoveryError]);
     wanted = {
       type: "Available",
       status: reason === "Passed" ? "True" : "False",

@@ -11,7 +11,7 @@ export function explainCronJob(
   if (metadata.deletionTimestamp) return [];
   const { namespace, name = "" } = metadata;
   const about: NamedObject = { kind: "CronJob", namespace, name };
-  const now = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
+  const createJobCommand = `kubectl create job ${name}-now -n ${namespace} --from=cronjob/${name}`;
   const rule = `schedule ${spec.schedule}`;
   if (spec.suspend)
     return [
@@ -54,7 +54,7 @@ export function explainCronJob(
         state: say`starts no jobs`,
         because: say`its schedule matches no future time`,
         rule,
-        unblocks: say`you start one: ${now}`,
+        unblocks: say`you start one: ${createJobCommand}`,
       },
     ];
   const because = say`it is not time for its next job yet`;
@@ -65,7 +65,7 @@ export function explainCronJob(
       because,
       rule,
       next: { what: say`next job`, at: next },
-      unblocks: say`the next job is due, or you start one: ${now}`,
+      unblocks: say`the next job is due, or you start one: ${createJobCommand}`,
     },
   ];
 }

@@ -25,7 +25,7 @@ export const cronJobController: Controller = {
     });
     const queue = createWorkQueue(ctx, { name: "cronjob", workers: 5, reconcile });
 
-    const wakeOwner = (job: Job): void => {
+    const enqueueOwner = (job: Job): void => {
       const cronJob = resolveControllerRef(cronJobs, "CronJob", job);
       if (cronJob) queue.add(keyOf(cronJob));
     };
@@ -49,7 +49,7 @@ export const cronJobController: Controller = {
         return error;
       }
     };
-    const remove = [
+    const stops = [
       ctx.journal.source(
         "cronjob-controller",
         explainKind("CronJob", cronJobs, (cronJob) => explainCronJob(cronJob, nextStart(cronJob))),
@@ -57,13 +57,14 @@ export const cronJobController: Controller = {
       cronJobs.handle({
         add: (cronJob) => queue.add(keyOf(cronJob)),
         update(cronJob, old) {
-          const moved = cronJob.spec.schedule !== old.spec.schedule || cronJob.spec.timeZone !== old.spec.timeZone;
-          if (moved) reschedule(cronJob);
+          const scheduleChanged =
+            cronJob.spec.schedule !== old.spec.schedule || cronJob.spec.timeZone !== old.spec.timeZone;
+          if (scheduleChanged) reschedule(cronJob);
           else queue.add(keyOf(cronJob));
         },
       }),
-      jobs.handle({ add: wakeOwner, update: wakeOwner, delete: wakeOwner }),
+      jobs.handle({ add: enqueueOwner, update: enqueueOwner, delete: enqueueOwner }),
     ];
-    return stoppable(...remove, queue.stop);
+    return stoppable(...stops, queue.stop);
   },
 };

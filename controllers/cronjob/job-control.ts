@@ -6,7 +6,7 @@ import type { Informer, ResourceClient } from "../../client/client.js";
 import { errorMessage, isAlreadyExists, isNamespaceTerminating } from "../../client/errors.js";
 import { controllerOf } from "../../client/helpers/pod-template.js";
 import { parseTime } from "../../client/helpers/time.js";
-import { endOf, jobName, jobOf } from "./plan.js";
+import { finishedConditionType, jobName, jobOf } from "./plan.js";
 import { zoneOf } from "./schedule.js";
 
 /** Records an Event about the CronJob. */
@@ -48,7 +48,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     for (const job of children) {
       const { name, uid } = job.metadata;
       const listed = status.active?.some((ref) => ref.uid === uid) ?? false;
-      const end = endOf(job);
+      const end = finishedConditionType(job);
       if (!end) {
         if (!listed)
           recordEvent("Warning", "UnexpectedJob", `Saw a job that the controller did not create or forgot: ${name}`);

@@ -31,7 +31,7 @@ interface Missed {
 }
 
 /** The scheduled times that have passed since the last run. `withDeadline` ignores those past the starting deadline. */
-function missed(
+function missedSchedules(
   cronJob: CronJob,
   status: CronJobStatus,
   schedule: Schedule,
@@ -45,14 +45,14 @@ function missed(
   const second = first === undefined ? undefined : schedule.next(first);
   if (first !== undefined && now < first) return { since, count: 0 };
   if (first !== undefined && second !== undefined && now < second) return { since, at: first, count: 0 };
-  const between = first === undefined || second === undefined ? 0 : Math.round((second - first) / 1000);
-  if (first === undefined || between < 1)
+  const intervalSeconds = first === undefined || second === undefined ? 0 : Math.round((second - first) / 1000);
+  if (first === undefined || intervalSeconds < 1)
     throw new UnschedulableError("time difference between two schedules is less than 1 second");
-  const count = Math.trunc(Math.trunc((now - first) / 1000) / between) + 1;
+  const count = Math.trunc(Math.trunc((now - first) / 1000) / intervalSeconds) + 1;
   // Starts one step earlier than the first interval suggests, as intervals can differ.
   let at: number | undefined;
   for (
-    let next = schedule.next(first + (count - 2) * between * 1000);
+    let next = schedule.next(first + (count - 2) * intervalSeconds * 1000);
     next !== undefined && next <= now;
     next = schedule.next(next)
   )
@@ -64,7 +64,7 @@ function missed(
 export function untilNext(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): number {
   let from = now;
   try {
-    const { since, at, count } = missed(cronJob, status, schedule, now, false);
+    const { since, at, count } = missedSchedules(cronJob, status, schedule, now, false);
     from = at ?? (count === 0 ? since : now);
   } catch (error) {
     if (!(error instanceof UnschedulableError)) throw error;
@@ -84,7 +84,7 @@ interface CronJobDecision {
 
 /** `status` is the latest status of the CronJob. Throws if the schedule has no valid date. */
 export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
-  const { at, count } = missed(cronJob, status, schedule, now, true);
+  const { at, count } = missedSchedules(cronJob, status, schedule, now, true);
   if (at === undefined) return { action: "none", tooMany: false };
   const tooMany = count > MAX_MISSED_SCHEDULES;
   const deadline = cronJob.spec.startingDeadlineSeconds;
@@ -137,7 +137,7 @@ export const referenceTo = ({ metadata }: Job): ObjectReference => ({
 });
 
 /** The type of the Job's terminal condition, if it has one. */
-export const endOf = (job: Job): "Complete" | "Failed" | undefined =>
+export const finishedConditionType = (job: Job): "Complete" | "Failed" | undefined =>
   job.status?.conditions?.find((c) => (c.type === "Complete" || c.type === "Failed") && c.status === "True")?.type as
     | "Complete"
     | "Failed"
@@ -145,14 +145,14 @@ export const endOf = (job: Job): "Complete" | "Failed" | undefined =>
 
 /** The oldest finished Jobs beyond the history limits. */
 export function findJobsOverLimit(cronJob: CronJob, jobs: readonly Job[]): Job[] {
-  const { successfulJobsHistoryLimit: kept, failedJobsHistoryLimit: keptFailed } = cronJob.spec;
+  const { successfulJobsHistoryLimit: successLimit, failedJobsHistoryLimit: failureLimit } = cronJob.spec;
   const oldest = (end: "Complete" | "Failed", limit: number | undefined): Job[] => {
     if (limit === undefined) return [];
-    const ended = jobs.filter((job) => endOf(job) === end);
+    const ended = jobs.filter((job) => finishedConditionType(job) === end);
     const started = (job: Job): number => parseTime(job.status?.startTime) ?? Number.POSITIVE_INFINITY;
     const byStart = (a: Job, b: Job): number =>
       started(a) - started(b) || ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1);
     return ended.sort(byStart).slice(0, Math.max(0, ended.length - limit));
   };
-  return [...oldest("Complete", kept), ...oldest("Failed", keptFailed)];
+  return [...oldest("Complete", successLimit), ...oldest("Failed", failureLimit)];
 }

@@ -36,11 +36,11 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
   /** Starts the Job that is due. `update` receives each intermediate status, so none is lost if a later step fails. */
   const run = async (
     cronJob: CronJob,
-    given: CronJobStatus,
+    initialStatus: CronJobStatus,
     recordEvent: RecordCronJobEvent,
     update: (status: CronJobStatus) => void,
   ): Promise<ReconcileResult> => {
-    let status = given;
+    let status = initialStatus;
     const { spec } = cronJob;
     try {
       zoneOf(cronJob);
@@ -106,9 +106,9 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
           recordEvent("Warning", "FailedGet", `Get job: ${errorMessage(error)}`);
           throw error;
         }
-        const [without, gone] = await control.remove(running, status, recordEvent);
-        if (!gone) throw new Error(`could not replace job ${ref.namespace}/${ref.name}`);
-        status = without;
+        const [updatedStatus, deleted] = await control.remove(running, status, recordEvent);
+        if (!deleted) throw new Error(`could not replace job ${ref.namespace}/${ref.name}`);
+        status = updatedStatus;
         update(status);
       }
     }

@@ -51,7 +51,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
   };
 
   /** Lists the CRD's objects through a served version. Returns undefined if no version is served. */
-  const find = async (
+  const listObjects = async (
     definition: CustomResourceDefinition,
   ): Promise<{ ref: ResourceRef; items: readonly ApiObject[] } | undefined> => {
     for (const ref of versionsOf(definition)) {
@@ -69,8 +69,8 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
   };
 
   /** Deletes the objects, and returns those that are left. */
-  const clear = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
-    const found = await find(definition);
+  const deleteObjects = async (definition: CustomResourceDefinition): Promise<readonly ApiObject[]> => {
+    const found = await listObjects(definition);
     if (!found || found.items.length === 0) return [];
     const { ref, items } = found;
     watchObjects(definition.metadata.name ?? "", ref);
@@ -93,7 +93,7 @@ export function createCleanup(ctx: ControllerContext, { client, change, requeue,
     async run(name) {
       const definition = await change(name, (current) => markDeletionInProgress(current, ctx.clock.now()));
       try {
-        const left = hasObjects(definition) ? await clear(definition) : [];
+        const left = hasObjects(definition) ? await deleteObjects(definition) : [];
         notes.state(name, explainTerminatingDefinition(definition, left));
         if (left.length > 0) return { requeueAfterMs: RESYNC_MS };
       } catch (error) {

@@ -28,7 +28,7 @@ const TOLERATIONS: readonly Toleration[] = [
     toleration(reason, "NoSchedule"),
   ),
 ];
-const OF_HOST_NETWORK = toleration("network-unavailable", "NoSchedule");
+const HOST_NETWORK_TOLERATION = toleration("network-unavailable", "NoSchedule");
 
 /**
  * Adds the daemon tolerations to the spec's, replacing any that differ only in `tolerationSeconds`. Source:
@@ -38,7 +38,7 @@ export function daemonTolerations(spec: PodSpec): Toleration[] {
   const matches = (a: Toleration, b: Toleration): boolean =>
     a.key === b.key && a.operator === b.operator && (a.value ?? "") === (b.value ?? "") && a.effect === b.effect;
   const out = [...(spec.tolerations ?? [])];
-  for (const wanted of spec.hostNetwork ? [...TOLERATIONS, OF_HOST_NETWORK] : TOLERATIONS) {
+  for (const wanted of spec.hostNetwork ? [...TOLERATIONS, HOST_NETWORK_TOLERATION] : TOLERATIONS) {
     if (!out.some((t) => matches(t, wanted))) out.push(wanted);
     for (const [i, t] of out.entries()) if (matches(t, wanted)) out[i] = wanted;
   }

@@ -42,7 +42,7 @@ export const byNodeAndAge = (a: Pod, b: Pod): number =>
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   (nameOf(a) < nameOf(b) ? -1 : 1);
 
-function counts(set: DaemonSet, desired: number): { surge: number; unavailable: number } {
+function rollingUpdateLimits(set: DaemonSet, desired: number): { surge: number; unavailable: number } {
   const { type, rollingUpdate } = set.spec.updateStrategy ?? {};
   if (type !== "RollingUpdate") return { surge: 0, unavailable: 0 };
   const surge = scaledValueFromIntOrPercent(rollingUpdate?.maxSurge, desired, true);
@@ -84,10 +84,12 @@ export function planDaemonSetUpkeep(
           remove.push(nameOf(pod));
         }
       }
-      const surging = counts(set, 1).surge > 0;
+      const surging = rollingUpdateLimits(set, 1).surge > 0;
       if (surging && run && running.length === 0) create.push(name);
       else if (running.length > 1)
-        remove.push(...(surging ? surplus(running, set, hash, now) : running.sort(byNodeAndAge).slice(1)).map(nameOf));
+        remove.push(
+          ...(surging ? surplusPods(running, set, hash, now) : running.sort(byNodeAndAge).slice(1)).map(nameOf),
+        );
     } else if (nodePods) remove.push(...nodePods.filter((pod) => !isTerminating(pod)).map(nameOf));
   }
   // A pod that was created for a removed node is never scheduled, and no other controller deletes it.
@@ -101,7 +103,7 @@ export function planDaemonSetUpkeep(
  * Pods to delete where a node has several. During a surge update, the new pod may run beside the oldest old one until
  * it is available.
  */
-function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
+function surplusPods(running: Pod[], set: DaemonSet, hash: string, now: number): Pod[] {
   const out: Pod[] = [];
   let fresh: Pod | undefined;
   let stale: Pod | undefined;
@@ -118,7 +120,11 @@ function surplus(running: Pod[], set: DaemonSet, hash: string, now: number): Pod
 }
 
 /** The new and the old pod of a node. Undefined if there are duplicates, which `planDaemonSetUpkeep` deletes first. */
-function pair(set: DaemonSet, pods: readonly Pod[], hash: string): { fresh?: Pod; stale?: Pod } | undefined {
+function findNewAndOldPod(
+  set: DaemonSet,
+  pods: readonly Pod[],
+  hash: string,
+): { fresh?: Pod; stale?: Pod } | undefined {
   const out: { fresh?: Pod; stale?: Pod } = {};
   for (const pod of pods) {
     if (isTerminating(pod)) continue;
@@ -133,7 +139,7 @@ function pair(set: DaemonSet, pods: readonly Pod[], hash: string): { fresh?: Pod
 export function rollingUpdate(state: DaemonSetState): DaemonSetPlan {
   const { set, nodes } = state;
   const wanted = nodes.filter((node) => shouldRun(set, node).run).map(nameOf);
-  const { surge, unavailable } = counts(set, wanted.length);
+  const { surge, unavailable } = rollingUpdateLimits(set, wanted.length);
   // Nodes without a pod count as unavailable.
   const nodeNames = [...new Set([...state.pods.keys(), ...wanted])].sort();
   return surge === 0
@@ -148,19 +154,19 @@ function replaceInPlace(
   limit: number,
 ): DaemonSetPlan {
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
-  const broken: string[] = [];
+  const unavailableOldPods: string[] = [];
   const working: string[] = [];
-  let down = 0;
+  let unavailableCount = 0;
   for (const nodeName of nodeNames) {
-    const found = pair(set, pods.get(nodeName) ?? [], hash);
-    if (!found || Boolean(found.fresh) === Boolean(found.stale)) down++;
-    else if (found.fresh) down += available(found.fresh) ? 0 : 1;
+    const found = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
+    if (!found || Boolean(found.fresh) === Boolean(found.stale)) unavailableCount++;
+    else if (found.fresh) unavailableCount += available(found.fresh) ? 0 : 1;
     else if (found.stale && !available(found.stale)) {
-      broken.push(nameOf(found.stale));
-      down++;
-    } else if (found.stale && down < limit) working.push(nameOf(found.stale));
+      unavailableOldPods.push(nameOf(found.stale));
+      unavailableCount++;
+    } else if (found.stale && unavailableCount < limit) working.push(nameOf(found.stale));
   }
-  return { create: [], delete: [...broken, ...working.slice(0, Math.max(0, limit - down))] };
+  return { create: [], delete: [...unavailableOldPods, ...working.slice(0, Math.max(0, limit - unavailableCount))] };
 }
 
 /** Creates new pods within the maxSurge limit, and deletes each old pod once its replacement is available. */
@@ -173,12 +179,12 @@ function replaceBySurge(
   const available = (pod: Pod): boolean => isPodAvailable(pod, set.spec.minReadySeconds ?? 0, now);
   const remove: string[] = [];
   const unwanted: string[] = [];
-  const atOnce: string[] = [];
+  const immediateNodes: string[] = [];
   const candidates: string[] = [];
   let surging = 0;
   let working = 0;
   for (const nodeName of nodeNames) {
-    const found = pair(set, pods.get(nodeName) ?? [], hash);
+    const found = findNewAndOldPod(set, pods.get(nodeName) ?? [], hash);
     if (!found) {
       surging++;
       continue;
@@ -191,7 +197,7 @@ function replaceBySurge(
       if (available(fresh)) remove.push(nameOf(stale));
       else surging++;
     } else if (!available(stale)) {
-      if (wanted.has(nodeName)) atOnce.push(nodeName);
+      if (wanted.has(nodeName)) immediateNodes.push(nodeName);
       else remove.push(nameOf(stale));
     } else if (!wanted.has(nodeName)) unwanted.push(nameOf(stale));
     else if (surging < limit) candidates.push(nodeName);
@@ -199,7 +205,7 @@ function replaceBySurge(
   // An available pod on a node that is no longer selected is deleted only while enough other pods are available.
   const spare = Math.max(0, working - wanted.size);
   return {
-    create: [...atOnce, ...candidates.slice(0, Math.max(0, limit - surging))],
+    create: [...immediateNodes, ...candidates.slice(0, Math.max(0, limit - surging))],
     delete: [...remove, ...unwanted.slice(0, spare)],
   };
 }

@@ -77,7 +77,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   };
 
   /** Tries every step, then throws the errors. */
-  const act = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
+  const applyPlan = async ({ set, hash }: DaemonSetState, plan: DaemonSetPlan): Promise<void> => {
     const { errors } = await slowStartBatch(Math.min(plan.create.length, BURST), (i) =>
       podControl.create(set, podFor(set, plan.create[i], hash)),
     );
@@ -104,14 +104,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   ): Promise<number | undefined> => {
     const state = await readState(set, hash);
     const key = (node: string): string => `${set.metadata.uid}/${set.status?.observedGeneration ?? 0}/${node}`;
-    const found = planDaemonSetUpkeep(state, (node) => failures.wait(key(node), state.now));
-    report(set, found);
-    await act(state, found);
+    const upkeep = planDaemonSetUpkeep(state, (node) => failures.wait(key(node), state.now));
+    report(set, upkeep);
+    await applyPlan(state, upkeep);
     // If pods were created or deleted, the rolling update continues in the sync that this triggers.
-    const settled = found.create.length === 0 && found.delete.length === 0;
-    if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await act(state, rollingUpdate(state));
+    const settled = upkeep.create.length === 0 && upkeep.delete.length === 0;
+    if (settled && set.spec.updateStrategy?.type === "RollingUpdate") await applyPlan(state, rollingUpdate(state));
     await revisions.cleanUp(old, await ownPods(set), set.spec.revisionHistoryLimit ?? 10);
-    return found.retryMs;
+    return upkeep.retryMs;
   };
 
   const updateStatus = async (state: DaemonSetState): Promise<void> => {
@@ -149,12 +149,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     }
     const state = await readState(set, hash);
     await updateStatus(state);
-    const living = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
-    notes.state(key, statementsOf({ ...set, status: calculateStatus(state) }, living, failure, state.now));
+    const activePods = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
+    notes.state(key, statementsOf({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
-    const ready = [...state.pods.values()].flat();
-    const waits = [retryMs, nextAvailabilityCheck(ready, minReadySeconds, state.now)].filter((ms) => ms !== undefined);
+    const allPods = [...state.pods.values()].flat();
+    const waits = [retryMs, nextAvailabilityCheck(allPods, minReadySeconds, state.now)].filter(
+      (ms) => ms !== undefined,
+    );
     if (waits.length > 0) return { requeueAfterMs: Math.min(...waits) };
   };
 }

@@ -62,8 +62,8 @@ export class DaemonRevisions {
     if (!current) return { hash: hashOf(await this.snapshot(set, number)), old };
     if (same.length > 1) await this.fold(current, same.slice(0, -1), await pods());
     if (current.revision < number)
-      await revisions.modify(namespace, current.metadata.name ?? "", (now) =>
-        now.revision < number ? { ...now, revision: number as number } : undefined,
+      await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
+        latest.revision < number ? { ...latest, revision: number as number } : undefined,
       );
     return { hash: hashOf(current), old };
   }
@@ -72,9 +72,9 @@ export class DaemonRevisions {
   private async labelled(revision: ControllerRevision): Promise<ControllerRevision> {
     const { namespace = "", name = "", labels } = revision.metadata;
     if (labels?.[REVISION_HASH] !== undefined) return revision;
-    return this.deps.revisions.modify(namespace, name, (now) => ({
-      ...now,
-      metadata: { ...now.metadata, labels: { ...now.metadata.labels, [REVISION_HASH]: name } },
+    return this.deps.revisions.modify(namespace, name, (latest) => ({
+      ...latest,
+      metadata: { ...latest.metadata, labels: { ...latest.metadata.labels, [REVISION_HASH]: name } },
     }));
   }
 
@@ -106,14 +106,14 @@ export class DaemonRevisions {
       if (dataText(existing) === patchText(set.spec.template)) return existing;
       // Hash collision: increment the collision count, so that the retry gets a different name.
       const count = set.status?.collisionCount;
-      const raised = (now: DaemonSet): DaemonSet | undefined =>
-        now.status?.collisionCount === count
+      const incrementCollisionCount = (latest: DaemonSet): DaemonSet | undefined =>
+        latest.status?.collisionCount === count
           ? {
-              ...now,
-              status: { ...(now.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 },
+              ...latest,
+              status: { ...(latest.status as NonNullable<DaemonSet["status"]>), collisionCount: (count ?? 0) + 1 },
             }
           : undefined;
-      await modifyIfSameUid(this.deps.sets, set, raised, "status");
+      await modifyIfSameUid(this.deps.sets, set, incrementCollisionCount, "status");
       throw error;
     }
   }

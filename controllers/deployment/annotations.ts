@@ -45,7 +45,7 @@ export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
 export const lastRevision = (sets: readonly ReplicaSet[]): Int64 => revisionsOf(sets)[1] ?? 0;
 
 /** A count kept in an annotation; undefined when absent or out of range. */
-export function nonNegative(set: ReplicaSet, name: string): number | undefined {
+export function getIntAnnotation(set: ReplicaSet, name: string): number | undefined {
   const text = set.metadata.annotations?.[name];
   if (text === undefined || !/^\d+$/.test(text)) return undefined;
   const count = Number(text);

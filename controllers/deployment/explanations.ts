@@ -24,10 +24,10 @@ const aboutOf = (d: Deployment): NamedObject => ({
   namespace: d.metadata.namespace,
   name: d.metadata.name ?? "",
 });
-const isShort = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < sizeOf(set);
+const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availableReplicas ?? 0) < sizeOf(set);
 
 /** Explains a sync that failed. */
-export const failed = (d: Deployment, because: string): DecisionStatement => ({
+export const explainFailedSync = (d: Deployment, because: string): DecisionStatement => ({
   about: aboutOf(d),
   state: say`is not rolled out`,
   because: verbatim(because),
@@ -74,14 +74,14 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
     ];
   }
   const available = totalAvailable(allOf(sets));
-  const least = desired - maxUnavailable(d);
+  const minAvailable = desired - maxUnavailable(d);
   return [
     {
       about,
       state: say`has ${updated} of ${desired} pods updated${deadline}`,
-      because: say`${available} pods are available, at least ${least} must be, and there may be at most ${desired + maxSurge(d)}`,
+      because: say`${available} pods are available, at least ${minAvailable} must be, and there may be at most ${desired + maxSurge(d)}`,
       rule: `RollingUpdate with maxUnavailable ${d.spec.strategy?.rollingUpdate?.maxUnavailable}, maxSurge ${d.spec.strategy?.rollingUpdate?.maxSurge}`,
-      waitsFor: allOf(sets).filter(isShort).map(refOf),
+      waitsFor: allOf(sets).filter(hasUnavailableReplicas).map(refOf),
       unblocks: say`more of its pods are available`,
     },
   ];
@@ -90,7 +90,8 @@ export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): De
 /** All pods have the new template, but some are not available. */
 function explainUnavailable(d: Deployment, sets: Sets, deadline: Phrase | ""): DecisionStatement[] {
   const { newSet } = sets;
-  if (!newSet || (isComplete(d, d.status) && !isShort(newSet)) || !isShort(newSet)) return [];
+  if (!newSet || (isComplete(d, d.status) && !hasUnavailableReplicas(newSet)) || !hasUnavailableReplicas(newSet))
+    return [];
   return [
     {
       about: aboutOf(d),

@@ -5,7 +5,7 @@
 import { compareInt64 } from "../../api/machinery/int64.js";
 import type { Deployment, PodTemplateSpec, ReplicaSet } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { DESIRED_REPLICAS, nonNegative, revisionOf } from "./annotations.js";
+import { DESIRED_REPLICAS, getIntAnnotation, revisionOf } from "./annotations.js";
 import {
   byAge,
   desiredReplicas,
@@ -62,7 +62,7 @@ export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
 /** Whether `spec.replicas` differs from the desired-replicas annotation of an active ReplicaSet. */
 export const isScalingEvent = (d: Deployment, sets: Sets): boolean =>
   activeOf(allOf(sets)).some((set) => {
-    const annotated = nonNegative(set, DESIRED_REPLICAS);
+    const annotated = getIntAnnotation(set, DESIRED_REPLICAS);
     return annotated !== undefined && annotated !== desiredReplicas(d);
   });
 

@@ -29,7 +29,7 @@ import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/a
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
-import { failed, statementsOf } from "./explanations.js";
+import { explainFailedSync, statementsOf } from "./explanations.js";
 import {
   allOf,
   HASH_LABEL,
@@ -99,7 +99,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       // The Deployment was deleted during the sync.
       if (isNotFound(error) && !informer.get(namespace, name)) return;
-      deps.notes.state(key, [failed(d, errorMessage(error))]);
+      deps.notes.state(key, [explainFailedSync(d, errorMessage(error))]);
       throw error;
     }
   };
@@ -273,7 +273,7 @@ class Sync {
       const message = `Scaled up replica set ${created.metadata.name} from 0 to ${size}`;
       this.r.recorder.event(withGvk(d, DEPLOYMENT), "Normal", "ScalingReplicaSet", message);
     }
-    const told =
+    const createdCondition =
       !existed && hasProgressDeadline(d)
         ? condition(
             "Progressing",
@@ -283,7 +283,7 @@ class Sync {
             now,
           )
         : undefined;
-    await this.writeRevision(wanted.metadata.annotations?.[REVISION], told);
+    await this.writeRevision(wanted.metadata.annotations?.[REVISION], createdCondition);
   }
 
   /** The deprecated rollback through an annotation. Source: pkg/controller/deployment/rollback.go. */

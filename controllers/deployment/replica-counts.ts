@@ -5,7 +5,7 @@
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { parseTime } from "../../client/helpers/time.js";
 import { scaledValueFromIntOrPercent } from "../runtime/int-or-percent.js";
-import { DESIRED_REPLICAS, MAX_REPLICAS, nonNegative } from "./annotations.js";
+import { DESIRED_REPLICAS, getIntAnnotation, MAX_REPLICAS } from "./annotations.js";
 
 export const desiredReplicas = (d: Deployment): number => d.spec.replicas ?? 1;
 export const sizeOf = (set: ReplicaSet): number => set.spec.replicas ?? 1;
@@ -57,7 +57,7 @@ const round = (x: number): number => Math.trunc(x < 0 ? x - 0.5 : x + 0.5);
 /** How many pods a set gains or loses, in proportion to its share of the Deployment's former size. */
 function fraction(d: Deployment, set: ReplicaSet): number {
   if (desiredReplicas(d) === 0) return -sizeOf(set);
-  const before = nonNegative(set, MAX_REPLICAS) || (d.status?.replicas ?? 0);
+  const before = getIntAnnotation(set, MAX_REPLICAS) || (d.status?.replicas ?? 0);
   if (before === 0) return 0;
   return round((sizeOf(set) * (desiredReplicas(d) + maxSurge(d))) / before) - sizeOf(set);
 }

@@ -33,7 +33,7 @@ export const deviceTaintEvictionController: Controller = {
     ]);
     const slicesOf: PoolLookup = (driver, pool) => slices.byIndex(BY_POOL, `${driver}/${pool}`);
     /** The UIDs of pods that will be deleted. */
-    const planned = new Set<string>();
+    const pendingEvictions = new Set<string>();
     const recordEvent = ({ metadata: { namespace, name, uid } }: Pod, message: string): void =>
       recorder.event(
         { apiVersion: "v1", kind: "Pod", metadata: { namespace, name, uid } },
@@ -52,10 +52,10 @@ export const deviceTaintEvictionController: Controller = {
         const { uid = "" } = pod.metadata;
         const [now, due] = [ctx.clock.now(), podDeadline(pod, (claim) => claims.get(namespace, claim), slicesOf)];
         if (due === Number.POSITIVE_INFINITY) {
-          if (planned.delete(uid)) recordEvent(pod, "Cancelling deletion");
+          if (pendingEvictions.delete(uid)) recordEvent(pod, "Cancelling deletion");
           return undefined;
         }
-        planned.add(uid);
+        pendingEvictions.add(uid);
         if (due > now) return { requeueAfterMs: due - now };
         recordEvent(pod, "Marking for deletion");
         await addConditionAndDeletePod(
@@ -68,25 +68,25 @@ export const deviceTaintEvictionController: Controller = {
         return undefined;
       },
     });
-    const consider = (claim: ResourceClaim): void => {
+    const enqueuePodsOf = (claim: ResourceClaim): void => {
       const isTainted = claimDeadline(claim, slicesOf) !== Number.POSITIVE_INFINITY;
       for (const { name, uid } of claim.status?.reservedFor ?? [])
-        if (isTainted || planned.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
+        if (isTainted || pendingEvictions.has(uid)) queue.add(`${claim.metadata.namespace}/${name}`);
     };
     const onSlice = (slice: ResourceSlice, old?: ResourceSlice): void => {
       const { driver, pool, devices = [] } = slice.spec;
       if ([...devices, ...(old?.spec.devices ?? [])].some(isEvicting))
-        for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) consider(claim);
+        for (const claim of claims.byIndex(BY_POOL, `${driver}/${pool.name}`)) enqueuePodsOf(claim);
     };
     return stoppable(
       slices.handle({ add: (slice) => onSlice(slice), update: onSlice, delete: (slice) => onSlice(slice) }),
-      claims.handle({ add: consider, update: consider }),
+      claims.handle({ add: enqueuePodsOf, update: enqueuePodsOf }),
       pods.handle({
         update: (pod, old) => {
           // Claims are reserved before the pod is bound, so check again once it has a node.
           if (pod.spec.resourceClaims && pod.spec.nodeName && !old.spec.nodeName) queue.add(keyOf(pod));
         },
-        delete: ({ metadata }) => void planned.delete(metadata.uid ?? ""),
+        delete: ({ metadata }) => void pendingEvictions.delete(metadata.uid ?? ""),
       }),
       queue.stop,
     );

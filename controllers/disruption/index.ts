@@ -67,14 +67,17 @@ export const disruptionController = (served: ServedResources): Controller => ({
     };
 
     const sync = async (budget: PodDisruptionBudget): Promise<ReconcileResult> => {
-      const own = listByLabels(pods, budget.metadata.namespace ?? "", budget.spec.selector?.matchLabels, (pod) =>
-        selects(budget, pod),
+      const selectedPods = listByLabels(
+        pods,
+        budget.metadata.namespace ?? "",
+        budget.spec.selector?.matchLabels,
+        (pod) => selects(budget, pod),
       );
-      if (own.length === 0) recordEvent(budget, "Normal", "NoPods", "No matching pods found");
+      if (selectedPods.length === 0) recordEvent(budget, "Normal", "NoPods", "No matching pods found");
       let scale = 0;
       if (needsControllerScale(budget.spec)) {
         try {
-          const { total, unmanaged } = await scaleOf(own);
+          const { total, unmanaged } = await scaleOf(selectedPods);
           scale = total;
           const selector = formatLabelSelectorAsGo(budget.spec.selector);
           if (unmanaged.length > 0)
@@ -95,7 +98,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
         }
       }
       const now = clock.now();
-      const disruptions = disrupted(budget, own, now);
+      const disruptions = disrupted(budget, selectedPods, now);
       const { namespace } = budget.metadata;
       // upstream's text has the namespace twice
       for (const pod of disruptions.overdue)
@@ -109,8 +112,8 @@ export const disruptionController = (served: ServedResources): Controller => ({
         budget,
         statusOf(
           budget,
-          expectation(budget.spec, own.length, scale),
-          healthy(own, disruptions.pods, now),
+          expectation(budget.spec, selectedPods.length, scale),
+          healthy(selectedPods, disruptions.pods, now),
           disruptions.pods,
           now,
         ),
@@ -172,11 +175,11 @@ export const disruptionController = (served: ServedResources): Controller => ({
       },
     });
 
-    const budgetsNear = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);
+    const candidateBudgets = indexBySelector(budgets, (budget) => budget.spec.selector?.matchLabels);
     /** A pod belongs to one budget; where several match, any of them will do. */
     const enqueueBudget = (pod: Pod): void => {
       if (!pod.metadata.labels) return;
-      const found = budgetsNear(pod).filter((budget) => selects(budget, pod));
+      const found = candidateBudgets(pod).filter((budget) => selects(budget, pod));
       const [first] = found;
       if (!first) return;
       if (found.length > 1) {

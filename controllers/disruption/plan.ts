@@ -67,11 +67,11 @@ export function disrupted(budget: PodDisruptionBudget, pods: readonly Pod[], now
 }
 
 /** Counts the ready pods that are neither terminating nor recently evicted. */
-export const healthy = (pods: readonly Pod[], gone: Readonly<Record<string, string>>, now: number): number =>
+export const healthy = (pods: readonly Pod[], disruptedPods: Readonly<Record<string, string>>, now: number): number =>
   pods.filter((pod) => {
-    const since = gone[pod.metadata.name ?? ""];
-    const condemned = since !== undefined && (parseTime(since) ?? 0) + DELETION_TIMEOUT > now;
-    return !pod.metadata.deletionTimestamp && !condemned && isPodReady(pod);
+    const since = disruptedPods[pod.metadata.name ?? ""];
+    const isEvicted = since !== undefined && (parseTime(since) ?? 0) + DELETION_TIMEOUT > now;
+    return !pod.metadata.deletionTimestamp && !isEvicted && isPodReady(pod);
   }).length;
 
 /** Builds the new status. If no pods are expected, no disruptions are allowed, as pods may be about to be created. */
@@ -79,7 +79,7 @@ export function statusOf(
   budget: PodDisruptionBudget,
   { expected, desired }: Expectation,
   currentHealthy: number,
-  gone: Record<string, string>,
+  disruptedPods: Record<string, string>,
   now: number,
 ): PodDisruptionBudgetStatus {
   const spare = currentHealthy - desired;
@@ -87,7 +87,7 @@ export function statusOf(
   const { generation } = budget.metadata;
   return {
     ...(generation === undefined ? {} : { observedGeneration: generation }),
-    ...(Object.keys(gone).length > 0 ? { disruptedPods: gone } : {}),
+    ...(Object.keys(disruptedPods).length > 0 ? { disruptedPods: disruptedPods } : {}),
     disruptionsAllowed: allowed,
     currentHealthy,
     desiredHealthy: desired,

@@ -23,7 +23,7 @@ interface ControllerScale {
   readonly replicas: number;
 }
 
-async function absent<T>(run: () => Promise<T>): Promise<T | undefined> {
+async function ignoreNotFound<T>(run: () => Promise<T>): Promise<T | undefined> {
   try {
     return await run();
   } catch (error) {
@@ -36,27 +36,28 @@ export function createScaleFinder(
   client: Client,
   served: ServedResources,
 ): (pods: readonly Pod[]) => Promise<ExpectedScale> {
-  const object = <T extends ApiObject>(
+  const getWithUid = <T extends ApiObject>(
     ref: TypedResource<T>,
     namespace: string,
     name: string,
     uid: string,
   ): Promise<T | undefined> =>
-    absent(() => client.resource(ref).get(namespace, name)).then((found) =>
+    ignoreNotFound(() => client.resource(ref).get(namespace, name)).then((found) =>
       found?.metadata.uid === uid ? found : undefined,
     );
 
   /** The scale of the Deployment that owns a ReplicaSet, if there is one. */
-  async function deploymentAbove(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
+  async function owningDeploymentScale(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
     if (ref.kind !== "ReplicaSet" || !["apps", "extensions"].includes(groupOf(ref.apiVersion))) return undefined;
-    const set = await object(REPLICA_SETS, namespace, ref.name, ref.uid);
-    const above = set && controllerOf(set);
-    if (above?.kind !== "Deployment" || !["apps", "extensions"].includes(groupOf(above.apiVersion))) return undefined;
-    const deployment = await object(DEPLOYMENTS, namespace, above.name, above.uid);
-    return deployment && { uid: above.uid, replicas: deployment.spec?.replicas ?? 0 };
+    const set = await getWithUid(REPLICA_SETS, namespace, ref.name, ref.uid);
+    const ownerRef = set && controllerOf(set);
+    if (ownerRef?.kind !== "Deployment" || !["apps", "extensions"].includes(groupOf(ownerRef.apiVersion)))
+      return undefined;
+    const deployment = await getWithUid(DEPLOYMENTS, namespace, ownerRef.name, ownerRef.uid);
+    return deployment && { uid: ownerRef.uid, replicas: deployment.spec?.replicas ?? 0 };
   }
 
-  async function byScale(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
+  async function readScaleSubresource(ref: OwnerReference, namespace: string): Promise<ControllerScale | undefined> {
     const group = groupOf(ref.apiVersion);
     const version = ref.apiVersion.slice(group ? group.length + 1 : 0);
     const resource = served.list().find((r) => r.group === group && r.kind === ref.kind);
@@ -64,11 +65,11 @@ export function createScaleFinder(
       throw new Error(
         `no matches for kind ${JSON.stringify(ref.kind)} in version ${JSON.stringify(group ? `${group}/${version}` : version)}`,
       );
-    const scale = await absent(() => client.resource(resource).getScale(namespace, ref.name));
+    const scale = await ignoreNotFound(() => client.resource(resource).getScale(namespace, ref.name));
     if (scale)
       return scale.metadata.uid === ref.uid ? { uid: ref.uid, replicas: scale.spec?.replicas ?? 0 } : undefined;
     // the object is missing, or its kind has no scale
-    if (!(await absent(() => client.resource(resource).get(namespace, ref.name)))) return undefined;
+    if (!(await ignoreNotFound(() => client.resource(resource).get(namespace, ref.name)))) return undefined;
     throw new Error(
       `${group ? `${resource.resource}.${group}` : resource.resource} does not implement the scale subresource`,
     );
@@ -82,7 +83,7 @@ export function createScaleFinder(
       if (!ref) unmanaged.push(pod.metadata.name ?? "");
       if (!ref || scales.has(ref.uid)) continue;
       const namespace = pod.metadata.namespace ?? "";
-      const found = (await deploymentAbove(ref, namespace)) ?? (await byScale(ref, namespace));
+      const found = (await owningDeploymentScale(ref, namespace)) ?? (await readScaleSubresource(ref, namespace));
       if (!found) throw new Error(`found no controllers for pod ${JSON.stringify(pod.metadata.name)}`);
       scales.set(found.uid, found.replicas);
     }

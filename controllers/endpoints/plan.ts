@@ -41,15 +41,15 @@ function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
 
 /** Builds the endpoint subsets from the Service's pods. Source: pkg/controller/endpoint syncService. */
 export function subsetsFor(service: Service, pods: readonly Pod[]): EndpointSubset[] {
-  const tolerant = service.spec?.publishNotReadyAddresses === true;
+  const publishNotReady = service.spec?.publishNotReadyAddresses === true;
   const subsets: EndpointSubset[] = [];
   for (const pod of pods) {
-    if (!shouldPodBeInEndpoints(pod, tolerant)) continue;
+    if (!shouldPodBeInEndpoints(pod, publishNotReady)) continue;
     const address = addressOf(service, pod);
     if (!address) continue;
     const add = (ports: EndpointPort[]): void => {
       subsets.push(
-        tolerant || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
+        publishNotReady || isReady(pod) ? { addresses: [address], ports } : { notReadyAddresses: [address], ports },
       );
     };
     const ports = service.spec?.ports ?? [];
@@ -159,11 +159,11 @@ export function planEndpoints(
   ) {
     return undefined;
   }
-  const fitting = truncate(subsets);
+  const truncated = truncate(subsets);
   const { [LAST_CHANGE_TRIGGER_TIME]: _, [OVER_CAPACITY]: __, ...rest } = current?.metadata.annotations ?? {};
   const annotations = {
     ...rest,
-    ...(fitting === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
+    ...(truncated === subsets ? {} : { [OVER_CAPACITY]: "truncated" }),
     ...(time ? { [LAST_CHANGE_TRIGGER_TIME]: time } : {}),
   };
   const { [HEADLESS_SERVICE_LABEL]: ___, ...labels } = own;
@@ -183,6 +183,6 @@ export function planEndpoints(
       },
       ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
     },
-    ...(fitting.length > 0 ? { subsets: fitting } : {}),
+    ...(truncated.length > 0 ? { subsets: truncated } : {}),
   };
 }

@@ -9,7 +9,11 @@ import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 const MAX_PODS_SHOWN = 3;
 
 /** `selected` are the pods that match the selector. `hasManualEndpoints` is true if a client has created endpoints. */
-export function explainService(service: Service, selected: readonly Pod[], byHand: boolean): DecisionStatement[] {
+export function explainService(
+  service: Service,
+  selected: readonly Pod[],
+  hasManualEndpoints: boolean,
+): DecisionStatement[] {
   const { namespace, name = "" } = service.metadata;
   const about: NamedObject = { kind: "Service", namespace, name };
   const state = say`has no endpoints`;
@@ -26,7 +30,7 @@ export function explainService(service: Service, selected: readonly Pod[], byHan
   const selector: Record<string, string> = service.spec?.selector ?? {};
   const labels = Object.entries(selector).map(([key, value]) => `${key}=${value}`);
   if (labels.length === 0) {
-    if (byHand) return [];
+    if (hasManualEndpoints) return [];
     return [
       {
         about,
@@ -57,18 +61,19 @@ export function explainService(service: Service, selected: readonly Pod[], byHan
   )
     return [];
   const alive = selected.filter((pod) => pod.status?.phase !== "Succeeded" && pod.status?.phase !== "Failed");
-  const which = alive.length > 0 ? alive : selected;
-  const shown = which.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
-  const unready = which.length === 1 ? say`its only pod is not Ready` : say`none of its ${which.length} pods is Ready`;
-  const what = alive.length > 0 ? unready : say`all its pods have terminated`;
-  const more = which.length > MAX_PODS_SHOWN ? say` and ${which.length - MAX_PODS_SHOWN} more` : "";
+  const relevantPods = alive.length > 0 ? alive : selected;
+  const shown = relevantPods.slice(0, MAX_PODS_SHOWN).map((pod) => pod.metadata.name);
+  const unready =
+    relevantPods.length === 1 ? say`its only pod is not Ready` : say`none of its ${relevantPods.length} pods is Ready`;
+  const summary = alive.length > 0 ? unready : say`all its pods have terminated`;
+  const more = relevantPods.length > MAX_PODS_SHOWN ? say` and ${relevantPods.length - MAX_PODS_SHOWN} more` : "";
   return [
     {
       about,
       state,
-      because: say`${what}: ${shown.join(", ")}${more}`,
+      because: say`${summary}: ${shown.join(", ")}${more}`,
       rule: say`only pods that are Ready are endpoints`,
-      waitsFor: which.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
+      waitsFor: relevantPods.map((pod) => ({ kind: "Pod", namespace, name: pod.metadata.name ?? "" })),
       unblocks: say`one of them is Ready`,
     },
   ];

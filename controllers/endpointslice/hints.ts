@@ -8,7 +8,7 @@ import type { Endpoint, EndpointSlice } from "../../api/kinds/schema/api/discove
 import { type AddressType, endpointsOf, type SliceChanges } from "./slices.js";
 import { type HintEvent, type HintState, hintsByTopology, type ZoneShares } from "./topology.js";
 
-const SPREADS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSameNode"];
+const TRAFFIC_DISTRIBUTIONS: readonly string[] = ["PreferClose", "PreferSameZone", "PreferSameNode"];
 const ANNOTATIONS = ["service.kubernetes.io/topology-aware-hints", "service.kubernetes.io/topology-mode"];
 
 /** Source: utils.go hintsEnabled. */
@@ -85,7 +85,7 @@ export function withHints(
       event,
       changes: changeAll(
         input,
-        distribution && SPREADS.includes(distribution) ? hintByDistribution(distribution) : withoutHints,
+        distribution && TRAFFIC_DISTRIBUTIONS.includes(distribution) ? hintByDistribution(distribution) : withoutHints,
       ),
     };
   }

@@ -45,7 +45,7 @@ export const endpointSliceController: Controller = {
     const zones = watchZones(nodes, () => {
       for (const [key, state] of hinted) if (state.isOverloaded(zones.shares())) queue.add(key);
     });
-    const times = new TriggerTimeTracker();
+    const triggerTimes = new TriggerTimeTracker();
     /**
      * Slices with a write in flight. The informer event caused by that write is ignored. Source:
      * k8s.io/endpointslice/util EndpointSliceTracker.
@@ -64,14 +64,14 @@ export const endpointSliceController: Controller = {
       const { namespace, name } = splitKey(key);
       const service = services.get(namespace, name);
       if (!service) {
-        times.forget(key);
+        triggerTimes.forget(key);
         hinted.delete(key);
         return;
       }
       if (!hasManagedEndpoints(service)) return;
       const selected = podsForService(pods, service);
       const existing = slices.byIndex(SERVICE_INDEX, key).filter((s) => !s.metadata.deletionTimestamp);
-      const time = times.next(key, service, selected);
+      const time = triggerTimes.next(key, service, selected);
       const hints = hinted.get(key) ?? new HintState(ctx.isResumed && hasHintsByTopology(service, existing));
       const plan = planSlices({
         service,
@@ -118,7 +118,7 @@ export const endpointSliceController: Controller = {
       canDelay: (key) =>
         slices.byIndex(SERVICE_INDEX, key).reduce((n, s) => n + (s.endpoints?.length ?? 0), 0) >=
         MIN_ENDPOINTS_TO_BATCH,
-      sizeOf: (key) => times.podCount(key) * ENDPOINT_WEIGHT,
+      sizeOf: (key) => triggerTimes.podCount(key) * ENDPOINT_WEIGHT,
       reconcile: sync,
     });
     const onSliceChange = (slice: EndpointSlice): void => {
@@ -129,10 +129,10 @@ export const endpointSliceController: Controller = {
         const service = kind === "Service" ? services.get(namespace, name) : undefined;
         if (!service) return [];
         const selected = hasManagedEndpoints(service) ? podsForService(pods, service) : [];
-        const byHand = slices
+        const hasManualEndpoints = slices
           .list(namespace)
           .some((s) => s.metadata.labels?.[SERVICE_NAME] === name && (s.endpoints?.length ?? 0) > 0);
-        return explainService(service, selected, byHand);
+        return explainService(service, selected, hasManualEndpoints);
       }),
       ...watchServicesAndPods(services, pods, (key) => queue.add(key)),
       slices.handle({

@@ -57,7 +57,7 @@ interface EndpointGroup {
  */
 export function planMirror(endpoints: Endpoints | undefined, existing: readonly EndpointSlice[]): MirrorPlan {
   if (!endpoints) return { create: [], update: [], delete: [...existing], warnings: [] };
-  const { groups, warnings } = desired(endpoints);
+  const { groups, warnings } = desiredGroups(endpoints);
   const changes: SliceChanges = { create: [], update: [], delete: [] };
   const byKey = new Map<string, EndpointSlice[]>();
   for (const s of existing) {
@@ -78,7 +78,7 @@ export function planMirror(endpoints: Endpoints | undefined, existing: readonly 
   return { ...recycle(changes, () => true), warnings };
 }
 
-function desired(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
+function desiredGroups(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; warnings: [string, string][] } {
   const groups = new Map<string, EndpointGroup>();
   let invalid = 0;
   let skipped = 0;
@@ -126,14 +126,14 @@ function desired(endpoints: Endpoints): { groups: Map<string, EndpointGroup>; wa
 }
 
 function isCurrent(slice: EndpointSlice, endpoints: Endpoints, group: EndpointGroup): boolean {
-  const now = endpointsOf(slice);
+  const current = endpointsOf(slice);
   const owned = (slice.metadata.ownerReferences ?? []).some(
     (o) => o.kind === "Endpoints" && o.uid === endpoints.metadata.uid,
   );
   return (
     owned &&
-    now.length === group.endpoints.size &&
-    now.every((e) => {
+    current.length === group.endpoints.size &&
+    current.every((e) => {
       const wanted = group.endpoints.get(endpointKey(e));
       return wanted !== undefined && sameEndpoint(wanted, e);
     }) &&

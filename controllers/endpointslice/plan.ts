@@ -174,17 +174,17 @@ function placeGroup(
   let unchanged: EndpointSlice[] = [];
   for (const slice of existing) {
     const kept: Endpoint[] = [];
-    let moved = false;
+    let changed = false;
     for (const endpoint of endpointsOf(slice)) {
       const key = endpointKey(endpoint);
       const wanted = left.get(key);
       if (!wanted) continue;
-      if (!sameEndpoint(wanted, endpoint)) moved = true;
+      if (!sameEndpoint(wanted, endpoint)) changed = true;
       kept.push(wanted);
       left.delete(key);
     }
     const { labels, moved: relabelled } = sliceLabels(slice, service, CONTROLLER_NAME);
-    if (moved || kept.length !== endpointsOf(slice).length) {
+    if (changed || kept.length !== endpointsOf(slice).length) {
       if (kept.length === 0) changes.delete.push(slice);
       else updated.push({ ...slice, metadata: { ...slice.metadata, labels }, endpoints: kept });
     } else if (relabelled) updated.push({ ...slice, metadata: { ...slice.metadata, labels } });
@@ -211,10 +211,10 @@ function placeGroup(
 /** The slice that is closest to full after `more` endpoints are added (getSliceToFill). */
 function bestFit(slices: readonly EndpointSlice[], more: number, max: number): EndpointSlice | undefined {
   let best: EndpointSlice | undefined;
-  let least = max;
+  let minRoom = max;
   for (const slice of slices) {
     const room = max - (more + endpointsOf(slice).length);
-    if (room >= 0 && room < least) [best, least] = [slice, room];
+    if (room >= 0 && room < minRoom) [best, minRoom] = [slice, room];
   }
   return best;
 }

@@ -128,13 +128,13 @@ export const identity = ({
  * Turns pairs of a delete and a create into one update, if address type and owner allow it. Source:
  * Reconciler.finalize.
  */
-export function recycle(changes: SliceChanges, may: (slice: EndpointSlice) => boolean): SliceChanges {
+export function recycle(changes: SliceChanges, canReuse: (slice: EndpointSlice) => boolean): SliceChanges {
   const create = [...changes.create];
   const update = [...changes.update];
   const rest: EndpointSlice[] = [];
   for (const old of changes.delete) {
     const next = create.at(-1);
-    if (next && next.addressType === old.addressType && may(old)) {
+    if (next && next.addressType === old.addressType && canReuse(old)) {
       create.pop();
       update.push({ ...next, metadata: { ...next.metadata, ...identity(old) } });
     } else rest.push(old);

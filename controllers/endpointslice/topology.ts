@@ -29,7 +29,7 @@ const CONTROL_PLANE = ["node-role.kubernetes.io/control-plane", "node-role.kuber
 const add = (counts: PerZone, zone: string, n: number): void => {
   counts.set(zone, (counts.get(zone) ?? 0) + n);
 };
-const leastOf = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
+const minEndpointsFor = (desired: number): number => Math.ceil(desired * (1 / (1 + OVERLOAD)));
 
 /** The cached topology hints of a Service. */
 export class HintState {
@@ -62,7 +62,7 @@ export class HintState {
     return [...this.zones.values()].some((perZone) => {
       if (perZone.size === 0 || !shares) return perZone.size > 0;
       const total = [...perZone.values()].reduce((a, b) => a + b);
-      return [...shares].some(([zone, share]) => (perZone.get(zone) ?? -1) < leastOf(total * share));
+      return [...shares].some(([zone, share]) => (perZone.get(zone) ?? -1) < minEndpointsFor(total * share));
     });
   }
 }
@@ -94,14 +94,14 @@ function allocate(count: number, shares: ZoneShares | undefined): ReadonlyMap<st
   if (!shares) return "Insufficient Node information: allocatable CPU or zone not specified on one or more nodes";
   const numbers = `(${count} endpoints, ${shares.size} zones)`;
   if (shares.size > count) return `Insufficient number of endpoints ${numbers}`;
-  const least = new Map([...shares].map(([zone, share]) => [zone, leastOf(share * count)]));
-  const spare = count - [...least.values()].reduce((a, b) => a + b);
+  const minimums = new Map([...shares].map(([zone, share]) => [zone, minEndpointsFor(share * count)]));
+  const spare = count - [...minimums.values()].reduce((a, b) => a + b);
   if (spare < 0)
     return `Unable to allocate minimum required endpoints to each zone without exceeding overload threshold ${numbers}`;
   return new Map(
     [...shares].map(([zone, share]) => [
       zone,
-      { desired: Math.max(share * count, least.get(zone) ?? 0), maximum: (least.get(zone) ?? 0) + spare },
+      { desired: Math.max(share * count, minimums.get(zone) ?? 0), maximum: (minimums.get(zone) ?? 0) + spare },
     ]),
   );
 }
@@ -112,7 +112,7 @@ const readyOf = (slice: EndpointSlice): readonly Endpoint[] =>
 /** Counts a slice's hints by zone. Returns undefined if they are no longer valid. Source: getHintsByZone. */
 function hintsOf(
   slice: EndpointSlice,
-  given: ReadonlyMap<string, number>,
+  allocatedByZone: ReadonlyMap<string, number>,
   allocations: ReadonlyMap<string, ZoneAllocation>,
 ): PerZone | undefined {
   const found: PerZone = new Map();
@@ -121,19 +121,21 @@ function hintsOf(
     for (const { name } of hints.forZones) add(found, name, 1);
   }
   const fits = ([zone, count]: [string, number]): boolean =>
-    count + (given.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
+    count + (allocatedByZone.get(zone) ?? 0) <= (allocations.get(zone)?.maximum ?? -1);
   return [...found].every(fits) ? found : undefined;
 }
 
 /** The number of endpoints that each zone gives away or receives. Source: getGivingAndReceivingZones. */
 function exchanges(
   allocations: ReadonlyMap<string, ZoneAllocation>,
-  given: ReadonlyMap<string, number>,
+  allocatedByZone: ReadonlyMap<string, number>,
 ): { readonly gives: PerZone; readonly gets: PerZone } {
-  const surplus = new Map([...allocations].map(([zone, { desired }]) => [zone, (given.get(zone) ?? 0) - desired]));
+  const surplus = new Map(
+    [...allocations].map(([zone, { desired }]) => [zone, (allocatedByZone.get(zone) ?? 0) - desired]),
+  );
   const [gives, gets]: [PerZone, PerZone] = [new Map(), new Map()];
   const givers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) > 0).sort();
-  const getters = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
+  const receivers = [...surplus.keys()].filter((zone) => (surplus.get(zone) ?? 0) < 0).sort();
   const largest = (zones: readonly string[], sign: 1 | -1): { zone: string; count: number } =>
     zones.reduce(
       (best, zone) => {
@@ -143,7 +145,7 @@ function exchanges(
       { zone: "", count: 0 },
     );
   for (;;) {
-    const [from, to] = [largest(givers, 1), largest(getters, -1)];
+    const [from, to] = [largest(givers, 1), largest(receivers, -1)];
     if ((from.count < 1 && to.count < 1) || from.count < 0.5 || to.count < 0.5) return { gives, gets };
     add(gives, from.zone, 1);
     add(gets, to.zone, 1);

@@ -5,17 +5,17 @@ import { type ZoneShares, zoneOf, zoneShares } from "./topology.js";
 
 /** Tracks the CPUs of each zone. Calls `changed` when a node is added or removed, or changes its zone or readiness. */
 export function watchZones(nodes: Informer<Node>, changed: () => void) {
-  let known: { readonly shares: ZoneShares | undefined } | undefined;
+  let cached: { readonly shares: ZoneShares | undefined } | undefined;
   const shares = (): ZoneShares | undefined => {
-    known ??= { shares: zoneShares(nodes.list()) };
-    return known.shares;
+    cached ??= { shares: zoneShares(nodes.list()) };
+    return cached.shares;
   };
-  const moved = (): void => {
-    known = undefined;
+  const invalidate = (): void => {
+    cached = undefined;
     changed();
   };
   const update = (node: Node, old: Node): void => {
-    if (isNodeReady(node) !== isNodeReady(old) || zoneOf(node) !== zoneOf(old)) moved();
+    if (isNodeReady(node) !== isNodeReady(old) || zoneOf(node) !== zoneOf(old)) invalidate();
   };
-  return { shares, stop: nodes.handle({ add: moved, update, delete: moved }) };
+  return { shares, stop: nodes.handle({ add: invalidate, update, delete: invalidate }) };
 }

@@ -9,13 +9,13 @@ import { exponentialBackoff } from "../../client/workqueue/backoff.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { refusedBalancer } from "./explanations.js";
+import { explainFailedLoadBalancer } from "./explanations.js";
 import {
   addressesOf,
   balancerAddresses,
   CLEANUP,
   concernsBalancer,
-  hasCleanup,
+  hasCleanupFinalizer,
   isBalanced,
   neededStep,
 } from "./plan.js";
@@ -40,7 +40,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const backoff = exponentialBackoff(RETRY_MS, MAX_RETRY_MS);
     /** The nodes behind each load balancer. */
     const hosts = new Map<string, string>();
-    const balanced = (): string =>
+    const backendNodeNames = (): string =>
       nodes
         .list()
         .filter(isBalanced)
@@ -52,12 +52,15 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       recordEvent: (reason: string, message: string, type?: "Warning") => void,
     ): Promise<void> => {
       recordEvent("EnsuringLoadBalancer", "Ensuring load balancer");
-      await modifyIfSameUid(client, service, (now) =>
-        hasCleanup(now)
+      await modifyIfSameUid(client, service, (current) =>
+        hasCleanupFinalizer(current)
           ? undefined
-          : { ...now, metadata: { ...now.metadata, finalizers: [...(now.metadata.finalizers ?? []), CLEANUP] } },
+          : {
+              ...current,
+              metadata: { ...current.metadata, finalizers: [...(current.metadata.finalizers ?? []), CLEANUP] },
+            },
       );
-      const backendNodes = balanced();
+      const backendNodes = backendNodeNames();
       if (backendNodes === "")
         recordEvent("UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer", "Warning");
       hosts.set(keyOf(service), backendNodes);
@@ -71,7 +74,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         await modifyIfSameUid(
           client,
           service,
-          (now) => ({ ...now, status: { ...now.status, loadBalancer: { ingress: found } } }),
+          (current) => ({ ...current, status: { ...current.status, loadBalancer: { ingress: found } } }),
           "status",
         );
     };
@@ -79,8 +82,8 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const remove = async (service: Service, recordEvent: (reason: string, message: string) => void): Promise<void> => {
       recordEvent("DeletingLoadBalancer", "Deleting load balancer");
       hosts.delete(keyOf(service));
-      await modifyIfSameUid(client, service, ({ metadata, ...now }) => ({
-        ...now,
+      await modifyIfSameUid(client, service, ({ metadata, ...current }) => ({
+        ...current,
         metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP) },
       }));
       recordEvent("DeletedLoadBalancer", "Deleted load balancer");
@@ -88,7 +91,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         await modifyIfSameUid(
           client,
           service,
-          (now) => ({ ...now, status: { ...now.status, loadBalancer: {} } }),
+          (current) => ({ ...current, status: { ...current.status, loadBalancer: {} } }),
           "status",
         );
     };
@@ -105,7 +108,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
         try {
           await (step === "ensure" ? ensure : remove)(service, recordEvent).catch(ignoreErrors(isNotFound));
         } catch (error) {
-          notes.state(key, [refusedBalancer(service, errorMessage(error))]);
+          notes.state(key, [explainFailedLoadBalancer(service, errorMessage(error))]);
           recordEvent("SyncLoadBalancerFailed", `Error syncing load balancer: ${errorMessage(error)}`, "Warning");
           return { requeueAfterMs: backoff.next(key), periodic: "periodic" };
         }
@@ -117,14 +120,14 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     /** Source: nodeSyncService. */
     const onNodeChange = (): void => {
       if (hosts.size === 0) return;
-      const now = balanced();
+      const current = backendNodeNames();
       for (const [key, before] of hosts) {
         const { namespace, name } = splitKey(key);
         const service = services.get(namespace, name);
-        if (!service || now === before) continue;
-        hosts.set(key, now);
+        if (!service || current === before) continue;
+        hosts.set(key, current);
         const [type, reason, message] =
-          now === ""
+          current === ""
             ? (["Warning", "UnAvailableLoadBalancer", "There are no available nodes for LoadBalancer"] as const)
             : (["Normal", "UpdatedLoadBalancer", "Updated load balancer with new hosts"] as const);
         recorder.event({ apiVersion: "v1", kind: "Service", ...service }, type, reason, message);
@@ -133,8 +136,9 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const stops = [
       services.handle({
         add: (service) => {
-          const isDone = hasCleanup(service) && addressesOf(service).length > 0 && neededStep(service) === "ensure";
-          if (isDone) hosts.set(keyOf(service), balanced());
+          const isDone =
+            hasCleanupFinalizer(service) && addressesOf(service).length > 0 && neededStep(service) === "ensure";
+          if (isDone) hosts.set(keyOf(service), backendNodeNames());
           else if (neededStep(service)) queue.add(keyOf(service));
         },
         update: (service, old) => {

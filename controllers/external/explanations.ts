@@ -8,7 +8,7 @@ import { type Phrase, say, verbatim } from "../../client/component/phrase.js";
 const STATE = say`has no external address`;
 
 /** The command that sets an address manually, for testing programs that read it. */
-const byHand = ({ kind, namespace, name }: NamedObject): Phrase =>
+const manualAddressAdvice = ({ kind, namespace, name }: NamedObject): Phrase =>
   say`you set one: kubectl patch ${kind.toLowerCase()} ${name} -n ${namespace} --subresource=status --type=merge -p '{"status":{"loadBalancer":{"ingress":[{"ip":"192.0.2.1"}]}}}'`;
 
 const hasAddress = (object: Service | Ingress): boolean => (object.status?.loadBalancer?.ingress ?? []).length > 0;
@@ -23,7 +23,7 @@ const serviceRef = ({ metadata }: Service): NamedObject => ({
 export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = serviceRef(service);
-  const unblocks = byHand(about);
+  const unblocks = manualAddressAdvice(about);
   const { loadBalancerClass } = service.spec;
   if (loadBalancerClass !== undefined) {
     const because = say`no controller for its class runs in this cluster`;
@@ -33,7 +33,7 @@ export function explainLoadBalancer(service: Service, isCloud: boolean): Decisio
   return isCloud ? [] : [{ about, state: STATE, because, rule: "type LoadBalancer", unblocks }];
 }
 
-export const refusedBalancer = (service: Service, because: string): DecisionStatement => ({
+export const explainFailedLoadBalancer = (service: Service, because: string): DecisionStatement => ({
   about: serviceRef(service),
   state: STATE,
   because: verbatim(because),
@@ -71,7 +71,7 @@ export function explainIngress(ingress: Ingress, hasService: (name: string) => b
   if (hasAddress(ingress)) return statements;
   const className = ingress.spec?.ingressClassName;
   const because = say`no ingress controller runs in this cluster`;
-  const unblocks = say`mockube up runs with --publish-ingress PORT, or ${byHand(about)}`;
+  const unblocks = say`mockube up runs with --publish-ingress PORT, or ${manualAddressAdvice(about)}`;
   return [
     ...statements,
     { about, state: STATE, because, ...(className ? { rule: `ingressClassName ${className}` } : {}), unblocks },

@@ -14,16 +14,16 @@ const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 /** A service with a class is left to the controller of that class. */
 export const wantsBalancer = ({ spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
-export const hasCleanup = ({ metadata }: Service): boolean => metadata.finalizers?.includes(CLEANUP) === true;
+export const hasCleanupFinalizer = ({ metadata }: Service): boolean => metadata.finalizers?.includes(CLEANUP) === true;
 export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 
 /** Whether the Service's load balancer must be ensured or deleted. */
 export function neededStep(service: Service): "ensure" | "delete" | undefined {
   if (wantsBalancer(service) && !service.metadata.deletionTimestamp) return "ensure";
-  return hasCleanup(service) ? "delete" : undefined;
+  return hasCleanupFinalizer(service) ? "delete" : undefined;
 }
 
-const BALANCED: readonly (keyof ServiceSpec)[] = [
+const LOAD_BALANCER_FIELDS: readonly (keyof ServiceSpec)[] = [
   "ports",
   "sessionAffinity",
   "sessionAffinityConfig",
@@ -36,11 +36,11 @@ const BALANCED: readonly (keyof ServiceSpec)[] = [
 ];
 
 /** Whether a change to a Service requires an update of its load balancer. Source: needsUpdate. */
-export const concernsBalancer = (now: Service, old: Service): boolean =>
-  wantsBalancer(now) !== wantsBalancer(old) ||
-  now.metadata.uid !== old.metadata.uid ||
-  !semanticEqual(now.metadata.annotations, old.metadata.annotations) ||
-  BALANCED.some((field) => !semanticEqual(now.spec?.[field], old.spec?.[field]));
+export const concernsBalancer = (current: Service, old: Service): boolean =>
+  wantsBalancer(current) !== wantsBalancer(old) ||
+  current.metadata.uid !== old.metadata.uid ||
+  !semanticEqual(current.metadata.annotations, old.metadata.annotations) ||
+  LOAD_BALANCER_FIELDS.some((field) => !semanticEqual(current.spec?.[field], old.spec?.[field]));
 
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
 export const isBalanced = ({ metadata, spec }: Node): boolean =>

@@ -13,7 +13,7 @@ const SCHEMAS = typedResource<FlowSchema>(GROUP, "flowschemas");
 const LEVELS = typedResource<PriorityLevelConfiguration>(GROUP, "prioritylevelconfigurations");
 const PRODUCER = "api-priority-and-fairness-config-producer-v1";
 const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
-const UPKEEP_MS = 60_000;
+const RESYNC_MS = 60_000;
 /** The queue key for restoring the default objects. Other keys are FlowSchema names, which are never empty. */
 const RESTORE_KEY = "";
 
@@ -49,7 +49,7 @@ export const flowControlController: Controller = {
         .catch(ignoreErrors(isNotFound));
     }
 
-    async function keepUp(
+    async function ensureDefaults(
       client: ResourceClient,
       kind: "FlowSchema" | "PriorityLevelConfiguration",
       objects: readonly ApiObject[],
@@ -66,17 +66,20 @@ export const flowControlController: Controller = {
       name: "api-priority-and-fairness",
       reconcile: async (key) => {
         if (key !== RESTORE_KEY) return syncDangling(key);
-        await keepUp(producer.resource(LEVELS), "PriorityLevelConfiguration", levels.list());
-        await keepUp(producer.resource(SCHEMAS), "FlowSchema", schemas.list());
-        return { requeueAfterMs: UPKEEP_MS, periodic: "periodic" };
+        await ensureDefaults(producer.resource(LEVELS), "PriorityLevelConfiguration", levels.list());
+        await ensureDefaults(producer.resource(SCHEMAS), "FlowSchema", schemas.list());
+        return { requeueAfterMs: RESYNC_MS, periodic: "periodic" };
       },
     });
     const enqueue = ({ metadata }: ApiObject): void => queue.add(metadata.name ?? "");
-    const ofLevel = ({ metadata }: ApiObject): void => {
+    const onLevelChange = ({ metadata }: ApiObject): void => {
       for (const schema of schemas.list())
         if (schema.spec?.priorityLevelConfiguration?.name === metadata.name) enqueue(schema);
     };
-    const stops = [schemas.handle({ add: enqueue, update: enqueue }), levels.handle({ add: ofLevel, delete: ofLevel })];
+    const stops = [
+      schemas.handle({ add: enqueue, update: enqueue }),
+      levels.handle({ add: onLevelChange, delete: onLevelChange }),
+    ];
     queue.add(RESTORE_KEY);
     return stoppable(...stops, queue.stop);
   },

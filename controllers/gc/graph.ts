@@ -10,7 +10,7 @@ export interface GraphKey {
 /** Formats a queue key. No part can contain "|". */
 export const formatGraphKey = (p: GraphKey): string => `${p.resource}|${p.namespace}|${p.name}`;
 
-export function parsePlace(key: string): GraphKey {
+export function parseGraphKey(key: string): GraphKey {
   const [resource, namespace, name] = key.split("|");
   return { resource, namespace, name };
 }

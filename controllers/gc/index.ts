@@ -17,7 +17,7 @@ import {
   type WatchedResource,
 } from "../runtime/served-resources.js";
 import { explainDeletion } from "./explanations.js";
-import { formatGraphKey, Graph, type GraphKey, parsePlace } from "./graph.js";
+import { formatGraphKey, Graph, type GraphKey, parseGraphKey } from "./graph.js";
 import {
   blocks,
   decide,
@@ -65,7 +65,7 @@ class GarbageCollector implements RunningController {
     this.queue = createWorkQueue(ctx, {
       name: "garbage-collector",
       workers: 64,
-      reconcile: (key) => this.reconcile(parsePlace(key)),
+      reconcile: (key) => this.reconcile(parseGraphKey(key)),
     });
     this.unasked = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
     this.syncMonitors();
@@ -104,7 +104,7 @@ class GarbageCollector implements RunningController {
     // Register all informers before processing any object, or owners of later kinds would seem absent.
     for (const f of added) {
       const id = groupResourceKey(f.resource);
-      const unhandle = f.informer.handle(
+      const removeHandler = f.informer.handle(
         {
           add: (o) => this.added(id, o),
           update: (o, old) => this.updated(id, o, old),
@@ -115,7 +115,7 @@ class GarbageCollector implements RunningController {
         ['ownerReferences"', 'deletionTimestamp"'],
       );
       f.stop = () => {
-        unhandle();
+        removeHandler();
         this.byKind.delete(`${f.resource.group}/${f.resource.kind}`);
       };
     }
@@ -154,12 +154,12 @@ class GarbageCollector implements RunningController {
     // A cluster-scoped object cannot have a namespaced owner; upstream leaves the object alone
     // (namespacedOwnerOfClusterScopedObjectErr).
     if (f.resource.namespaced && !namespace) return { owner: { is: "unknown" } };
-    const at = f.resource.namespaced ? namespace : "";
-    const object = f.informer.get(at, ref.name);
+    const ownerNamespace = f.resource.namespaced ? namespace : "";
+    const object = f.informer.get(ownerNamespace, ref.name);
     if (object?.metadata.uid !== ref.uid) return { owner: { is: "absent" } };
     return {
       owner: { is: "there", object: object },
-      graphKey: { resource: groupResourceKey(f.resource), namespace: at, name: ref.name },
+      graphKey: { resource: groupResourceKey(f.resource), namespace: ownerNamespace, name: ref.name },
     };
   }
 
@@ -327,9 +327,9 @@ class GarbageCollector implements RunningController {
       });
     } catch (error) {
       if (!isConflict(error)) throw error;
-      const now = this.object(graphKey);
-      if (now?.metadata.uid !== uid) return;
-      if (!sameReferences(now?.metadata.ownerReferences, object.metadata.ownerReferences)) throw error;
+      const current = this.object(graphKey);
+      if (current?.metadata.uid !== uid) return;
+      if (!sameReferences(current?.metadata.ownerReferences, object.metadata.ownerReferences)) throw error;
       await resource.delete(graphKey.namespace, graphKey.name, { propagationPolicy, preconditions: { uid } });
     }
   }

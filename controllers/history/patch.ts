@@ -7,18 +7,20 @@ import type { ControllerRevision, PodTemplateSpec } from "../../client/api.js";
 import { canonicalJson } from "../runtime/hash.js";
 
 /** Normalizes a value like a JSON round trip through a Go map: keys are sorted, and numbers become floats. */
-function throughMap(value: unknown): unknown {
+function normalizeAsGoMap(value: unknown): unknown {
   if (typeof value === "bigint") return Number(value);
-  if (value instanceof RawText) return throughMap(JSON.parse(value.text));
-  if (Array.isArray(value)) return value.map(throughMap);
+  if (value instanceof RawText) return normalizeAsGoMap(JSON.parse(value.text));
+  if (Array.isArray(value)) return value.map(normalizeAsGoMap);
   if (typeof value !== "object" || value === null) return value;
   const entries = Object.entries(value).filter(([, item]) => item !== undefined);
-  return Object.fromEntries(entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, item]) => [key, throughMap(item)]));
+  return Object.fromEntries(
+    entries.sort(([a], [b]) => (a < b ? -1 : 1)).map(([key, item]) => [key, normalizeAsGoMap(item)]),
+  );
 }
 
 /** The data of a template's revision. */
 export const templatePatch = (template: PodTemplateSpec): object =>
-  throughMap({ spec: { template: { ...template, $patch: "replace" } } }) as object;
+  normalizeAsGoMap({ spec: { template: { ...template, $patch: "replace" } } }) as object;
 
 const patchTexts = new WeakMap<PodTemplateSpec, string>();
 
@@ -42,7 +44,7 @@ export function dataText(revision: ControllerRevision): string {
   const data = (revision.data ?? {}) as object;
   let text = dataTexts.get(data);
   if (text === undefined) {
-    text = canonicalJson(throughMap(data));
+    text = canonicalJson(normalizeAsGoMap(data));
     dataTexts.set(data, text);
   }
   return text;

@@ -81,10 +81,10 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
   /** The versions of a group by their priority, as discovery lists them. */
   const versionsOf = async (group: string): Promise<readonly string[]> => {
     const { items } = await client.resource(API_SERVICES).list("");
-    const ours = items
+    const groupServices = items
       .filter(({ spec }) => spec?.group === group)
       .sort((a, b) => (b.spec?.versionPriority ?? 0) - (a.spec?.versionPriority ?? 0));
-    return ours.map(({ spec }) => spec?.version as string);
+    return groupServices.map(({ spec }) => spec?.version as string);
   };
 
   /** The qualified resource name, such as `pods` or `ingresses.networking.k8s.io`. */
@@ -143,7 +143,7 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     const responses = new Map<MetricSpec, AdapterResponse>();
     const isCustom = metrics.some(({ pods, object }) => pods || object);
     const versions = isCustom ? await versionsOf(CUSTOM) : [];
-    const known = versions.find((version) => CUSTOM_VERSIONS.includes(version));
+    const supportedVersion = versions.find((version) => CUSTOM_VERSIONS.includes(version));
     const fetchMetric = ({
       pods,
       object,
@@ -151,10 +151,10 @@ export function createAdapters({ client, served, ask }: AdaptersOptions): Adapte
     }: MetricSpec): Promise<readonly MetricReading[]> | undefined => {
       if (source) return external(source.metric, namespace);
       if (versions.length === 0 || !(pods ?? object)) return undefined;
-      if (!known) throw new Error("no known available metric versions found");
-      if (pods) return custom(known, namespace, ["pods", "*"], pods.metric, selector);
+      if (!supportedVersion) throw new Error("no known available metric versions found");
+      if (pods) return custom(supportedVersion, namespace, ["pods", "*"], pods.metric, selector);
       const { describedObject, metric } = object as NonNullable<MetricSpec["object"]>;
-      return custom(known, namespace, [resourceOf(describedObject), describedObject.name], metric);
+      return custom(supportedVersion, namespace, [resourceOf(describedObject), describedObject.name], metric);
     };
     const storeResponse = async (spec: MetricSpec): Promise<void> => {
       try {

@@ -100,10 +100,10 @@ function propose(
 ): ReplicaProposal {
   const { replicas, tolerances } = measured;
   const { usage, ...status } = target.ratio(samples);
-  const stay: ReplicaProposal = { replicas, ...status };
+  const unchanged: ReplicaProposal = { replicas, ...status };
   const withUnready = unready.length > 0 && usage > 1;
   if (!withUnready && missing.length === 0)
-    return isWithin(tolerances, usage) ? stay : { replicas: Math.ceil(usage * ready), ...status };
+    return isWithin(tolerances, usage) ? unchanged : { replicas: Math.ceil(usage * ready), ...status };
   const all = new Map(samples);
   const assume = (pods: readonly string[], value: (pod: string) => number): void => {
     for (const pod of pods) all.set(pod, { value: value(pod), at: 0, window: 0 });
@@ -113,10 +113,10 @@ function propose(
   const adjustedUsage = target.ratio(all).usage;
   // the assumed values must not reverse the scaling direction
   if (isWithin(tolerances, adjustedUsage) || (usage < 1 && adjustedUsage > 1) || (usage > 1 && adjustedUsage < 1))
-    return stay;
+    return unchanged;
   const wanted = Math.ceil(adjustedUsage * all.size);
   return (adjustedUsage < 1 && wanted > replicas) || (adjustedUsage > 1 && wanted < replicas)
-    ? stay
+    ? unchanged
     : { replicas: wanted, ...status };
 }
 
@@ -186,8 +186,8 @@ export function byValue(
  * Proposes replicas for an Object or External metric with an AverageValue target. `running` is the current number of
  * pods. Source: GetExternalPerPodMetricReplicas.
  */
-export function byShare(running: number, tolerances: Tolerances, value: number, each: number): ReplicaProposal {
-  const replicas = isWithin(tolerances, value / (each * running)) ? running : Math.ceil(value / each);
+export function byShare(running: number, tolerances: Tolerances, value: number, targetPerPod: number): ReplicaProposal {
+  const replicas = isWithin(tolerances, value / (targetPerPod * running)) ? running : Math.ceil(value / targetPerPod);
   return { replicas, average: running === 0 ? 0 : Math.ceil(value / running) };
 }
 

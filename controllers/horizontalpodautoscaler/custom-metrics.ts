@@ -48,18 +48,18 @@ function withErrorPrefix<T>(prefix: string, work: () => T): T {
 }
 
 /** Runs `propose`, and turns an error into a failure with this reason and message prefix. */
-function attempt(reason: string, told: string, propose: () => MetricProposal): MetricOutcome {
+function attempt(reason: string, prefix: string, propose: () => MetricProposal): MetricOutcome {
   try {
     return propose();
   } catch (error) {
-    return { reason, message: errorMessage(error), error: `${told}${errorMessage(error)}` };
+    return { reason, message: errorMessage(error), error: `${prefix}${errorMessage(error)}` };
   }
 }
 
-export const ofPods = (
+export const proposeForPods = (
   { metric, target }: NonNullable<MetricSpec["pods"]>,
   response: AdapterResponse = NO_CUSTOM_METRICS,
-  known: MetricsContext,
+  metricsContext: MetricsContext,
 ): MetricOutcome =>
   attempt("FailedGetPodsMetric", "failed to get pods metric value: ", () => {
     labelSelectorAsSelector(metric.selector);
@@ -68,7 +68,7 @@ export const ofPods = (
       () => new Map(readingsOf(response, "custom").map((reading) => [reading.name, reading])),
     );
     const { replicas, average } = byAverage(
-      { ...known, resource: "", samples },
+      { ...metricsContext, resource: "", samples },
       quantityMilliValue(target.averageValue ?? "0"),
     );
     return {
@@ -78,10 +78,10 @@ export const ofPods = (
     };
   });
 
-export function ofObject(
+export function proposeForObject(
   { describedObject, metric, target }: NonNullable<MetricSpec["object"]>,
   response: AdapterResponse = NO_CUSTOM_METRICS,
-  known: MetricsContext,
+  metricsContext: MetricsContext,
 ): MetricOutcome {
   const { type, value, averageValue } = target;
   const isShared = type === "AverageValue" && averageValue !== undefined;
@@ -91,14 +91,14 @@ export function ofObject(
     if (!isShared && (type !== "Value" || value === undefined))
       throw new Error("invalid object metric source: neither a value target nor an average value target was set");
     // upstream has the parts in this order
-    const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${known.namespace} ${describedObject.name}/`;
+    const context = `unable to get metric ${metric.name}: ${describedObject.kind} on ${metricsContext.namespace} ${describedObject.name}/`;
     const [reading] = withErrorPrefix(context, () => readingsOf(response, "custom"));
     const statusOf = (current: object): MetricProposal["status"] => ({
       type: "Object",
       object: { describedObject, metric, current },
     });
     if (!isShared) {
-      const replicas = byValue(known, reading.value, quantityMilliValue(value ?? "0"));
+      const replicas = byValue(metricsContext, reading.value, quantityMilliValue(value ?? "0"));
       return {
         replicas,
         name: `${describedObject.kind} metric ${metric.name}`,
@@ -106,8 +106,8 @@ export function ofObject(
       };
     }
     const { replicas, average } = byShare(
-      known.running ?? known.replicas,
-      known.tolerances,
+      metricsContext.running ?? metricsContext.replicas,
+      metricsContext.tolerances,
       reading.value,
       quantityMilliValue(averageValue),
     );
@@ -120,45 +120,45 @@ export function ofObject(
   });
 }
 
-export function ofExternal(
+export function proposeForExternal(
   { metric, target }: NonNullable<MetricSpec["external"]>,
   response: AdapterResponse | undefined,
-  known: MetricsContext,
+  metricsContext: MetricsContext,
 ): MetricOutcome {
   const { name, selector } = metric;
   const { value, averageValue } = target;
-  const what =
+  const errorPrefix =
     averageValue !== undefined
       ? `failed to get ${name} external metric: `
       : value !== undefined
         ? `failed to get external metric ${name}: `
         : "";
-  return attempt("FailedGetExternalMetric", `failed to get ${name} external metric value: ${what}`, () => {
-    if (what === "")
+  return attempt("FailedGetExternalMetric", `failed to get ${name} external metric value: ${errorPrefix}`, () => {
+    if (errorPrefix === "")
       throw new Error("invalid external metric source: neither a value target nor an average value target was set");
     labelSelectorAsSelector(selector);
     const readings = withErrorPrefix(
-      `unable to get external metric ${known.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
+      `unable to get external metric ${metricsContext.namespace}/${name}/${formatLabelSelectorAsGo(selector)}: `,
       () => readingsOf(response ?? notServed(`${name}.external.metrics.k8s.io`), "external"),
     );
     const sum = readings.reduce((all, reading) => all + reading.value, 0);
-    const called = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
+    const description = `external metric ${name}(${formatLabelSelectorAsGo(selector)})`;
     const statusOf = (current: object): MetricProposal["status"] => ({
       type: "External",
       external: { metric, current },
     });
     if (averageValue === undefined)
       return {
-        replicas: byValue(known, sum, quantityMilliValue(value ?? "0")),
-        name: called,
+        replicas: byValue(metricsContext, sum, quantityMilliValue(value ?? "0")),
+        name: description,
         status: statusOf({ value: milli(sum) }),
       };
     const { replicas, average } = byShare(
-      known.running ?? known.replicas,
-      known.tolerances,
+      metricsContext.running ?? metricsContext.replicas,
+      metricsContext.tolerances,
       sum,
       quantityMilliValue(averageValue),
     );
-    return { replicas, name: called, status: statusOf({ averageValue: milli(average) }) };
+    return { replicas, name: description, status: statusOf({ averageValue: milli(average) }) };
   });
 }

@@ -32,7 +32,7 @@ interface ScalingReason {
   readonly message: string;
 }
 
-export interface Allowed {
+export interface NormalizedReplicas {
   readonly replicas: number;
   readonly history: ScaleHistory;
   /** For the condition AbleToScale. */
@@ -50,11 +50,11 @@ const STABILIZATION = 300;
 const GROWTH = { factor: 2, least: 4 };
 
 const READY: ScalingReason = { reason: "ReadyForNewScale", message: "recommended size matches current size" };
-const HELD_UP: ScalingReason = {
+const SCALE_DOWN_STABILIZED: ScalingReason = {
   reason: "ScaleDownStabilized",
   message: "recent recommendations were higher than current one, applying the highest recent recommendation",
 };
-const HELD_DOWN: ScalingReason = {
+const SCALE_UP_STABILIZED: ScalingReason = {
   reason: "ScaleUpStabilized",
   message: "recent recommendations were lower than current one, applying the lowest recent recommendation",
 };
@@ -70,11 +70,11 @@ const TOO_FEW: ScalingReason = {
   reason: "TooFewReplicas",
   message: "the desired replica count is less than the minimum replica count",
 };
-const TOO_FAST_UP: ScalingReason = {
+const SCALE_UP_LIMIT: ScalingReason = {
   reason: "ScaleUpLimit",
   message: "the desired replica count is increasing faster than the maximum scale rate",
 };
-const TOO_FAST_DOWN: ScalingReason = {
+const SCALE_DOWN_LIMIT: ScalingReason = {
   reason: "ScaleDownLimit",
   message: "the desired replica count is decreasing faster than the maximum scale rate",
 };
@@ -97,20 +97,20 @@ function withRecord(all: readonly ScaleRecord[], since: number, record: ScaleRec
 
 const replicasOf = ({ replicas }: ScaleRecord): number => replicas;
 
-interface Steady {
+interface StabilizedRecommendation {
   readonly replicas: number;
   readonly recommendations: readonly ScaleRecord[];
   readonly held?: ScalingReason;
 }
 
 /** The highest recommendation in the stabilization window. */
-function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): Steady {
+function stabilize({ recommendations }: ScaleHistory, { now, desired }: ScalingRequest): StabilizedRecommendation {
   const since = now - STABILIZATION * 1000;
   const replicas = Math.max(desired, ...recommendations.filter(({ at }) => at >= since).map(replicasOf));
   return {
     replicas,
     recommendations: withRecord(recommendations, since, { replicas: desired, at: now }),
-    held: replicas === desired ? undefined : HELD_UP,
+    held: replicas === desired ? undefined : SCALE_DOWN_STABILIZED,
   };
 }
 
@@ -120,7 +120,7 @@ function stabilizeWithBehavior(
   { now, current, desired }: ScalingRequest,
   up: HPAScalingRules,
   down: HPAScalingRules,
-): Steady {
+): StabilizedRecommendation {
   const since = ({ stabilizationWindowSeconds = 0 }: HPAScalingRules): number =>
     now - stabilizationWindowSeconds * 1000;
   const within = (cutoff: number): number[] => recommendations.filter(({ at }) => at > cutoff).map(replicasOf);
@@ -129,12 +129,12 @@ function stabilizeWithBehavior(
     Math.max(current, Math.min(desired, ...within(upSince))),
     Math.max(desired, ...within(downSince)),
   );
-  const held = desired >= current ? HELD_DOWN : HELD_UP;
+  const held = desired >= current ? SCALE_UP_STABILIZED : SCALE_DOWN_STABILIZED;
   const recommended = withRecord(recommendations, Math.min(upSince, downSince), { replicas: desired, at: now });
   return { replicas, recommendations: recommended, held: replicas === desired ? undefined : held };
 }
 
-const changed = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
+const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
   changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
 
 /** How far the policies of one direction allow the target to scale; `sign` 1: up, -1: down. */
@@ -145,60 +145,65 @@ function policyLimit(
   sign: 1 | -1,
 ): number {
   if (selectPolicy === "Disabled") return current;
-  const ends = policies.map(({ type, value, periodSeconds }) => {
-    const before = current - changed(grown, periodSeconds, now) + changed(shrunk, periodSeconds, now);
+  const limits = policies.map(({ type, value, periodSeconds }) => {
+    const before =
+      current - replicaChangeInPeriod(grown, periodSeconds, now) + replicaChangeInPeriod(shrunk, periodSeconds, now);
     if (type === "Pods") return before + sign * value;
     const share = before * (1 + (sign * value) / 100);
     return sign > 0 ? Math.ceil(share) : Math.trunc(share);
   });
   // the largest change, unless the policy selects the smallest
-  const end = (selectPolicy === "Min") === sign > 0 ? Math.min(...ends) : Math.max(...ends);
-  return sign > 0 ? Math.max(end, current) : Math.min(end, current);
+  const limit = (selectPolicy === "Min") === sign > 0 ? Math.min(...limits) : Math.max(...limits);
+  return sign > 0 ? Math.max(limit, current) : Math.min(limit, current);
 }
 
-const limited = (replicas: number, finding: ScalingReason) => ({ replicas, limit: { ...finding, isLimited: true } });
+const limited = (replicas: number, reason: ScalingReason) => ({ replicas, limit: { ...reason, isLimited: true } });
 const unlimited = (replicas: number) => ({ replicas, limit: { ...WITHIN_RANGE, isLimited: false } });
 
-function bounded(desired: number, { current, min, max }: ScalingRequest) {
-  const fastest = Math.max(GROWTH.factor * current, GROWTH.least);
+function applyDefaultLimits(desired: number, { current, min, max }: ScalingRequest) {
+  const rateLimit = Math.max(GROWTH.factor * current, GROWTH.least);
   if (desired < min) return limited(min, TOO_FEW);
-  if (desired > Math.min(max, fastest)) return max > fastest ? limited(fastest, TOO_FAST_UP) : limited(max, TOO_MANY);
+  if (desired > Math.min(max, rateLimit))
+    return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
   return unlimited(desired);
 }
 
-function boundedBy(
+function applyBehaviorLimits(
   history: ScaleHistory,
   desired: number,
-  wanted: ScalingRequest,
+  request: ScalingRequest,
   up: HPAScalingRules,
   down: HPAScalingRules,
 ) {
-  const { current, min, max } = wanted;
+  const { current, min, max } = request;
   if (desired > current) {
-    const fastest = policyLimit(history, wanted, up, 1);
-    if (desired > Math.min(max, fastest)) return max > fastest ? limited(fastest, TOO_FAST_UP) : limited(max, TOO_MANY);
+    const rateLimit = policyLimit(history, request, up, 1);
+    if (desired > Math.min(max, rateLimit))
+      return max > rateLimit ? limited(rateLimit, SCALE_UP_LIMIT) : limited(max, TOO_MANY);
   } else if (desired < current) {
-    const fastest = policyLimit(history, wanted, down, -1);
-    if (desired < Math.max(min, fastest))
-      return min < fastest ? limited(fastest, TOO_FAST_DOWN) : limited(min, TOO_FEW);
+    const rateLimit = policyLimit(history, request, down, -1);
+    if (desired < Math.max(min, rateLimit))
+      return min < rateLimit ? limited(rateLimit, SCALE_DOWN_LIMIT) : limited(min, TOO_FEW);
   }
   return unlimited(desired);
 }
 
 /** Applies stabilization and scaling limits to the replica count that the metrics propose. */
-export function allow(history: ScaleHistory, wanted: ScalingRequest): Allowed {
-  const { behavior } = wanted;
+export function allow(history: ScaleHistory, request: ScalingRequest): NormalizedReplicas {
+  const { behavior } = request;
   const up = behavior?.scaleUp ?? {};
   const down = { stabilizationWindowSeconds: STABILIZATION, ...behavior?.scaleDown };
   const {
-    replicas: settled,
+    replicas: stabilized,
     recommendations,
     held,
-  } = behavior ? stabilizeWithBehavior(history, wanted, up, down) : stabilize(history, wanted);
-  const { replicas, limit } = behavior ? boundedBy(history, settled, wanted, up, down) : bounded(settled, wanted);
-  const { selectPolicy } = settled > wanted.current ? up : down;
+  } = behavior ? stabilizeWithBehavior(history, request, up, down) : stabilize(history, request);
+  const { replicas, limit } = behavior
+    ? applyBehaviorLimits(history, stabilized, request, up, down)
+    : applyDefaultLimits(stabilized, request);
+  const { selectPolicy } = stabilized > request.current ? up : down;
   const isTooFast =
-    (limit.reason === TOO_FAST_UP.reason || limit.reason === TOO_FAST_DOWN.reason) && selectPolicy !== "Disabled";
+    (limit.reason === SCALE_UP_LIMIT.reason || limit.reason === SCALE_DOWN_LIMIT.reason) && selectPolicy !== "Disabled";
   return {
     replicas,
     history: { ...history, recommendations },

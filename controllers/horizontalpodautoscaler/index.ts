@@ -30,16 +30,20 @@ export const horizontalPodAutoscalerController = (served: ServedResources, askSe
     });
     const queue = createWorkQueue(ctx, { name: "horizontal-pod-autoscaler", workers: 5, reconcile });
     // a change takes effect at the next sync
-    const later = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
-    const off = autoscalers.handle({ add: later, update: later, delete: (hpa) => forget(keyOf(hpa)) });
+    const enqueueNextSync = (hpa: Autoscaler): void => queue.addAfter(keyOf(hpa), SYNC_MS, "scheduled");
+    const off = autoscalers.handle({
+      add: enqueueNextSync,
+      update: enqueueNextSync,
+      delete: (hpa) => forget(keyOf(hpa)),
+    });
     // pod usage may have changed, so let a fast-forwarding clock advance to the next sync
-    const expect = (keys: readonly string[]): void => {
+    const scheduleSyncs = (keys: readonly string[]): void => {
       for (const key of keys) queue.addAfter(key, SYNC_MS, "scheduled");
     };
-    const offPods = pods.handle({ update: (pod) => expect(ofPod(pod)) });
+    const offPods = pods.handle({ update: (pod) => scheduleSyncs(ofPod(pod)) });
     const offServices = ctx.informers
       .informer(SERVICES)
-      .handle({ update: ({ metadata }) => expect(ofNamespace(metadata.namespace)) });
+      .handle({ update: ({ metadata }) => scheduleSyncs(ofNamespace(metadata.namespace)) });
     const stopExplaining = ctx.journal.source(
       "horizontal-pod-autoscaler",
       explainKind("HorizontalPodAutoscaler", autoscalers, explainAutoscaler),

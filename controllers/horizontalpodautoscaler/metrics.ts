@@ -9,7 +9,7 @@ import { formatQuantity, quantityMilliValue } from "../../api/machinery/quantity
 import type { Pod } from "../../client/api.js";
 import { errorMessage } from "../../client/errors.js";
 import { byAverage, byUtilization, type CalculatorInput, type ReplicaProposal, type Tolerances } from "./calculator.js";
-import { type AdapterResponses, ofExternal, ofObject, ofPods } from "./custom-metrics.js";
+import { type AdapterResponses, proposeForExternal, proposeForObject, proposeForPods } from "./custom-metrics.js";
 import { requestsOf, samplesOf } from "./samples.js";
 
 /**
@@ -44,14 +44,18 @@ export interface MetricsContext {
   readonly now: number;
 }
 
-function measured(resource: string, container: string, { metrics, ...known }: MetricsContext): CalculatorInput {
-  const fault =
+function calculatorInput(
+  resource: string,
+  container: string,
+  { metrics, ...context }: MetricsContext,
+): CalculatorInput {
+  const cause =
     typeof metrics === "string"
       ? `unable to fetch metrics from resource metrics API: ${metrics}`
       : "no metrics returned from resource metrics API";
   if (typeof metrics === "string" || metrics.length === 0)
-    throw new Error(`unable to get metrics for resource ${resource}: ${fault}`);
-  return { ...known, resource, samples: samplesOf(metrics, resource, container) };
+    throw new Error(`unable to get metrics for resource ${resource}: ${cause}`);
+  return { ...context, resource, samples: samplesOf(metrics, resource, container) };
 }
 
 /** Formats memory as metrics-server does. */
@@ -62,10 +66,10 @@ const amount = (resource: string, milli: number): string =>
 function resourceProposal(
   { name, target }: ResourceMetricSource,
   container: string,
-  known: MetricsContext,
+  context: MetricsContext,
 ): { readonly proposal: ReplicaProposal; readonly text: string } {
   const { averageValue, averageUtilization } = target;
-  const of = (what: string, propose: () => ReplicaProposal): ReplicaProposal => {
+  const withErrorContext = (what: string, propose: () => ReplicaProposal): ReplicaProposal => {
     try {
       return propose();
     } catch (error) {
@@ -74,7 +78,9 @@ function resourceProposal(
   };
   if (averageValue !== undefined)
     return {
-      proposal: of("usage", () => byAverage(measured(name, container, known), quantityMilliValue(averageValue))),
+      proposal: withErrorContext("usage", () =>
+        byAverage(calculatorInput(name, container, context), quantityMilliValue(averageValue)),
+      ),
       text: `${name} resource`,
     };
   if (averageUtilization === undefined)
@@ -82,9 +88,9 @@ function resourceProposal(
       "invalid resource metric source: neither an average utilization target nor an average value (usage) target was set",
     );
   return {
-    proposal: of("utilization", () =>
-      byUtilization(measured(name, container, known), averageUtilization, () =>
-        requestsOf(known.pods, name, container),
+    proposal: withErrorContext("utilization", () =>
+      byUtilization(calculatorInput(name, container, context), averageUtilization, () =>
+        requestsOf(context.pods, name, container),
       ),
     ),
     text: `${name} ${container ? "container " : ""}resource utilization (percentage of request)`,
@@ -95,10 +101,10 @@ function resourceProposal(
 function ofResource(
   source: ResourceMetricSource,
   container: string,
-  known: MetricsContext,
+  context: MetricsContext,
   statusOf: (current: object) => MetricStatus,
 ): MetricProposal {
-  const { proposal, text } = resourceProposal(source, container, known);
+  const { proposal, text } = resourceProposal(source, container, context);
   const { replicas, average, utilization } = proposal;
   const current = {
     averageValue: amount(source.name, average),
@@ -108,15 +114,15 @@ function ofResource(
 }
 
 /** How many replicas a metric asks for, or why it is not available. */
-export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricProposal | MetricFailure {
-  const response = known.answers?.get(spec);
-  if (spec.type === "Object" && spec.object) return ofObject(spec.object, response, known);
-  if (spec.type === "Pods" && spec.pods) return ofPods(spec.pods, response, known);
-  if (spec.type === "External" && spec.external) return ofExternal(spec.external, response, known);
+export function metricProposal(spec: MetricSpec, context: MetricsContext): MetricProposal | MetricFailure {
+  const response = context.answers?.get(spec);
+  if (spec.type === "Object" && spec.object) return proposeForObject(spec.object, response, context);
+  if (spec.type === "Pods" && spec.pods) return proposeForPods(spec.pods, response, context);
+  if (spec.type === "External" && spec.external) return proposeForExternal(spec.external, response, context);
   if (spec.type === "Resource" && spec.resource) {
     const { name } = spec.resource;
     try {
-      return ofResource(spec.resource, "", known, (current) => ({ type: "Resource", resource: { name, current } }));
+      return ofResource(spec.resource, "", context, (current) => ({ type: "Resource", resource: { name, current } }));
     } catch (error) {
       const message = errorMessage(error);
       return {
@@ -129,7 +135,7 @@ export function metricProposal(spec: MetricSpec, known: MetricsContext): MetricP
   if (spec.type === "ContainerResource" && spec.containerResource) {
     const { name, container } = spec.containerResource;
     try {
-      return ofResource(spec.containerResource, container, known, (current) => ({
+      return ofResource(spec.containerResource, container, context, (current) => ({
         type: "ContainerResource",
         containerResource: { name, container, current },
       }));

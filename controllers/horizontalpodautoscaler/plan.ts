@@ -153,8 +153,8 @@ export function plan(hpa: Autoscaler, target: ScaleTarget, now: number, before?:
       rescale: bound,
       history,
     };
-  const selected = unselected(hpa, target, able, now);
-  return { history, ...(selected ?? planMetrics(hpa, target, able, now, history)) };
+  const invalidSelectorPlan = planInvalidSelector(hpa, target, able, now);
+  return { history, ...(invalidSelectorPlan ?? planMetrics(hpa, target, able, now, history)) };
 }
 
 /** The plan after a failure: keeps the replica count and adds a warning Event. */
@@ -169,7 +169,7 @@ const failed = (
 });
 
 /** The plan for a selector that cannot be used. */
-function unselected(
+function planInvalidSelector(
   hpa: Autoscaler,
   target: ScaleTarget,
   able: AutoscalerConditions,
@@ -211,7 +211,7 @@ function planMetrics(
   before: ScaleHistory,
 ): AutoscalerPlan {
   const { replicas: current, pods, metrics, answers, running } = target;
-  const known: MetricsContext = {
+  const context: MetricsContext = {
     namespace: hpa.metadata.namespace ?? "",
     replicas: current,
     running,
@@ -221,7 +221,7 @@ function planMetrics(
     tolerances: tolerancesOf(hpa),
     now,
   };
-  const found = (hpa.spec.metrics ?? []).map((spec) => metricProposal(spec, known));
+  const found = (hpa.spec.metrics ?? []).map((spec) => metricProposal(spec, context));
   const failures = found.filter((result): result is MetricFailure => "error" in result);
   const proposals = found.filter((result): result is MetricProposal => "status" in result);
   const highest = proposals.reduce<MetricProposal | undefined>(
@@ -247,9 +247,9 @@ function planMetrics(
     max: hpa.spec.maxReplicas,
     behavior: hpa.spec.behavior,
   });
-  const { replicas, able: finding, limit } = allowed;
+  const { replicas, able: ableToScale, limit } = allowed;
   let conditions = setCondition(able, ["ScalingActive", "True", "ValidMetricFound", active], now);
-  conditions = setCondition(conditions, ["AbleToScale", "True", finding.reason, finding.message], now);
+  conditions = setCondition(conditions, ["AbleToScale", "True", ableToScale.reason, ableToScale.message], now);
   conditions = setCondition(
     conditions,
     ["ScalingLimited", limit.isLimited ? "True" : "False", limit.reason, limit.message],

@@ -50,7 +50,7 @@ interface ResourceScale {
   readonly scale: ScaleObject;
 }
 
-interface Reconciling {
+interface AutoscalerReconciler {
   reconcile(key: string): Promise<ReconcileResult>;
   forget(key: string): void;
   /** The keys of the autoscalers that may select a pod. */
@@ -60,7 +60,7 @@ interface Reconciling {
 }
 
 /** Each autoscaler is requeued after the sync period, even after an error. */
-export function createReconcile(deps: AutoscalerDeps): Reconciling {
+export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selectors of targets, to find two autoscalers for the same pods. */
   const selectors = new Map<string, Selector>();
@@ -99,9 +99,9 @@ export function createReconcile(deps: AutoscalerDeps): Reconciling {
     selectors.set(keyOf(hpa), selector);
     const others = [...selectors].filter(([key]) => key.startsWith(`${namespace}/`));
     if (others.length < 2) return undefined;
-    const taken = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
+    const selectedPods = pods.list(namespace).filter((pod) => selector.matches(pod.metadata.labels ?? {}));
     const overlapping = others
-      .filter(([, other]) => taken.some((pod) => other.matches(pod.metadata.labels ?? {})))
+      .filter(([, other]) => selectedPods.some((pod) => other.matches(pod.metadata.labels ?? {})))
       .map(([key]) => key);
     if (overlapping.length < 2) return undefined;
     const shown = overlapping.map((key) => `{${splitKey(key).name} ${namespace}}`).join(" ");

@@ -34,10 +34,10 @@ export interface AddressFacts {
   inRange(address: string): boolean;
 }
 
-const holds = (service: Service | undefined, address: string): boolean =>
+const hasClusterIP = (service: Service | undefined, address: string): boolean =>
   (service?.spec?.clusterIPs ?? []).includes(address);
 
-function fixOne(service: Service, address: string, facts: AddressFacts): AddressFix | undefined {
+function planClusterIP(service: Service, address: string, facts: AddressFacts): AddressFix | undefined {
   const { namespace = "", name = "" } = service.metadata;
   const shown = `[${familyOf(address)}]: ${address}`;
   if (!facts.inRange(address))
@@ -70,11 +70,11 @@ function fixOne(service: Service, address: string, facts: AddressFacts): Address
   if (isOwned) return labelled ? undefined : { address, write: "recreate" };
   const other = facts.service(parent.namespace ?? "", parent.name ?? "");
   if (!other) return wrong;
-  const twice = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
+  const duplicateNote = `Cluster IP [${familyOf(address)}]:${address} was assigned to multiple services; please recreate service`;
   return {
     address,
     ...(labelled ? {} : { write: "recreate" as const }),
-    ...(holds(other, address) ? { finding: { reason: "ClusterIPAlreadyAllocated", note: twice } } : {}),
+    ...(hasClusterIP(other, address) ? { finding: { reason: "ClusterIPAlreadyAllocated", note: duplicateNote } } : {}),
   };
 }
 
@@ -82,7 +82,7 @@ function fixOne(service: Service, address: string, facts: AddressFacts): Address
 export function planService(service: Service, facts: AddressFacts): AddressFix[] {
   const addresses: readonly string[] = service.spec?.clusterIPs ?? [];
   if (service.spec?.type === "ExternalName" || addresses[0] === "None") return [];
-  return addresses.flatMap((text) => (parseIPSloppy(text) && fixOne(service, addressName(text), facts)) || []);
+  return addresses.flatMap((text) => (parseIPSloppy(text) && planClusterIP(service, addressName(text), facts)) || []);
 }
 
 /** What happens to one IPAddress: it is deleted with an Event, or checked again later. */
@@ -109,7 +109,7 @@ export function planAddress(object: IPAddress, facts: Pick<AddressFacts, "servic
       `IPAddress: ${address} for Service ${namespace}/${name} appears to have leaked: cleaning up`,
     );
   }
-  if (holds(service, address)) return undefined;
+  if (hasClusterIP(service, address)) return undefined;
   if (service.spec?.type === "ExternalName" && age < GRACE_MS) return { againMs: GRACE_MS - age };
   return remove(
     "IPAddressWrongReference",

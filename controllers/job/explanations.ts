@@ -34,7 +34,7 @@ export function explainFinishedJob(job: Job): DecisionStatement[] {
  */
 export function explainRunningJob(
   job: Job,
-  seen: Survey,
+  survey: Survey,
   now: number,
   waitMs: number | undefined,
   failure: unknown,
@@ -44,7 +44,7 @@ export function explainRunningJob(
   const state =
     spec.completions === undefined
       ? say`is not complete`
-      : say`has ${seen.succeeded} of ${spec.completions} completions`;
+      : say`has ${survey.succeeded} of ${spec.completions} completions`;
   if (failure !== undefined)
     return [{ about, state, because: verbatim(errorMessage(failure)), unblocks: adviceForRejectedWrite(failure) }];
   if (spec.suspend)
@@ -52,7 +52,7 @@ export function explainRunningJob(
       { about, state, because: say`it is suspended`, rule: "spec.suspend", unblocks: say`spec.suspend is false` },
     ];
   if (waitMs !== undefined) {
-    const because = say`${seen.failed} of its pods ${seen.failed === 1 ? "has" : "have"} failed`;
+    const because = say`${survey.failed} of its pods ${survey.failed === 1 ? "has" : "have"} failed`;
     return [
       {
         about,
@@ -64,16 +64,16 @@ export function explainRunningJob(
       },
     ];
   }
-  if (seen.active.length === 0) return [];
-  const names = formatNameList(seen.active.map((pod) => pod.metadata.name));
-  const isSingle = seen.active.length === 1;
+  if (survey.active.length === 0) return [];
+  const names = formatNameList(survey.active.map((pod) => pod.metadata.name));
+  const isSingle = survey.active.length === 1;
   return [
     {
       about,
       state,
       because: say`${names} ${isSingle ? "has" : "have"} not finished`,
       rule: `parallelism ${spec.parallelism ?? 1}`,
-      waitsFor: seen.active.slice(0, 3).map(podRef),
+      waitsFor: survey.active.slice(0, 3).map(podRef),
       unblocks: isSingle ? say`it succeeds` : say`they succeed`,
     },
   ];

@@ -7,7 +7,7 @@ import { controllerOf } from "../../client/helpers/pod-template.js";
 import { createWorkQueue, sizeBy, stoppable } from "../../client/workqueue/work-queue.js";
 import { resolveControllerRef } from "../runtime/enqueue-owners.js";
 import { createReconcilerDeps } from "../runtime/reconciler-deps.js";
-import { untrack } from "./manage-pods.js";
+import { removeTrackingFinalizer } from "./manage-pods.js";
 import { isTracked } from "./pods.js";
 import { createReconcile, isManagedElsewhere } from "./reconcile.js";
 
@@ -44,7 +44,7 @@ export const jobController: Controller = {
         if (ref && (ref.kind !== "Job" || ref.apiVersion !== "batch/v1")) return;
         const job = jobOf(pod);
         if (job && (isManagedElsewhere(job) || !isJobFinished(job.status?.conditions))) return;
-        await untrack(podClient, pod);
+        await removeTrackingFinalizer(podClient, pod);
       },
     });
     const releaseAll = (job: Job): void => {

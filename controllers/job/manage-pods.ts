@@ -19,7 +19,7 @@ import { FINALIZER, isTracked } from "./pods.js";
 import type { Survey } from "./survey.js";
 
 /** Removes the tracking finalizer from a pod. A pod that is gone is not an error. */
-export async function untrack(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
+export async function removeTrackingFinalizer(pods: ResourceClient<Pod>, pod: Pod): Promise<void> {
   if (!isTracked(pod)) return;
   const patch = { metadata: { "$deleteFromPrimitiveList/finalizers": [FINALIZER] } };
   await pods
@@ -41,7 +41,7 @@ export interface ManagedPods {
 interface JobPods {
   /** The pods of a Job; adopts matching pods without an owner. */
   list(job: Job): Promise<Pod[]>;
-  remove(job: Job, survey: Survey, condemned: readonly Pod[], release: boolean): Promise<ManagedPods>;
+  remove(job: Job, survey: Survey, podsToDelete: readonly Pod[], release: boolean): Promise<ManagedPods>;
   manage(job: Job, survey: Survey, plan: JobPlan): Promise<ManagedPods>;
 }
 
@@ -55,16 +55,16 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const remove = async (
     job: Job,
     survey: Survey,
-    condemned: readonly Pod[],
+    podsToDelete: readonly Pod[],
     release: boolean,
   ): Promise<ManagedPods> => {
     const results = await Promise.allSettled(
-      condemned.map(async (pod) => {
-        if (release) await untrack(podClient, pod);
+      podsToDelete.map(async (pod) => {
+        if (release) await removeTrackingFinalizer(podClient, pod);
         await podControl.delete(job, pod.metadata.name ?? "");
       }),
     );
-    const deleted = condemned.filter((_, i) => results[i]?.status === "fulfilled");
+    const deleted = podsToDelete.filter((_, i) => results[i]?.status === "fulfilled");
     return {
       active: survey.active.length - deleted.length,
       ready: survey.ready - deleted.filter(isPodReady).length,
@@ -76,9 +76,9 @@ export function createJobPods(client: Client, pods: Informer<Pod>, recorder: Eve
   const manage = async (
     job: Job,
     survey: Survey,
-    { delete: condemned, create, indexes }: JobPlan,
+    { delete: podsToDelete, create, indexes }: JobPlan,
   ): Promise<ManagedPods> => {
-    if (condemned.length > 0) return remove(job, survey, condemned, true);
+    if (podsToDelete.length > 0) return remove(job, survey, podsToDelete, true);
     const { ready, terminating } = survey;
     const { successes, errors } = await slowStartBatch(create, (i) => {
       const index = indexes?.[i];

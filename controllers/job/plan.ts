@@ -35,7 +35,7 @@ export const condition = (
 
 export const findCondition = (job: Job, type: string): JobCondition | undefined =>
   job.status?.conditions?.find((c) => c.type === type);
-const holds = (c: JobCondition | undefined): c is JobCondition => c?.status === "True";
+const isTrue = (c: JobCondition | undefined): c is JobCondition => c?.status === "True";
 
 /** With restartPolicy OnFailure, containers restart in place, and the backoff limit counts their restarts. */
 function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
@@ -75,9 +75,9 @@ export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number
   const failure = (reason: string, message: string): JobCondition =>
     condition("FailureTarget", "True", reason, message, now);
   const met = findCondition(job, "SuccessCriteriaMet");
-  if (holds(met)) return met;
+  if (isTrue(met)) return met;
   const target = findCondition(job, "FailureTarget");
-  if (holds(target)) return condition("Failed", "True", target.reason ?? "", target.message ?? "", now);
+  if (isTrue(target)) return condition("Failed", "True", target.reason ?? "", target.message ?? "", now);
   const message = failureMessage(job, pods);
   if (message !== undefined) return failure("PodFailurePolicy", message);
   if (failed > (job.spec.backoffLimit ?? 0) || restartsExceedLimit(job, pods))
@@ -157,21 +157,21 @@ function pendingIndexes(job: Job, { pods, active, indexes }: Survey, count: numb
 }
 
 /** The next step of a Job that is not finished. It deletes first; the next sync creates. */
-export function plan(job: Job, seen: Survey, now: number): JobPlan {
-  const { active } = seen;
+export function plan(job: Job, survey: Survey, now: number): JobPlan {
+  const { active } = survey;
   if (job.spec.suspend) return { delete: surplus(job, active, active.length), create: 0 };
-  const wanted = wantedActive(job, seen);
-  const condemned = surplus(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
-  if (condemned.length > 0) return { delete: condemned, create: 0 };
-  const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? seen.terminating : 0), BURST);
+  const wanted = wantedActive(job, survey);
+  const podsToDelete = surplus(job, active, Math.max(0, active.length - wanted)).slice(0, BURST);
+  if (podsToDelete.length > 0) return { delete: podsToDelete, create: 0 };
+  const missing = Math.min(wanted - active.length - (replacesOnlyFailed(job) ? survey.terminating : 0), BURST);
   if (missing <= 0) return EMPTY_PLAN;
-  const perIndex = seen.indexes?.failed !== undefined;
-  const wait = perIndex ? 0 : remainingTime(seen.record, now);
+  const perIndex = survey.indexes?.failed !== undefined;
+  const wait = perIndex ? 0 : remainingTime(survey.record, now);
   if (wait > 0) return { ...EMPTY_PLAN, waitMs: wait };
   if (!isIndexed(job)) return { delete: [], create: missing };
-  const indexes = pendingIndexes(job, seen, missing);
+  const indexes = pendingIndexes(job, survey, missing);
   if (!perIndex) return { delete: [], create: indexes.length, indexes };
-  const waits = indexes.map((index) => remainingTimeOfIndex(seen.indexes?.awaited.get(index), now));
+  const waits = indexes.map((index) => remainingTimeOfIndex(survey.indexes?.awaited.get(index), now));
   const due = indexes.filter((_, i) => waits[i] === 0);
   return due.length === 0 && waits.length > 0
     ? { ...EMPTY_PLAN, waitMs: Math.min(...waits) }

@@ -31,7 +31,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const trackStatus = createStatusTracker(jobClient, deps.client.resource(PODS), record);
 
   /** Records the Events Suspended and Resumed once each. Resuming restarts the active deadline, suspending stops it. */
-  const suspension = (job: Job, status: JobStatus, now: number): JobStatus => {
+  const syncSuspendedCondition = (job: Job, status: JobStatus, now: number): JobStatus => {
     const next = job.spec.suspend
       ? condition("Suspended", "True", "JobSuspended", "Job suspended", now)
       : condition("Suspended", "False", "JobResumed", "Job resumed", now);
@@ -51,32 +51,32 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
       return;
     }
     if (isManagedElsewhere(job)) return;
-    const seen = survey(job, await jobPods.list(job), records.get(key) ?? NO_FAILURES);
+    const observed = survey(job, await jobPods.list(job), records.get(key) ?? NO_FAILURES);
     const now = deps.clock.now();
     let status: JobStatus = { ...job.status, uncountedTerminatedPods: job.status?.uncountedTerminatedPods ?? {} };
     if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
     const started: Job = { ...job, status };
 
-    let finished = verdict(started, seen, now);
-    let acted: ManagedPods = {
-      active: seen.active.length,
-      ready: seen.ready,
-      terminating: seen.terminating,
+    let finished = verdict(started, observed, now);
+    let podCounts: ManagedPods = {
+      active: observed.active.length,
+      ready: observed.ready,
+      terminating: observed.terminating,
       failure: undefined,
     };
     let waitMs: number | undefined;
     if (finished) {
-      acted = await jobPods.remove(job, seen, seen.active, false);
+      podCounts = await jobPods.remove(job, observed, observed.active, false);
       // The Job is not finished until its active pods are deleted.
-      if (acted.active > 0) finished = undefined;
+      if (podCounts.active > 0) finished = undefined;
     } else {
       const managed = !job.metadata.deletionTimestamp;
       if (managed) {
-        const next = plan(started, seen, now);
-        acted = await jobPods.manage(job, seen, next);
+        const next = plan(started, observed, now);
+        podCounts = await jobPods.manage(job, observed, next);
         waitMs = next.waitMs;
       }
-      if (isComplete(job, seen.succeeded, acted.active))
+      if (isComplete(job, observed.succeeded, podCounts.active))
         finished = condition(
           "SuccessCriteriaMet",
           "True",
@@ -84,14 +84,14 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
           "Reached expected number of succeeded pods",
           now,
         );
-      else if (managed) status = suspension(job, status, now);
+      else if (managed) status = syncSuspendedCondition(job, status, now);
     }
-    deps.notes.state(key, finished ? undefined : explainRunningJob(job, seen, now, waitMs, acted.failure));
-    status = { ...status, active: acted.active, ready: acted.ready, terminating: acted.terminating };
-    await trackStatus(job, seen, track({ ...job, status }, status, seen, finished, now), () =>
-      records.set(key, seen.record),
+    deps.notes.state(key, finished ? undefined : explainRunningJob(job, observed, now, waitMs, podCounts.failure));
+    status = { ...status, active: podCounts.active, ready: podCounts.ready, terminating: podCounts.terminating };
+    await trackStatus(job, observed, track({ ...job, status }, status, observed, finished, now), () =>
+      records.set(key, observed.record),
     ).catch(ignoreErrors(isNotFound));
-    if (acted.failure !== undefined) throw acted.failure;
+    if (podCounts.failure !== undefined) throw podCounts.failure;
     const until = deadline({ ...job, status });
     const waits = [waitMs, until === undefined || finished ? undefined : until - now].filter((ms) => ms !== undefined);
     return waits.length > 0 ? { requeueAfterMs: Math.min(...waits) } : undefined;

@@ -7,7 +7,7 @@ import type { JobCondition, JobStatus } from "../../api/kinds/schema/api/batch.v
 import type { Job, Pod } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
 import { canonicalJson } from "../runtime/hash.js";
-import { firstFailure, untrack } from "./manage-pods.js";
+import { firstFailure, removeTrackingFinalizer } from "./manage-pods.js";
 import type { Survey } from "./survey.js";
 import { count, finish, type Tracking, trackedUids } from "./track.js";
 
@@ -17,18 +17,18 @@ function omitZeroValues(status: JobStatus): JobStatus {
   return { ...rest, ...(active ? { active } : {}), ...(succeeded ? { succeeded } : {}), ...(failed ? { failed } : {}) };
 }
 
-type TellJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
+type RecordJobEvent = (job: Job, type: "Normal" | "Warning", reason: string, message: string) => void;
 
 /**
  * Writes the status, removes finalizers, and writes the status again, so that each pod is counted once. `onSaved`:
  * called when the first status is stored.
  */
-type TrackStatus = (job: Job, seen: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
+type TrackStatus = (job: Job, survey: Survey, tracking: Tracking, onSaved: () => void) => Promise<void>;
 
 export function createStatusTracker(
   jobClient: ResourceClient<Job>,
   podClient: ResourceClient<Pod>,
-  tell: TellJobEvent,
+  recordEvent: RecordJobEvent,
 ): TrackStatus {
   /** Writes the status of a Job. On a conflict, the Job is requeued. */
   const write = async (job: Job, status: JobStatus): Promise<Job> => {
@@ -46,28 +46,33 @@ export function createStatusTracker(
   };
 
   const recordFinish = (job: Job, { type, reason = "", message = "" }: JobCondition): void => {
-    if (type !== "Complete") tell(job, "Warning", reason, message);
+    if (type !== "Complete") recordEvent(job, "Warning", reason, message);
     else {
       if (job.spec.completions !== undefined && (job.status?.succeeded ?? 0) > job.spec.completions)
-        tell(job, "Warning", "TooManySucceededPods", "Too many succeeded pods running after completion count reached");
-      tell(job, "Normal", "Completed", "Job completed");
+        recordEvent(
+          job,
+          "Warning",
+          "TooManySucceededPods",
+          "Too many succeeded pods running after completion count reached",
+        );
+      recordEvent(job, "Normal", "Completed", "Job completed");
     }
   };
 
-  return async (job, seen, { status, release, final, more }, onSaved) => {
+  return async (job, survey, { status, release, final, more }, onSaved) => {
     let current = job;
     let written = omitZeroValues(job.status ?? {});
     const save = async (next: JobStatus): Promise<void> => {
-      const tidied = omitZeroValues(next);
-      if (canonicalJson(tidied) === canonicalJson(written)) return;
-      current = await write(current, tidied);
-      written = tidied;
+      const normalized = omitZeroValues(next);
+      if (canonicalJson(normalized) === canonicalJson(written)) return;
+      current = await write(current, normalized);
+      written = normalized;
     };
     const before = current;
     await save(status);
     if (current !== before) onSaved();
-    const results = await Promise.allSettled(release.map((pod) => untrack(podClient, pod)));
-    const tracked = trackedUids(seen.pods);
+    const results = await Promise.allSettled(release.map((pod) => removeTrackingFinalizer(podClient, pod)));
+    const tracked = trackedUids(survey.pods);
     for (const [i, pod] of release.entries())
       if (results[i]?.status === "fulfilled") tracked.delete(pod.metadata.uid ?? "");
     const counted = count(status, tracked);

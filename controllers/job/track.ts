@@ -24,12 +24,12 @@ export function count(status: JobStatus, tracked: ReadonlySet<string>): JobStatu
     succeeded: succeeded.filter((uid) => tracked.has(uid)),
     failed: failed.filter((uid) => tracked.has(uid)),
   };
-  const [gained, lost] = [succeeded.length - left.succeeded.length, failed.length - left.failed.length];
-  if (gained === 0 && lost === 0) return status;
+  const [newlySucceeded, newlyFailed] = [succeeded.length - left.succeeded.length, failed.length - left.failed.length];
+  if (newlySucceeded === 0 && newlyFailed === 0) return status;
   return {
     ...status,
-    succeeded: (status.succeeded ?? 0) + gained,
-    failed: (status.failed ?? 0) + lost,
+    succeeded: (status.succeeded ?? 0) + newlySucceeded,
+    failed: (status.failed ?? 0) + newlyFailed,
     uncountedTerminatedPods: {
       ...(left.succeeded.length > 0 ? { succeeded: left.succeeded } : {}),
       ...(left.failed.length > 0 ? { failed: left.failed } : {}),
@@ -51,25 +51,31 @@ export interface Tracking {
   readonly more: boolean;
 }
 
-function mayBeReleased(job: Job, pod: Pod, seen: Survey, finished: JobCondition | undefined, failed: boolean): boolean {
+function canRemoveFinalizer(
+  job: Job,
+  pod: Pod,
+  survey: Survey,
+  finished: JobCondition | undefined,
+  failed: boolean,
+): boolean {
   if (job.metadata.deletionTimestamp || finished || isPodSucceeded(pod)) return true;
   if (!failed) return false;
   const index = completionIndex(pod);
-  return index === undefined || seen.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
+  return index === undefined || survey.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
 }
 
 /** `finished`: the condition that ends the Job, if there is one. */
 export function track(
   job: Job,
   before: JobStatus,
-  seen: Survey,
+  survey: Survey,
   finished: JobCondition | undefined,
   now: number,
 ): Tracking {
   const indexed = isIndexed(job);
   const pods = indexed
-    ? [...seen.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
-    : seen.pods;
+    ? [...survey.pods].sort((a, b) => (completionIndex(a) ?? -1) - (completionIndex(b) ?? -1))
+    : survey.pods;
   let status = count(before, trackedUids(pods));
   const succeeded = [...(status.uncountedTerminatedPods?.succeeded ?? [])];
   const failed = [...(status.uncountedTerminatedPods?.failed ?? [])];
@@ -83,14 +89,14 @@ export function track(
   for (const pod of pods) {
     if (!isTracked(pod)) continue;
     const isFailed = isPodFailed(pod, job);
-    if (!mayBeReleased(job, pod, seen, finished, isFailed)) continue;
+    if (!canRemoveFinalizer(job, pod, survey, finished, isFailed)) continue;
     release.push(pod);
     const uid = uidOf(pod);
     const index = completionIndex(pod);
     const valid = !indexed || isValidIndex(index, job);
     if (isPodSucceeded(pod) && !known.failed.has(uid)) {
       // Recording the index already prevents counting a success twice.
-      if (indexed && valid && index !== undefined && !seen.indexes?.before.has(index)) {
+      if (indexed && valid && index !== undefined && !survey.indexes?.before.has(index)) {
         doneIndexes.push(index);
         changed = true;
       } else if (!indexed && !known.succeeded.has(uid)) {
@@ -117,8 +123,8 @@ export function track(
         ...(failed.length > 0 ? { failed } : {}),
       },
     };
-  if (indexed && seen.indexes) status = withIndexes(status, seen.indexes, doneIndexes);
-  const [withCondition, final] = conclude(status, finished, now);
+  if (indexed && survey.indexes) status = withIndexes(status, survey.indexes, doneIndexes);
+  const [withCondition, final] = addInterimCondition(status, finished, now);
   return { status: withCondition, release, ...(final ? { final } : {}), more };
 }
 
@@ -145,7 +151,7 @@ function withIndexes(
 }
 
 /** Adds the interim condition (FailureTarget or SuccessCriteriaMet), and returns the terminal one to add later. */
-function conclude(
+function addInterimCondition(
   status: JobStatus,
   finished: JobCondition | undefined,
   now: number,

@@ -51,7 +51,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
   };
 
   /** Deletes the objects of one resource, and returns what is left. */
-  const emptyOne = async (
+  const deleteAllOf = async (
     r: ServedResource,
     namespace: string,
   ): Promise<{ left: readonly ApiObject[]; errors: string[] }> => {
@@ -79,7 +79,7 @@ export function createResourcesDeleter(ctx: ControllerContext, client: Client): 
     const named: NamedObject[] = [];
     await Promise.all(
       list.map(async (r) => {
-        const { left, errors: failed } = await emptyOne(r, namespace);
+        const { left, errors: failed } = await deleteAllOf(r, namespace);
         errors.push(...failed);
         if (left.length > 0) remaining.set(`${r.resource}.${r.group}`, left.length);
         for (const o of left.slice(0, MAX_NAMES_SHOWN))

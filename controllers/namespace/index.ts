@@ -136,7 +136,7 @@ function start(
     return undefined;
   };
 
-  const seen = (namespace: Namespace): void => {
+  const enqueueIfTerminating = (namespace: Namespace): void => {
     if (!namespace.metadata.deletionTimestamp) return;
     queue.addAfter(namespace.metadata.name ?? "", delayMs);
   };
@@ -144,14 +144,14 @@ function start(
   const stops = [
     resources.onChange?.(syncWatches) ?? (() => {}),
     namespaces.handle({
-      add: seen,
+      add: enqueueIfTerminating,
       update: (namespace, old) => {
         // The controller's own writes of conditions cause no further sync.
         if (
           namespace.metadata.deletionTimestamp !== old.metadata.deletionTimestamp ||
           namespace.metadata.uid !== old.metadata.uid
         )
-          seen(namespace);
+          enqueueIfTerminating(namespace);
       },
       delete: (namespace) => {
         terminating.delete(namespace.metadata.name ?? "");
@@ -159,8 +159,8 @@ function start(
       },
     }),
   ];
-  const unfollow = (): void => {
+  const stopWatches = (): void => {
     for (const { stop } of watched.values()) stop();
   };
-  return stoppable(...stops, unfollow, queue.stop);
+  return stoppable(...stops, stopWatches, queue.stop);
 }

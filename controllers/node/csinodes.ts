@@ -25,7 +25,7 @@ interface Machine {
   readonly id: string;
 }
 
-const attaching = (
+const attachableDriver = (
   name: string,
   nodeID: string,
   topologyKeys: string[],
@@ -40,11 +40,17 @@ const attaching = (
 
 const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) => CSINodeDriver[]>>> = {
   eks: ({ id, type }) => [
-    attaching("ebs.csi.aws.com", id, ["kubernetes.io/os", "topology.ebs.csi.aws.com/zone", ZONE], type, ebsLimit),
+    attachableDriver(
+      "ebs.csi.aws.com",
+      id,
+      ["kubernetes.io/os", "topology.ebs.csi.aws.com/zone", ZONE],
+      type,
+      ebsLimit,
+    ),
     { name: "efs.csi.aws.com", nodeID: id },
   ],
   gke: ({ name, type, zone }) => [
-    attaching(
+    attachableDriver(
       "pd.csi.storage.gke.io",
       `projects/mockube/zones/${zone}/instances/${name}`,
       ["topology.gke.io/zone"],
@@ -53,7 +59,7 @@ const DRIVERS: Readonly<Partial<Record<ClusterEnvironment, (machine: Machine) =>
     ),
   ],
   aks: ({ name, type }) => [
-    attaching("disk.csi.azure.com", name, ["topology.disk.csi.azure.com/zone", ZONE], type, azureDiskLimit),
+    attachableDriver("disk.csi.azure.com", name, ["topology.disk.csi.azure.com/zone", ZONE], type, azureDiskLimit),
     { name: "file.csi.azure.com", nodeID: name },
   ],
 };

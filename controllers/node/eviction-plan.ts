@@ -7,17 +7,18 @@ import { tolerates } from "../../client/helpers/nodes.js";
  * pkg/controller/tainteviction processPodOnNode, getMinTolerationTime.
  */
 export function getTolerationTime(pod: Pod, taints: readonly Taint[]): number | undefined {
-  let least: Int64 | undefined;
+  let minSeconds: Int64 | undefined;
   for (const taint of taints) {
     if (taint.effect !== "NoExecute") continue;
-    const used = (pod.spec?.tolerations ?? []).find((t) => tolerates(t, taint));
-    if (!used) return 0;
-    if (used.tolerationSeconds === undefined || used.tolerationSeconds === null) continue;
-    if (used.tolerationSeconds <= 0) return 0;
-    if (least === undefined || used.tolerationSeconds < least) least = used.tolerationSeconds;
+    const toleration = (pod.spec?.tolerations ?? []).find((t) => tolerates(t, taint));
+    if (!toleration) return 0;
+    if (toleration.tolerationSeconds === undefined || toleration.tolerationSeconds === null) continue;
+    if (toleration.tolerationSeconds <= 0) return 0;
+    if (minSeconds === undefined || toleration.tolerationSeconds < minSeconds)
+      minSeconds = toleration.tolerationSeconds;
   }
-  if (least === undefined) return undefined;
-  const stay = milliseconds(least);
+  if (minSeconds === undefined) return undefined;
+  const tolerationMs = milliseconds(minSeconds);
   // the maximum value means forever, and so does an overflow
-  return stay < 0 ? undefined : stay;
+  return tolerationMs < 0 ? undefined : tolerationMs;
 }

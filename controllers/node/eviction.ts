@@ -37,7 +37,7 @@ export const taintEvictionController: Controller = {
     const nodes: Informer<Node> = ctx.informers.informer(NODES);
     const pods: Informer<Pod> = ctx.informers.informer(PODS);
     const podsOn = indexByNode(pods);
-    const work = new Map<string, TimedEviction>();
+    const evictions = new Map<string, TimedEviction>();
 
     /** As in upstream's emitPodDeletionEvent, the Event has no pod UID. */
     const recordEvent = (key: string, what: string): void => {
@@ -50,7 +50,7 @@ export const taintEvictionController: Controller = {
       );
     };
     const cancel = (key: string): void => {
-      if (work.delete(key)) recordEvent(key, "Cancelling deletion of");
+      if (evictions.delete(key)) recordEvent(key, "Cancelling deletion of");
     };
     const queue = createWorkQueue(ctx, {
       name: NAME,
@@ -58,20 +58,20 @@ export const taintEvictionController: Controller = {
       reconcile: async (key) => {
         const { namespace, name } = splitKey(key);
         const pod = pods.get(namespace, name);
-        if (work.has(key) && work.get(key)?.uid !== pod?.metadata.uid) cancel(key);
+        if (evictions.has(key) && evictions.get(key)?.uid !== pod?.metadata.uid) cancel(key);
         if (!pod?.spec.nodeName) return undefined;
         const now = ctx.clock.now();
         const node = nodes.get("", pod.spec.nodeName);
         // if the node is gone, keep any existing deadline
-        const stay = node ? getTolerationTime(pod, noExecute(node)) : work.get(key)?.due;
-        if (stay === undefined) {
+        const tolerationMs = node ? getTolerationTime(pod, noExecute(node)) : evictions.get(key)?.due;
+        if (tolerationMs === undefined) {
           cancel(key);
           return undefined;
         }
-        const planned = work.get(key);
-        if (stay === 0 && planned && planned.due > now) cancel(key);
-        const eviction: TimedEviction = work.get(key) ?? { uid: pod.metadata.uid, due: now + stay };
-        work.set(key, eviction);
+        const planned = evictions.get(key);
+        if (tolerationMs === 0 && planned && planned.due > now) cancel(key);
+        const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, due: now + tolerationMs };
+        evictions.set(key, eviction);
         if (eviction.due > now) return { requeueAfterMs: eviction.due - now };
         if (!eviction.told) recordEvent(key, "Marking for deletion");
         eviction.told = true;
@@ -82,29 +82,29 @@ export const taintEvictionController: Controller = {
           "Taint manager: deleting due to NoExecute taint",
           timestamp(now),
         );
-        work.delete(key);
+        evictions.delete(key);
         return undefined;
       },
     });
-    const consider = (pod: Pod): void => {
-      if (pod.spec?.nodeName && (work.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0))
+    const enqueuePod = (pod: Pod): void => {
+      if (pod.spec?.nodeName && (evictions.has(keyOf(pod)) || noExecute(nodes.get("", pod.spec.nodeName)).length > 0))
         queue.add(keyOf(pod));
     };
-    const considerAll = (node: Node): void => {
+    const enqueuePodsOn = (node: Node): void => {
       for (const pod of podsOn(node.metadata.name ?? "")) queue.add(keyOf(pod));
     };
     const stops = [
       nodes.handle({
         add: (node) => {
-          if (noExecute(node).length > 0) considerAll(node);
+          if (noExecute(node).length > 0) enqueuePodsOn(node);
         },
         update: (node, old) => {
-          if (changed(noExecute(node), noExecute(old))) considerAll(node);
+          if (changed(noExecute(node), noExecute(old))) enqueuePodsOn(node);
         },
       }),
       pods.handle(
         {
-          add: consider,
+          add: enqueuePod,
           update: (pod, old) => {
             const { uid, generation } = old.metadata;
             const moved = pod.metadata.uid !== uid || pod.spec.nodeName !== old.spec.nodeName;
@@ -112,10 +112,10 @@ export const taintEvictionController: Controller = {
               moved ||
               (pod.metadata.generation !== generation && changed(pod.spec.tolerations, old.spec.tolerations))
             )
-              consider(pod);
+              enqueuePod(pod);
           },
           delete: (pod) => {
-            if (work.has(keyOf(pod))) queue.add(keyOf(pod));
+            if (evictions.has(keyOf(pod))) queue.add(keyOf(pod));
           },
         },
         CHANGES_ONLY,

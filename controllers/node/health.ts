@@ -71,7 +71,7 @@ export function silentConditions(node: Node, now: string): NodeCondition[] | und
           message: "Kubelet stopped posting node status.",
         }
       : c;
-  const never = (type: string): NodeCondition => ({
+  const neverUpdated = (type: string): NodeCondition => ({
     type,
     status: "Unknown",
     lastHeartbeatTime: node.metadata.creationTimestamp ?? now,
@@ -81,6 +81,6 @@ export function silentConditions(node: Node, now: string): NodeCondition[] | und
   });
   return [
     ...conditions.map(unknown),
-    ...KUBELET_CONDITIONS.filter((type) => !conditions.some((c) => c.type === type)).map(never),
+    ...KUBELET_CONDITIONS.filter((type) => !conditions.some((c) => c.type === type)).map(neverUpdated),
   ];
 }

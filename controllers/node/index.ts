@@ -6,7 +6,7 @@ import { ignoreErrors, isNotFound } from "../../client/errors.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 import { runMonitor } from "./monitor.js";
-import { missingEviction, taintsFor } from "./plan.js";
+import { missingEvictionTaint, taintsFor } from "./plan.js";
 
 export { startCSINodes } from "./csinodes.js";
 export { taintEvictionController } from "./eviction.js";
@@ -39,7 +39,7 @@ export const nodeLifecycleController: Controller = {
         const node = nodes.get("", name);
         if (!node) return undefined;
         const wait =
-          missingEviction(node) && taintsFor(node, now, false) === undefined
+          missingEvictionTaint(node) && taintsFor(node, now, false) === undefined
             ? monitor.takeEvictionToken(node)
             : undefined;
         const evict = wait === 0;
@@ -59,7 +59,7 @@ export const nodeLifecycleController: Controller = {
     });
     const monitor = runMonitor(ctx, queue.add);
     const enqueue = (node: Node): void => {
-      if (missingEviction(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
+      if (missingEvictionTaint(node) || taintsFor(node, "", false)) queue.add(node.metadata.name ?? "");
     };
     let wereKnown = ctx.isResumed;
     const stop = nodes.handle({

@@ -10,7 +10,7 @@ import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { isSilent, type NodeHealth, observe, silentConditions } from "./health.js";
-import { evicts, missingEviction } from "./plan.js";
+import { isEvictionTaint, missingEvictionTaint } from "./plan.js";
 import { Zones } from "./zones.js";
 
 const LEASE_NAMESPACE = "kube-node-lease";
@@ -41,7 +41,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   const podsOn = indexByNode(pods);
 
   /** Source: MarkPodsNotReady. */
-  const markPods = async (name: string): Promise<void> => {
+  const markPodsNotReady = async (name: string): Promise<void> => {
     const mark = async (pod: Pod): Promise<void> => {
       const unready = (current: Pod): Pod | undefined => {
         const ready = podCondition(current, "Ready");
@@ -69,17 +69,17 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     unmarked.delete(name);
   };
 
-  const declareSilent = async (node: Node): Promise<void> => {
+  const markUnresponsive = async (node: Node): Promise<void> => {
     const { name = "", uid } = node.metadata;
     let wasReady = false;
-    const silenced = (current: Node): Node | undefined => {
+    const withUnknownConditions = (current: Node): Node | undefined => {
       // the node has reported meanwhile
       if (readyCondition(current)?.lastHeartbeatTime !== readyCondition(node)?.lastHeartbeatTime) return undefined;
       const conditions = silentConditions(current, timestamp(ctx.clock.now()));
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
-    await modifyIfSameUid(client.resource(NODES), node, silenced, "status");
+    await modifyIfSameUid(client.resource(NODES), node, withUnknownConditions, "status");
     if (!wasReady) return;
     // the Event is written once, when the status changes
     recorder.event(
@@ -88,7 +88,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       "NodeNotReady",
       `Node ${name} status is now: NodeNotReady`,
     );
-    await markPods(name);
+    await markPodsNotReady(name);
   };
 
   const check = async (node: Node, now: number): Promise<void> => {
@@ -99,27 +99,28 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const ready = readyCondition(node);
     if (!saved && ready?.status === "Unknown") unmarked.add(name);
     if (ready?.status === "True") unmarked.delete(name);
-    if (isSilent(health, now) && silentConditions(node, "")) await declareSilent(node);
-    else if (unmarked.has(name)) await markPods(name);
-    if (missingEviction(node)) enqueue(name);
+    if (isSilent(health, now) && silentConditions(node, "")) await markUnresponsive(node);
+    else if (unmarked.has(name)) await markPodsNotReady(name);
+    if (missingEvictionTaint(node)) enqueue(name);
   };
 
-  const takeStock = (): void => {
+  const updateZoneStates = (): void => {
     const now = ctx.clock.now();
     const all = nodes.list();
     const change = zones.update(all, now);
-    if (change === "stop") for (const node of all) if ((node.spec?.taints ?? []).some(evicts)) void spare(node);
+    if (change === "stop")
+      for (const node of all) if ((node.spec?.taints ?? []).some(isEvictionTaint)) void markNodeAsReachable(node);
     if (change === "resume") for (const [name, health] of healths) healths.set(name, { ...health, probe: now });
   };
 
   /** Source: markNodeAsReachable. */
-  const spare = async (node: Node): Promise<void> => {
+  const markNodeAsReachable = async (node: Node): Promise<void> => {
     ctx.activity.begin();
     try {
       await client
         .resource(NODES)
         .modify("", node.metadata.name ?? "", ({ spec: { taints = [], ...spec } = {}, ...current }) => {
-          const kept = taints.filter((t) => !evicts(t));
+          const kept = taints.filter((t) => !isEvictionTaint(t));
           return kept.length === taints.length
             ? undefined
             : { ...current, spec: kept.length > 0 ? { ...spec, taints: kept } : spec };
@@ -137,16 +138,16 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
       const now = ctx.clock.now();
       // When the clock has jumped (after the machine slept, for example), no node could report meanwhile. Go's
       // monotonic clock does not count that time either.
-      const unseen = last === undefined || now - last < 2 * PERIOD_MS ? 0 : now - last - PERIOD_MS;
-      if (unseen > 0)
-        for (const [name, health] of healths) healths.set(name, { ...health, probe: health.probe + unseen });
+      const clockJumpMs = last === undefined || now - last < 2 * PERIOD_MS ? 0 : now - last - PERIOD_MS;
+      if (clockJumpMs > 0)
+        for (const [name, health] of healths) healths.set(name, { ...health, probe: health.probe + clockJumpMs });
       last = now;
       const results = await Promise.allSettled(nodes.list().map((node) => check(node, now)));
       for (const r of results) {
         if (r.status === "rejected" && !isNotFound(r.reason))
           ctx.log.debug({ error: String(r.reason) }, "a node's health could not be told");
       }
-      takeStock();
+      updateZoneStates();
       return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
     },
   });
@@ -160,7 +161,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
   });
   return {
     takeEvictionToken(node) {
-      takeStock();
+      updateZoneStates();
       return zones.takeEvictionToken(node, ctx.clock.now());
     },
     stop() {

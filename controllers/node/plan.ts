@@ -19,16 +19,17 @@ const BY_CONDITION: Readonly<Record<string, Readonly<Record<string, string>>>> =
 const OWN_NO_SCHEDULE = new Set([UNSCHEDULABLE, ...Object.values(BY_CONDITION).flatMap((m) => Object.values(m))]);
 const OWN_NO_EXECUTE = new Set([NOT_READY, UNREACHABLE]);
 
-const isManaged = (t: Taint): boolean => (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || evicts(t);
+const isManaged = (t: Taint): boolean =>
+  (t.effect === "NoSchedule" && OWN_NO_SCHEDULE.has(t.key)) || isEvictionTaint(t);
 const same = (a: Taint, b: Taint): boolean => a.key === b.key && a.effect === b.effect;
 const conditionsOf = (node: Node): NodeCondition[] => node.status?.conditions ?? [];
 const taintsOf = (node: Node): Taint[] => node.spec?.taints ?? [];
 
 /** Whether this is one of the controller's NoExecute taints. */
-export const evicts = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
+export const isEvictionTaint = (t: Taint): boolean => t.effect === "NoExecute" && OWN_NO_EXECUTE.has(t.key);
 
 /** The NoExecute taint that the node's Ready condition requires, if the node lacks it. */
-export function missingEviction(node: Node): Taint | undefined {
+export function missingEvictionTaint(node: Node): Taint | undefined {
   const ready = readyCondition(node);
   const key = ready && BY_CONDITION.Ready[ready.status];
   return key && !taintsOf(node).some((t) => t.effect === "NoExecute" && t.key === key)
@@ -48,12 +49,15 @@ export function taintsFor(node: Node, now: string, evict: boolean): Taint[] | un
     const key = BY_CONDITION[type]?.[status];
     if (!key) continue;
     wanted.push({ key, effect: "NoSchedule", timeAdded: now });
-    if (type === "Ready" && (evict || taints.some(evicts))) wanted.push({ key, effect: "NoExecute", timeAdded: now });
+    if (type === "Ready" && (evict || taints.some(isEvictionTaint)))
+      wanted.push({ key, effect: "NoExecute", timeAdded: now });
   }
   // A node that has not reported yet keeps the taint from admission.
-  const silent = !readyCondition(node);
+  const neverReported = !readyCondition(node);
   if (node.spec?.unschedulable) wanted.push({ key: UNSCHEDULABLE, effect: "NoSchedule", timeAdded: now });
-  const kept = taints.filter((t) => !isManaged(t) || wanted.some((w) => same(w, t)) || (silent && t.key === NOT_READY));
+  const kept = taints.filter(
+    (t) => !isManaged(t) || wanted.some((w) => same(w, t)) || (neverReported && t.key === NOT_READY),
+  );
   const added = wanted.filter((w) => !taints.some((t) => same(w, t)));
   return kept.length === taints.length && added.length === 0 ? undefined : [...kept, ...added];
 }

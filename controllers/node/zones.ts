@@ -87,14 +87,15 @@ export class Zones {
       size: ready + unready,
       state: zoneState(ready, unready),
     }));
-    const allAre = counted.every(({ state }) => state === "whole");
-    const allWere = counted.every(({ zone }) => zone.state === "whole");
-    if (allAre && allWere) return undefined;
+    const isFullyDisrupted = counted.every(({ state }) => state === "whole");
+    const wasFullyDisrupted = counted.every(({ zone }) => zone.state === "whole");
+    if (isFullyDisrupted && wasFullyDisrupted) return undefined;
     for (const { zone, size, state } of counted) {
-      if (allAre || allWere || zone.state !== state) this.swap(zone, allAre ? 0 : rateOf(state, size), now);
+      if (isFullyDisrupted || wasFullyDisrupted || zone.state !== state)
+        this.swap(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
       zone.state = state;
     }
-    return allAre ? "stop" : allWere ? "resume" : undefined;
+    return isFullyDisrupted ? "stop" : wasFullyDisrupted ? "resume" : undefined;
   }
 
   /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */

@@ -28,9 +28,9 @@ export const podGCController: Controller = {
     const podsOn = indexByNode(pods);
     pods.addIndex(FINISHING_INDEX, (pod) => (isTerminatedOrTerminating(pod) ? [""] : []));
     /** Nodes that have pods but may not exist. */
-    const missed = new Set<string>();
+    const missingNodes = new Set<string>();
     const check = ({ spec: { nodeName } }: Pod): void => {
-      if (nodeName && !nodes.get("", nodeName)) missed.add(nodeName);
+      if (nodeName && !nodes.get("", nodeName)) missingNodes.add(nodeName);
     };
     const stops = [
       pods.handle({
@@ -38,13 +38,16 @@ export const podGCController: Controller = {
         add: check,
         update: (pod, old) => pod.spec.nodeName !== old.spec.nodeName && check(pod),
       }),
-      nodes.handle({ delete: ({ metadata: { name = "" } }) => missed.add(name) }),
+      nodes.handle({ delete: ({ metadata: { name = "" } }) => missingNodes.add(name) }),
     ];
 
     /** Upstream scans all pods, which would block a large cluster for a second each time. */
     const candidates = (): Pod[] => {
-      for (const node of missed) if (nodes.get("", node) || podsOn(node).length === 0) missed.delete(node);
-      const found = new Set([...pods.byIndex(FINISHING_INDEX, ""), ...[...missed].flatMap((node) => podsOn(node))]);
+      for (const node of missingNodes) if (nodes.get("", node) || podsOn(node).length === 0) missingNodes.delete(node);
+      const found = new Set([
+        ...pods.byIndex(FINISHING_INDEX, ""),
+        ...[...missingNodes].flatMap((node) => podsOn(node)),
+      ]);
       return [...found].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
     };
 
@@ -52,16 +55,18 @@ export const podGCController: Controller = {
      * Deletes a pod after setting its phase to Failed, so that watchers do not see a Running pod disappear. Source:
      * markFailedAndDeletePodWithCondition.
      */
-    const end = async ({ pod, orphan }: Collected): Promise<void> => {
+    const forceDelete = async ({ pod, orphan }: Collected): Promise<void> => {
       const { namespace = "", name = "", uid } = pod.metadata;
-      const why = {
+      const disruptionCondition = {
         type: "DisruptionTarget",
         status: "True",
         reason: "DeletionByPodGC",
         message: "PodGC: node no longer exists",
       };
       const failed = (current: Pod): Pod => {
-        const conditions = orphan ? withPodCondition(current, why, timestamp(ctx.clock.now())) : undefined;
+        const conditions = orphan
+          ? withPodCondition(current, disruptionCondition, timestamp(ctx.clock.now()))
+          : undefined;
         return {
           ...current,
           status: {
@@ -92,7 +97,7 @@ export const podGCController: Controller = {
           threshold: THRESHOLD,
           now: ctx.clock.now(),
         });
-        await Promise.all(found.map(end));
+        await Promise.all(found.map(forceDelete));
         return { requeueAfterMs: PERIOD_MS, periodic: "periodic" };
       },
     });

@@ -45,14 +45,16 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
   };
 
   /** Returns the first error. */
-  const act = async (set: ReplicaSet, { create, delete: condemned }: ReplicaSetPlan): Promise<unknown> => {
+  const applyPlan = async (set: ReplicaSet, { create, delete: podsToDelete }: ReplicaSetPlan): Promise<unknown> => {
     if (create > 0)
       return (
         await slowStartBatch(create, () =>
           podControl.create(set, podFromTemplate(set.spec.template ?? { spec: { containers: [] } }, set, gvk)),
         )
       ).errors[0];
-    const results = await Promise.allSettled(condemned.map((pod) => podControl.delete(set, pod.metadata.name ?? "")));
+    const results = await Promise.allSettled(
+      podsToDelete.map((pod) => podControl.delete(set, pod.metadata.name ?? "")),
+    );
     return results.find((result) => result.status === "rejected")?.reason;
   };
 
@@ -75,7 +77,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     const terminating = deps.flavour.countsTerminating
       ? own.filter((pod) => isPodTerminating(pod) && selector.matches(pod.metadata.labels)).length
       : undefined;
-    const failure = await act(
+    const failure = await applyPlan(
       set,
       plan(set, active, () => relatedPods(set), deps.clock.now()),
     );

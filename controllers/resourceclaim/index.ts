@@ -32,7 +32,7 @@ export const resourceClaimController: Controller = {
       const owner = controllerOf(claim);
       return owner ? [owner.uid] : [];
     });
-    const work = new ResourceClaims(
+    const reconciler = new ResourceClaims(
       controllerClient(ctx.client, "resource-claim-controller"),
       pods,
       claims,
@@ -42,12 +42,12 @@ export const resourceClaimController: Controller = {
     const podQueue = createWorkQueue(ctx, {
       name: "resourceclaim-pods",
       workers: 5,
-      reconcile: (key) => work.syncPod(key),
+      reconcile: (key) => reconciler.syncPod(key),
     });
     const claimQueue = createWorkQueue(ctx, {
       name: "resourceclaims",
       workers: 5,
-      reconcile: (key) => work.syncClaim(key),
+      reconcile: (key) => reconciler.syncClaim(key),
     });
 
     // Claims of an ended pod are deleted, and not created again.

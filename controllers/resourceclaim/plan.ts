@@ -77,15 +77,15 @@ interface ClaimPlan {
 
 export function planClaim(claim: ResourceClaim, podOf: (name: string) => Pod | undefined): ClaimPlan {
   const left = filterReservations(claim, podOf);
-  const guarded = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
+  const hasFinalizer = claim.metadata.finalizers?.includes(FINALIZER) ?? false;
   const { allocation, reservedFor = [], ...rest } = claim.status ?? {};
   const plan: { status?: v1.ResourceClaimStatus; unprotect?: true; remove?: true } = {};
   if (left.length < reservedFor.length) {
     // Deallocate a claim without consumers, so that its devices can be reused.
-    const kept = left.length === 0 && guarded ? undefined : allocation;
+    const kept = left.length === 0 && hasFinalizer ? undefined : allocation;
     plan.status = { ...rest, ...(kept ? { allocation: kept } : {}), ...(left.length ? { reservedFor: left } : {}) };
-    if (guarded && !kept) plan.unprotect = true;
-  } else if (guarded && claim.metadata.deletionTimestamp && left.length === 0) {
+    if (hasFinalizer && !kept) plan.unprotect = true;
+  } else if (hasFinalizer && claim.metadata.deletionTimestamp && left.length === 0) {
     if (allocation) plan.status = rest;
     plan.unprotect = true;
   }

@@ -116,10 +116,13 @@ export class ResourceClaims {
       if (!claim) return;
       if (reference.own && !isClaimForPod(current, claim)) return;
       if (!reservation(current, claim)) continue;
-      await this.change(namespace, reference.name, "status", (now) => {
-        const consumer = reservation(current, now);
+      await this.change(namespace, reference.name, "status", (latest) => {
+        const consumer = reservation(current, latest);
         return (
-          consumer && { ...now, status: { ...now.status, reservedFor: [...(now.status?.reservedFor ?? []), consumer] } }
+          consumer && {
+            ...latest,
+            status: { ...latest.status, reservedFor: [...(latest.status?.reservedFor ?? []), consumer] },
+          }
         );
       });
     }
@@ -133,16 +136,16 @@ export class ResourceClaims {
     const podOf = (pod: string): Pod | undefined => this.pods.get(namespace, pod);
     const plan = planClaim(claim, podOf);
     if (plan.status)
-      await this.change(namespace, name, "status", (now) => {
-        const { status } = planClaim(now, podOf);
-        return status && { ...now, status };
+      await this.change(namespace, name, "status", (latest) => {
+        const { status } = planClaim(latest, podOf);
+        return status && { ...latest, status };
       });
     if (plan.unprotect)
-      await this.change(namespace, name, "", (now) => {
-        const { finalizers } = now.metadata;
-        return now.status?.allocation
+      await this.change(namespace, name, "", (latest) => {
+        const { finalizers } = latest.metadata;
+        return latest.status?.allocation
           ? undefined
-          : { ...now, metadata: { ...now.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
+          : { ...latest, metadata: { ...latest.metadata, finalizers: finalizers?.filter((f) => f !== FINALIZER) } };
       });
     if (plan.remove) await this.claimClient.delete(namespace, name).catch(ignoreErrors(isNotFound));
   }

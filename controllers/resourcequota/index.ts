@@ -101,8 +101,8 @@ class Quotas implements RunningController {
         },
       }),
     );
-    const unfollow = served.onChange?.(() => this.kindsChanged());
-    if (unfollow) this.handlers.push(unfollow);
+    const unsubscribe = served.onChange?.(() => this.kindsChanged());
+    if (unsubscribe) this.handlers.push(unsubscribe);
   }
 
   stop(): void {

@@ -34,13 +34,13 @@ export function enqueueOwnersHandler<T extends ApiObject>({
   selectorOf,
   enqueue,
 }: EnqueueOwnersOptions<T>): Required<Omit<InformerHandler<ApiObject>, "canWait">> {
-  const wakeController = (dependent: ApiObject): void => {
+  const enqueueController = (dependent: ApiObject): void => {
     const owner = resolveControllerRef(owners, kind, dependent);
     if (owner) enqueue(keyOf(owner));
   };
   const enqueueOwners = (dependent: ApiObject): void => {
     const { namespace, labels = {} } = dependent.metadata;
-    if (controllerOf(dependent)) wakeController(dependent);
+    if (controllerOf(dependent)) enqueueController(dependent);
     else if (Object.keys(labels).length > 0)
       for (const owner of owners.list(namespace))
         if (matchesLabelSelector(selectorOf(owner), labels)) enqueue(keyOf(owner));
@@ -49,9 +49,9 @@ export function enqueueOwnersHandler<T extends ApiObject>({
     add: enqueueOwners,
     update(dependent, old) {
       const [now, before] = [controllerOf(dependent), controllerOf(old)];
-      if (before && before.uid !== now?.uid) wakeController(old);
+      if (before && before.uid !== now?.uid) enqueueController(old);
       if (now || before || dependent.metadata.labels !== old.metadata.labels) enqueueOwners(dependent);
     },
-    delete: wakeController,
+    delete: enqueueController,
   };
 }

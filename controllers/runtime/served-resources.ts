@@ -35,14 +35,14 @@ export interface WatchedResource {
 
 /** Stops the watches of resources that are no longer needed, and returns the resources that still need a watch. */
 export function syncWatchedResources(
-  followed: Map<string, WatchedResource>,
+  watches: Map<string, WatchedResource>,
   wanted: readonly ServedResource[],
 ): ServedResource[] {
   const byId = new Map(wanted.map((resource) => [groupResourceKey(resource), resource]));
-  for (const [id, { resource, stop }] of followed) {
+  for (const [id, { resource, stop }] of watches) {
     if (isSameResource(resource, byId.get(id))) continue;
     stop();
-    followed.delete(id);
+    watches.delete(id);
   }
-  return [...byId].flatMap(([id, resource]) => (followed.has(id) ? [] : [resource]));
+  return [...byId].flatMap(([id, resource]) => (watches.has(id) ? [] : [resource]));
 }

@@ -30,13 +30,13 @@ export async function addConditionAndDeletePod(
   message: string,
   now: string,
 ): Promise<void> {
-  const why = { type: "DisruptionTarget", status: "True", reason, message };
-  const condemned = (current: Pod): Pod | undefined => {
-    const conditions = withPodCondition(current, why, now);
+  const condition = { type: "DisruptionTarget", status: "True", reason, message };
+  const withDisruptionCondition = (current: Pod): Pod | undefined => {
+    const conditions = withPodCondition(current, condition, now);
     return conditions && { ...current, status: { ...current.status, conditions } };
   };
   const { namespace = "", name = "", uid } = pod.metadata;
-  await modifyIfSameUid(pods, pod, condemned, "status")
+  await modifyIfSameUid(pods, pod, withDisruptionCondition, "status")
     .then(() => pods.delete(namespace, name, { preconditions: { uid } }))
     .catch(ignoreErrors(isNotFound, isConflict));
 }

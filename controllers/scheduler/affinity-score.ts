@@ -38,6 +38,6 @@ export function scoreAffinity(
       0,
     );
   const raw = nodes.map(scoreOf);
-  const [least, most] = [Math.min(...raw), Math.max(...raw)];
-  return raw.map((score) => (most === least ? 0 : Math.floor((100 * (score - least)) / (most - least))));
+  const [min, max] = [Math.min(...raw), Math.max(...raw)];
+  return raw.map((score) => (max === min ? 0 : Math.floor((100 * (score - min)) / (max - min))));
 }

@@ -117,10 +117,10 @@ export class BindingCycle {
       .modify(
         pod.metadata.namespace ?? "",
         pod.metadata.name ?? "",
-        (now) =>
-          now.spec.nodeName || now.status?.nominatedNodeName === node
+        (latest) =>
+          latest.spec.nodeName || latest.status?.nominatedNodeName === node
             ? undefined
-            : { ...now, status: { ...now.status, nominatedNodeName: node } },
+            : { ...latest, status: { ...latest.status, nominatedNodeName: node } },
         { subresource: "status" },
       );
   }
@@ -160,12 +160,12 @@ export class BindingCycle {
   private async bindVolumes(pod: Pod, node: string, choice: VolumeChoice): Promise<void> {
     for (const { claim, volume } of choice.bindings) await this.write.bindVolume(volume, claim);
     for (const claim of choice.provisions)
-      await this.write.claim(claim, (now) =>
-        annotation(now, SELECTED_NODE) === node
+      await this.write.claim(claim, (latest) =>
+        annotation(latest, SELECTED_NODE) === node
           ? undefined
           : {
-              ...now,
-              metadata: { ...now.metadata, annotations: { ...now.metadata.annotations, [SELECTED_NODE]: node } },
+              ...latest,
+              metadata: { ...latest.metadata, annotations: { ...latest.metadata.annotations, [SELECTED_NODE]: node } },
             },
       );
     const keys = [...choice.bindings.map((b) => keyOf(b.claim)), ...choice.provisions.map(keyOf)];
@@ -184,12 +184,12 @@ export class BindingCycle {
       !!claim.spec.volumeName && hasAnnotation(claim, BIND_COMPLETED);
     let all = true;
     for (const { claim, volume } of choice.bindings) {
-      const now = volumes.get("", volume.metadata.name ?? "");
-      if (!now)
+      const latest = volumes.get("", volume.metadata.name ?? "");
+      if (!latest)
         throw new Error(
           `binding volumes: failed to check binding: could not find v1.PersistentVolume "${volume.metadata.name}"`,
         );
-      if (!now.spec.claimRef?.uid)
+      if (!latest.spec.claimRef?.uid)
         throw new Error(`binding volumes: ClaimRef got reset for pv "${volume.metadata.name}"`);
       const current = claims.get(namespace, claim.metadata.name ?? "");
       if (!current)

@@ -24,7 +24,7 @@ export function volumeLimit(capacity: CSIStorageCapacity): number | undefined {
 }
 
 /** Whether the storage is accessible from a node. A missing topology matches no node, and an empty one matches all. */
-const reaches = (capacity: CSIStorageCapacity, labels: Readonly<Record<string, string>>): boolean =>
+const nodeHasAccess = (capacity: CSIStorageCapacity, labels: Readonly<Record<string, string>>): boolean =>
   !!capacity.nodeTopology && labelSelectorAsSelector(capacity.nodeTopology).matches(labels);
 
 /**
@@ -42,5 +42,5 @@ export function hasEnoughCapacity(
   const size = Math.ceil(amount(requested));
   return facts
     .capacities(storageClass.metadata.name ?? "")
-    .some((capacity) => (volumeLimit(capacity) ?? -1) >= size && reaches(capacity, labels));
+    .some((capacity) => (volumeLimit(capacity) ?? -1) >= size && nodeHasAccess(capacity, labels));
 }

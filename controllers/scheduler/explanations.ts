@@ -43,7 +43,7 @@ const claimRefs = (keys: readonly string[]): NamedObject[] =>
   }));
 
 /** Explains that no node fits. `claims` are the keys of the pod's PersistentVolumeClaims. */
-export function unschedulable(
+export function explainUnschedulable(
   pod: Pod,
   because: string,
   plugins: ReadonlySet<SchedulerPlugin>,
@@ -61,14 +61,18 @@ export function unschedulable(
     ...(plugins.has("Claims") || plugins.has("VolumeBinding") || plugins.has("VolumeRestrictions")
       ? { waitsFor: claimRefs(claims) }
       : {}),
-    unblocks: remedies.length > 0 ? remedies.reduce((all, way) => say`${all}, or ${way}`) : say`a Node is created`,
+    unblocks:
+      remedies.length > 0 ? remedies.reduce((all, remedy) => say`${all}, or ${remedy}`) : say`a Node is created`,
   };
 }
 
 /**
  * Why no node has a volume for a claim that waits for this pod. The claim's own controller does not know the reason.
  */
-function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: VolumeFacts): DecisionStatement {
+function explainUnboundClaim(
+  claim: PersistentVolumeClaim,
+  { storageClass, capacities }: VolumeFacts,
+): DecisionStatement {
   const className = claimClass(claim);
   const found = storageClass(className);
   const size = claim.spec.resources?.requests?.storage;
@@ -80,7 +84,7 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
     rule,
     unblocks,
   });
-  const byHand = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
+  const createVolumeAdvice = say`an available volume of class ${className} with ${size} or more is created on a node that the pod can use`;
   const selected = annotation(claim, SELECTED_NODE);
   if (selected !== undefined)
     return blocked(
@@ -92,7 +96,7 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
     return blocked(
       say`class ${className} does not provision volumes, and no available volume matches`,
       `provisioner ${NO_PROVISIONER}`,
-      byHand,
+      createVolumeAdvice,
     );
   if (found.allowedTopologies?.length)
     return blocked(
@@ -115,15 +119,15 @@ function unserved(claim: PersistentVolumeClaim, { storageClass, capacities }: Vo
 export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFacts): DecisionStatement[] {
   const claims = podClaims(pod, volumes);
   if (!("delayed" in claims)) return [];
-  const isServed = (claim: PersistentVolumeClaim): boolean =>
+  const isBindable = (claim: PersistentVolumeClaim): boolean =>
     cluster.nodes.some(
       (node) => "bindings" in chooseVolumes({ bound: [], delayed: [claim], conflicts: false }, node, volumes),
     );
-  return claims.delayed.filter((claim) => !isServed(claim)).map((claim) => unserved(claim, volumes));
+  return claims.delayed.filter((claim) => !isBindable(claim)).map((claim) => explainUnboundClaim(claim, volumes));
 }
 
 /** Explains that lower-priority pods are being preempted for the pod. */
-export function preempts(pod: Pod, node: string, victims: readonly PodInfo[]): DecisionStatement {
+export function explainPreemption(pod: Pod, node: string, victims: readonly PodInfo[]): DecisionStatement {
   const names = formatNameList(victims.map((victim) => victim.pod.metadata.name));
   return {
     about: podRef(pod),
@@ -136,7 +140,7 @@ export function preempts(pod: Pod, node: string, victims: readonly PodInfo[]): D
 }
 
 /** Explains that the pod has a node, but is waiting for its claims to be bound. */
-export function waitsForClaims(pod: Pod, node: string, claims: readonly string[]): DecisionStatement {
+export function explainVolumeWait(pod: Pod, node: string, claims: readonly string[]): DecisionStatement {
   const names = claims.map((key) => key.slice(key.indexOf("/") + 1)).join(", ");
   return {
     about: podRef(pod),
@@ -173,7 +177,7 @@ export function explainUnscheduledClaim(
 }
 
 /** Explains a scheduling or binding error. */
-export const refused = (pod: Pod, error: string): DecisionStatement => ({
+export const explainSchedulingError = (pod: Pod, error: string): DecisionStatement => ({
   about: podRef(pod),
   state: STATE,
   because: verbatim(error),
@@ -183,13 +187,13 @@ export const refused = (pod: Pod, error: string): DecisionStatement => ({
 /**
  * Explains why a pod is not in the scheduling queue. `waitsForDevices` is true if its ResourceClaims do not exist yet.
  */
-export function explainSkippedPod(pod: Pod, ours: string, waitsForDevices: boolean): DecisionStatement[] {
+export function explainSkippedPod(pod: Pod, schedulerName: string, waitsForDevices: boolean): DecisionStatement[] {
   if (pod.spec.nodeName || pod.metadata.deletionTimestamp) return [];
   const blocked = (because: Phrase, rule: string, unblocks: Phrase): DecisionStatement[] => [
     { about: podRef(pod), state: STATE, because, rule, unblocks },
   ];
-  const wanted = pod.spec.schedulerName ?? ours;
-  if (wanted !== ours)
+  const wanted = pod.spec.schedulerName ?? schedulerName;
+  if (wanted !== schedulerName)
     return blocked(
       say`no scheduler named ${wanted} is running`,
       "schedulerName",

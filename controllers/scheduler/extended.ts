@@ -96,7 +96,7 @@ interface ExtendedRequests {
  */
 function requestsFor(
   places: readonly ContainerPlace[],
-  first: number,
+  initContainerCount: number,
   resource: string,
   className: string,
 ): ExtendedRequests {
@@ -105,15 +105,15 @@ function requestsFor(
     resourceName: resource,
     requestName,
   });
-  const isShort = ({ container, index }: ContainerPlace): boolean =>
-    index < first && container.restartPolicy !== "Always";
+  const isRegularInitContainer = ({ container, index }: ContainerPlace): boolean =>
+    index < initContainerCount && container.restartPolicy !== "Always";
   const requesting = places.filter((place) => countOf(place, resource) > 0);
   const longRunning = requesting
-    .filter((place) => !isShort(place))
+    .filter((place) => !isRegularInitContainer(place))
     .map((place) => ({ place, request: requestFor(place, resource, className, countOf(place, resource)) }));
   const reused: ContainerExtendedResourceRequest[] = [];
   const additional: { readonly place: ContainerPlace; readonly request: DeviceRequest }[] = [];
-  for (const place of requesting.filter(isShort)) {
+  for (const place of requesting.filter(isRegularInitContainer)) {
     let missing = countOf(place, resource);
     for (const { place: later, request } of longRunning) {
       if (missing <= 0 || later.index < place.index) continue;

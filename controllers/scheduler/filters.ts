@@ -22,13 +22,13 @@ import { attaches, exceedsVolumeLimits } from "./limits.js";
 import { matchesNodeAffinity, namedNodes } from "./node-affinity.js";
 import type { ClusterInfo, HostPort, NodeInfo, PodInfo } from "./node-info.js";
 import type { Nominations } from "./nominations.js";
-import { type AffinityState, affinityState, judgeAffinity, type NamespaceLabels } from "./pod-affinity.js";
-import { judgeSpread, type SpreadState, spreadState } from "./spread.js";
+import { type AffinityState, affinityState, checkAffinity, type NamespaceLabels } from "./pod-affinity.js";
+import { checkSpread, type SpreadState, spreadState } from "./spread.js";
 import {
   chooseVolumes,
-  disksClash,
+  hasDiskConflict,
+  inlineDisks,
   NO_CHOICE,
-  ownDisks,
   type PodClaims,
   podClaims,
   type VolumeChoice,
@@ -127,7 +127,7 @@ export function preFilter(
     volumes: isAttached ? withCache(facts.volumes) : facts.volumes,
     selectsNodes: pod.spec.nodeSelector !== undefined || pod.spec.affinity?.nodeAffinity !== undefined,
     attaches: isAttached,
-    hasDisks: ownDisks(pod).length > 0,
+    hasDisks: inlineDisks(pod).length > 0,
     spread,
     affinity,
     devices,
@@ -202,7 +202,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): F
     // do not cache the result for extended resources: devices can change without a node update
     if (!state.extended) node.hasRoomFor = info.requests;
   }
-  if (state.hasDisks && disksClash(pod, node.pods.values()))
+  if (state.hasDisks && hasDiskConflict(pod, node.pods.values()))
     return rejection("VolumeRestrictions", "node(s) had no available disk", false);
   if (claims?.conflicts)
     return rejection(
@@ -221,7 +221,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): F
       return rejection("VolumeZone", "node(s) had no available volume zone", true);
   }
   if (state.spread) {
-    const verdict = judgeSpread(state.spread, pod, node);
+    const verdict = checkSpread(state.spread, pod, node);
     if (verdict === "no-label")
       return rejection(
         "PodTopologySpread",
@@ -232,7 +232,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): F
       return rejection("PodTopologySpread", "node(s) didn't match pod topology spread constraints", false);
   }
   if (state.affinity) {
-    const verdict = judgeAffinity(state.affinity, node);
+    const verdict = checkAffinity(state.affinity, node);
     if (verdict === "affinity") return rejection("InterPodAffinity", "node(s) didn't match pod affinity rules", true);
     if (verdict === "anti-affinity")
       return rejection("InterPodAffinity", "node(s) didn't match pod anti-affinity rules", false);
@@ -257,11 +257,11 @@ export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFa
   const { cluster, nominations } = facts;
   const { info } = state;
   if (nominations.isEmpty) return runFilters(state, node, facts);
-  const awaited = nominations
+  const nominatedPods = nominations
     .on(node.name)
     .filter((other) => other.key !== info.key && other.priority >= info.priority);
-  if (awaited.length > 0) {
-    for (const other of awaited) cluster.setPod(other, node.name);
+  if (nominatedPods.length > 0) {
+    for (const other of nominatedPods) cluster.setPod(other, node.name);
     try {
       const withNominated = preFilter(info, facts);
       const verdict =
@@ -270,14 +270,14 @@ export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFa
           : runFilters(withNominated, node, facts);
       if ("reasons" in verdict) return verdict;
     } finally {
-      for (const other of awaited) cluster.removePod(other.key);
+      for (const other of nominatedPods) cluster.removePod(other.key);
     }
   }
   return runFilters(state, node, facts);
 }
 
 /** Runs PreFilter and Filter again, after the cluster has changed. */
-export function filterAnew(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
+export function rerunFilters(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
   const state = preFilter(info, facts);
   return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, facts);
 }

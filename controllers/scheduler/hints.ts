@@ -28,7 +28,7 @@ import { hostPorts, type PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { amountOf, fromList, podRequests } from "./resources.js";
 import { type SpreadConstraint, spreadConstraints } from "./spread.js";
-import { disksClash, ZONE_LABELS } from "./volumes.js";
+import { hasDiskConflict, ZONE_LABELS } from "./volumes.js";
 
 /** The kinds of changes. */
 export interface HintResources {
@@ -55,7 +55,7 @@ interface HintChange<T> {
   readonly waiting: PodInfo;
   readonly namespaceLabels: NamespaceLabels;
 }
-type Hint<T> = (news: HintChange<T>) => boolean;
+type Hint<T> = (change: HintChange<T>) => boolean;
 type Hints = { readonly [K in keyof HintResources]?: Hint<HintResources[K]> };
 
 export const same = (a: unknown, b: unknown): boolean => a === b || semanticEqual(a, b);
@@ -63,7 +63,7 @@ const wasAdded = ({ now, old }: HintChange<object>): boolean => !!now && !old;
 const wasDeleted = ({ now }: HintChange<object>): boolean => !now;
 const relabelled = ({ now, old }: HintChange<Node>): boolean =>
   !!now && !same(now.metadata.labels, old?.metadata.labels);
-const moreTolerant = ({ now, old }: HintChange<Pod>): boolean =>
+const tolerationsChanged = ({ now, old }: HintChange<Pod>): boolean =>
   !!now && !same(now.spec.tolerations, old?.spec.tolerations);
 
 const factsOf = (node: Node): SelectableNode => ({
@@ -103,11 +103,11 @@ function freesPort({ waiting, now, old }: HintChange<Pod>): boolean {
 
 function freesVolume({ waiting, now, old }: HintChange<Pod>): boolean {
   if (now || !old || old.metadata.namespace !== waiting.pod.metadata.namespace) return false;
-  return disksClash(waiting.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waiting.claims.includes(key));
+  return hasDiskConflict(waiting.pod, [{ pod: old }]) || claimKeysOf(old).some((key) => waiting.claims.includes(key));
 }
 
 /** Whether one of the waiting pod's claims was created, or its spec, deletion or binding state changed. */
-function ownClaim({ waiting, now, old }: HintChange<PersistentVolumeClaim>): boolean {
+function ownClaimChanged({ waiting, now, old }: HintChange<PersistentVolumeClaim>): boolean {
   if (!now || !waiting.claims.includes(keyOf(now))) return false;
   return (
     !old ||
@@ -164,11 +164,11 @@ function changesAffinity({ waiting, now, old, namespaceLabels }: HintChange<Pod>
 function changesTopology({ waiting, now, old }: HintChange<Node>): boolean {
   if (!now) return false;
   const value = (node: Node | undefined, key: string): string | undefined => node?.metadata.labels?.[key];
-  const near = waiting.affinity.some(
+  const affinityDomainChanged = waiting.affinity.some(
     ({ topologyKey: key }) => value(now, key) !== undefined && value(now, key) !== value(old, key),
   );
   return (
-    near ||
+    affinityDomainChanged ||
     waiting.antiAffinity.some(
       ({ topologyKey: key }) => !old || (value(old, key) !== undefined && value(now, key) !== value(old, key)),
     )
@@ -183,7 +183,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
   NodeName: { Node: wasAdded },
   TaintToleration: {
     Node: ({ waiting, now, old }) => !!now && taintsAllow(waiting.pod, now) && !(old && taintsAllow(waiting.pod, old)),
-    Self: moreTolerant,
+    Self: tolerationsChanged,
   },
   NodeAffinity: {
     Node: ({ waiting, now, old }) =>
@@ -199,33 +199,37 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     DeviceClass: ({ now, waiting }) =>
       !!now && resourcesOfClass(now).some((name) => waiting.requests.scalars.has(name)),
   },
-  VolumeRestrictions: { Node: wasAdded, Pod: freesVolume, Claim: (news) => wasAdded(news) && ownClaim(news) },
+  VolumeRestrictions: {
+    Node: wasAdded,
+    Pod: freesVolume,
+    Claim: (change) => wasAdded(change) && ownClaimChanged(change),
+  },
   NodeVolumeLimits: {
     Pod: ({ now, old }) => !now && !!old && (old.spec.volumes ?? []).some((volume) => attaches(old, volume)),
-    Claim: (news) => wasAdded(news) && ownClaim(news),
+    Claim: (change) => wasAdded(change) && ownClaimChanged(change),
     CSINode: hasHigherLimit,
     Attachment: wasDeleted,
   },
   VolumeBinding: {
     Node: relabelled,
-    Claim: ownClaim,
+    Claim: ownClaimChanged,
     Volume: ({ now }) => !!now,
     Class: classFits,
     CSINode: migrated,
     Capacity: ({ now, old }) => !!now && (!old || (volumeLimit(now) ?? -1) > (volumeLimit(old) ?? -1)),
   },
   // A new class may switch a claim to WaitForFirstConsumer. A new node only changes the count in the message.
-  Claims: { Node: wasAdded, Claim: ownClaim, Class: classFits },
+  Claims: { Node: wasAdded, Claim: ownClaimChanged, Class: classFits },
   VolumeZone: {
     Node: relabelled,
-    Claim: ownClaim,
+    Claim: ownClaimChanged,
     Volume: ({ now, old }) => !!now && (!old || !same(zonesOf(now), zonesOf(old))),
     Class: ({ now, old }) => !!now && !old && now.volumeBindingMode === "WaitForFirstConsumer",
   },
   PodTopologySpread: {
     Node: changesDomains,
     Pod: changesSpread,
-    Self: (news) => changesSpread(news) || moreTolerant(news),
+    Self: (change) => changesSpread(change) || tolerationsChanged(change),
   },
   InterPodAffinity: {
     Node: changesTopology,
@@ -233,7 +237,7 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
     Self: ({ now, old }) => !same(now?.metadata.labels, old?.metadata.labels),
   },
   DynamicResources: {
-    Node: (news) => relabelled(news) || !same(news.now?.status?.allocatable, news.old?.status?.allocatable),
+    Node: (change) => relabelled(change) || !same(change.now?.status?.allocatable, change.old?.status?.allocatable),
     DeviceClass: ({ now }) => !!now,
     // A pod that uses the claim is retried in any case.
     ResourceClaim: ({ now, old, waiting }) =>
@@ -247,28 +251,28 @@ const HINTS: Readonly<Record<SchedulerPlugin, Hints>> = {
 
 /** Whether a change requeues a pod that these plugins rejected. `plugins` is empty if the cluster had no nodes. */
 export function shouldRequeuePod<K extends keyof HintResources>(
-  what: K,
+  resource: K,
   plugins: ReadonlySet<SchedulerPlugin>,
-  news: HintChange<HintResources[K]>,
+  change: HintChange<HintResources[K]>,
 ): boolean {
-  if (plugins.size === 0) return what === "Node" && wasAdded(news);
+  if (plugins.size === 0) return resource === "Node" && wasAdded(change);
   for (const plugin of plugins) {
-    const hint = HINTS[plugin][what];
-    if (hint?.(news)) return true;
+    const hint = HINTS[plugin][resource];
+    if (hint?.(change)) return true;
   }
   return false;
 }
 
 /** Called forevery change: an object was added (no `old`), changed, or deleted (no `now`). */
 export type Changed = <K extends keyof HintResources>(
-  what: K,
+  resource: K,
   now: HintResources[K] | undefined,
   old?: HintResources[K],
 ) => void;
 
 /** Handlers of an informer that report every change. */
-export const changeHandlers = <K extends keyof HintResources>(what: K, changed: Changed) => ({
-  add: (now: HintResources[K]) => changed(what, now),
-  update: (now: HintResources[K], old: HintResources[K]) => changed(what, now, old),
-  delete: (old: HintResources[K]) => changed(what, undefined, old),
+export const changeHandlers = <K extends keyof HintResources>(resource: K, changed: Changed) => ({
+  add: (now: HintResources[K]) => changed(resource, now),
+  update: (now: HintResources[K], old: HintResources[K]) => changed(resource, now, old),
+  delete: (old: HintResources[K]) => changed(resource, undefined, old),
 });

@@ -52,12 +52,13 @@ const NO_SCALARS: SchedulerResources["scalars"] = new Map();
 let recent: readonly SchedulerResources[] = [];
 const RECENT = 16;
 
-function shared(asked: SchedulerResources): SchedulerResources {
-  if (asked.scalars.size > 0) return asked;
+function internRequests(requests: SchedulerResources): SchedulerResources {
+  if (requests.scalars.size > 0) return requests;
   const known = recent.find(
-    ({ cpu, memory, ephemeral }) => cpu === asked.cpu && memory === asked.memory && ephemeral === asked.ephemeral,
+    ({ cpu, memory, ephemeral }) =>
+      cpu === requests.cpu && memory === requests.memory && ephemeral === requests.ephemeral,
   );
-  if (!known) recent = [{ ...asked, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
+  if (!known) recent = [{ ...requests, scalars: NO_SCALARS }, ...recent.slice(0, RECENT - 1)];
   return known ?? recent[0];
 }
 
@@ -69,8 +70,8 @@ export function podInfo(pod: Pod, key = keyOf(pod), neighbour?: PodInfo): PodInf
     pod,
     key,
     priority: pod.spec.priority ?? 0,
-    requests: similar?.requests ?? shared(podRequests(pod)),
-    nonZero: similar?.nonZero ?? shared(podRequests(pod, true)),
+    requests: similar?.requests ?? internRequests(podRequests(pod)),
+    nonZero: similar?.nonZero ?? internRequests(podRequests(pod, true)),
     ports: orNone(hostPorts(pod)),
     affinity: orNone(affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution),
     antiAffinity: orNone(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution),

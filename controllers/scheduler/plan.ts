@@ -79,11 +79,11 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
   }
   const reserved = nominatedNode(state, facts);
   if (reserved) return { ...reserved, next: start };
-  const { fitting, choices, rejected, looked: evaluated } = filterAll(state, all, facts, start);
-  if (fitting.length) {
+  const { fitting: feasible, choices, rejected, looked: evaluated } = filterAll(state, all, facts, start);
+  if (feasible.length) {
     const preferred =
       state.devices.length > 0 ? (node: NodeInfo): number => scoreDevices(choices.get(node)?.devices ?? []) : undefined;
-    const node = chooseNode({ info, nodes: fitting, facts, deviceScore: preferred });
+    const node = chooseNode({ info, nodes: feasible, facts, deviceScore: preferred });
     return { node, choice: choices.get(node) ?? NO_CHOICE, next: (start + evaluated) % total };
   }
   const counts = new Map<string, number>();
@@ -126,21 +126,21 @@ function nominatedNode(
 }
 
 function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulerFacts, start: number) {
-  const fitting: NodeInfo[] = [];
+  const feasible: NodeInfo[] = [];
   /** Only for nodes on which the pod gets volumes or devices. */
   const choices = new Map<NodeInfo, SchedulingChoice>();
   const rejected = new Map<NodeInfo, Rejection>();
   const limit = numFeasibleNodesToFind(all.length);
   let evaluated = 0;
-  for (let i = 0; i < all.length && fitting.length < limit; i++) {
+  for (let i = 0; i < all.length && feasible.length < limit; i++) {
     const node = all[(start + i) % all.length];
     evaluated++;
     if (state.named && !state.named.has(node.name)) continue;
     const result = filterNode(state, node, facts);
     if ("choice" in result) {
-      fitting.push(node);
+      feasible.push(node);
       if (result.choice !== NO_CHOICE) choices.set(node, result.choice);
     } else rejected.set(node, result);
   }
-  return { fitting, choices, rejected, looked: evaluated };
+  return { fitting: feasible, choices, rejected, looked: evaluated };
 }

@@ -89,14 +89,14 @@ export function affinityState(
 
 type AffinityVerdict = "fits" | "affinity" | "anti-affinity" | "existing";
 
-export function judgeAffinity(state: AffinityState, node: NodeInfo): AffinityVerdict {
-  let near = true;
+export function checkAffinity(state: AffinityState, node: NodeInfo): AffinityVerdict {
+  let hasMatchingPods = true;
   for (const term of state.affinity) {
     const value = node.labels[term.topologyKey];
     if (value === undefined) return "affinity";
-    if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) near = false;
+    if (!state.affinityCounts.get(pairOf(term.topologyKey, value))) hasMatchingPods = false;
   }
-  if (!near && !(state.affinityCounts.size === 0 && state.selfMatch)) return "affinity";
+  if (!hasMatchingPods && !(state.affinityCounts.size === 0 && state.selfMatch)) return "affinity";
   for (const term of state.antiAffinity) {
     const value = node.labels[term.topologyKey];
     if (value !== undefined && state.antiAffinityCounts.get(pairOf(term.topologyKey, value))) return "anti-affinity";

@@ -7,14 +7,14 @@ import type { PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
-import { filterAnew, type Rejection, type SchedulerFacts } from "./filters.js";
+import { type Rejection, rerunFilters, type SchedulerFacts } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The reason in the DisruptionTarget condition of a victim. */
 export const PREEMPTED = "PreemptionByScheduler";
 /** The percentage of nodes to try, and the minimum number. */
-const TRIED_PERCENT = 10;
-const TRIED_LEAST = 100;
+const MIN_CANDIDATE_NODES_PERCENTAGE = 10;
+const MIN_CANDIDATE_NODES = 100;
 
 /** A pod that has not started counts as the youngest. */
 const startOf = (pod: Pod): number => parseTime(pod.status?.startTime) ?? Number.POSITIVE_INFINITY;
@@ -110,14 +110,14 @@ function victimsOn(
     removed.delete(other);
   };
   try {
-    const without = filterAnew(info, node, facts);
+    const without = rerunFilters(info, node, facts);
     if ("reasons" in without) return { reasons: without.reasons };
     const [violating, others] = splitByBudget(potential, facts.budgets());
     const victims: PodInfo[] = [];
     let violations = 0;
     for (const other of [...violating, ...others]) {
       putBack(other);
-      if (!("reasons" in filterAnew(info, node, facts))) continue;
+      if (!("reasons" in rerunFilters(info, node, facts))) continue;
       cluster.removePod(other.key);
       removed.add(other);
       victims.push(other);
@@ -171,7 +171,7 @@ export function preempt(
   const potential = [...rejected].flatMap(([node, { unresolvable }]) => (unresolvable ? [] : [node]));
   const maxCandidates = Math.min(
     potential.length,
-    Math.max(TRIED_LEAST, Math.floor((potential.length * TRIED_PERCENT) / 100)),
+    Math.max(MIN_CANDIDATE_NODES, Math.floor((potential.length * MIN_CANDIDATE_NODES_PERCENTAGE) / 100)),
   );
   const candidates: PreemptionCandidate[] = [];
   const counts = new Map<string, number>();

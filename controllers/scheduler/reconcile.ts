@@ -24,13 +24,13 @@ import { withPodScheduled } from "./conditions.js";
 import { deviceClaims } from "./devices.js";
 import { Evictions } from "./evictions.js";
 import {
+  explainPreemption,
+  explainSchedulingError,
   explainSkippedPod,
+  explainUnschedulable,
   explainUnscheduledClaim,
+  explainVolumeWait,
   explainWaitingClaims,
-  preempts,
-  refused,
-  unschedulable,
-  waitsForClaims,
 } from "./explanations.js";
 import type { SchedulingChoice } from "./filters.js";
 import { type Changed, same, shouldRequeuePod } from "./hints.js";
@@ -42,9 +42,9 @@ import { SchedulerCache } from "./view.js";
 
 const NAME = "default-scheduler";
 /** How long scheduling may run before it yields to the event loop. */
-const TURN_MS = 4;
+const TIME_SLICE_MS = 4;
 /** Unschedulable pods are retried after this time even if nothing has changed. */
-const LEFTOVER_MS = 5 * 60_000;
+const MAX_UNSCHEDULABLE_MS = 5 * 60_000;
 
 const isOurs = (pod: Pod): boolean => (pod.spec.schedulerName ?? NAME) === NAME;
 const isGated = (pod: Pod): boolean => (pod.spec.schedulingGates?.length ?? 0) > 0;
@@ -78,11 +78,11 @@ export class Scheduler implements RunningController {
       (key) => this.podAt(key) && (this.podAt(key)?.spec.priority ?? 0),
     );
     this.listen();
-    const leftovers = (): void => {
-      this.queue.stale(LEFTOVER_MS);
-      this.timer = ctx.clock.setTimeout(leftovers, LEFTOVER_MS, "periodic");
+    const flushUnschedulable = (): void => {
+      this.queue.stale(MAX_UNSCHEDULABLE_MS);
+      this.timer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
     };
-    this.timer = ctx.clock.setTimeout(leftovers, LEFTOVER_MS, "periodic");
+    this.timer = ctx.clock.setTimeout(flushUnschedulable, MAX_UNSCHEDULABLE_MS, "periodic");
   }
 
   stop(): void {
@@ -246,7 +246,7 @@ export class Scheduler implements RunningController {
 
   private pump(): void {
     if (this.stopped) return;
-    const until = performance.now() + TURN_MS;
+    const until = performance.now() + TIME_SLICE_MS;
     for (let key = this.queue.next(), count = 1; key !== undefined; key = this.queue.next(), count++) {
       this.schedule(key);
       if ((performance.now() > until || !canStartWork(this.ctx, count)) && this.queue.length) {
@@ -292,7 +292,7 @@ export class Scheduler implements RunningController {
       const message = `running "DynamicResources" filter plugin: ${error.message}`;
       this.nominate(info, "");
       this.queue.retry(info.key);
-      this.notes.state(info.key, [refused(info.pod, message)]);
+      this.notes.state(info.key, [explainSchedulingError(info.pod, message)]);
       this.background(this.failed(info.pod, "SchedulerError", message, ""));
       return undefined;
     }
@@ -303,10 +303,12 @@ export class Scheduler implements RunningController {
     // do this before requeueing, so that releasing its own nomination does not reactivate the pod
     if (nominated !== undefined) this.nominate(info, nominated);
     this.queue.park(info, plugins);
-    const unserved = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.view.facts) : [];
+    const claimStatements = plugins.has("VolumeBinding") ? explainWaitingClaims(pod, this.view.facts) : [];
     this.notes.state(key, [
-      victims.length > 0 ? preempts(pod, nominated ?? "", victims) : unschedulable(pod, because, plugins, info.claims),
-      ...unserved,
+      victims.length > 0
+        ? explainPreemption(pod, nominated ?? "", victims)
+        : explainUnschedulable(pod, because, plugins, info.claims),
+      ...claimStatements,
     ]);
     this.background(this.failed(pod, "Unschedulable", message, nominated));
     if (frees) this.background(this.binding.reservations.free(frees));
@@ -337,7 +339,7 @@ export class Scheduler implements RunningController {
   private async bind(info: PodInfo, node: string, choice: SchedulingChoice): Promise<void> {
     const { pod, key } = info;
     const waiting = [...choice.bindings.map(({ claim }) => keyOf(claim)), ...choice.provisions.map(keyOf)];
-    this.notes.state(key, waiting.length > 0 ? [waitsForClaims(pod, node, waiting)] : undefined);
+    this.notes.state(key, waiting.length > 0 ? [explainVolumeWait(pod, node, waiting)] : undefined);
     try {
       await this.binding.run(pod, node, choice);
     } catch (error) {
@@ -352,7 +354,7 @@ export class Scheduler implements RunningController {
       if (!now || now.metadata.uid !== pod.metadata.uid) return;
       this.queue.retry(key);
       if (choice.devices) this.background(this.binding.reservations.release(pod, choice.devices));
-      this.notes.state(key, [refused(now, errorMessage(error))]);
+      this.notes.state(key, [explainSchedulingError(now, errorMessage(error))]);
       return this.failed(now, "SchedulerError", errorMessage(error), "");
     }
     this.view.forgetChoice(choice);

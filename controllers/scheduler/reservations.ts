@@ -36,25 +36,26 @@ export class DeviceReservations {
       names.push(claim.metadata.name ?? "");
       if (isReservedFor(claim, pod)) continue;
       if (allocation)
-        await this.modify(claim, "", (now) => {
-          const { finalizers = [] } = now.metadata;
+        await this.modify(claim, "", (latest) => {
+          const { finalizers = [] } = latest.metadata;
           return finalizers.includes(FINALIZER)
             ? undefined
-            : { ...now, metadata: { ...now.metadata, finalizers: [...finalizers, FINALIZER] } };
+            : { ...latest, metadata: { ...latest.metadata, finalizers: [...finalizers, FINALIZER] } };
         });
-      await this.modify(claim, "status", (now) => {
-        if (now.metadata.deletionTimestamp) throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
-        if (allocation && now.status?.allocation)
+      await this.modify(claim, "status", (latest) => {
+        if (latest.metadata.deletionTimestamp)
+          throw new Error(`claim ${nameOfClaim(claim)} got deleted in the meantime`);
+        if (allocation && latest.status?.allocation)
           throw new Error(`claim ${nameOfClaim(claim)} got allocated elsewhere in the meantime`);
         const stamped = allocation && { ...allocation, allocationTimestamp: formatTime(this.now()) };
-        const stored = stamped ?? now.status?.allocation;
+        const stored = stamped ?? latest.status?.allocation;
         if (!stored) throw new Error(`claim ${nameOfClaim(claim)} got deallocated elsewhere in the meantime`);
         const { name = "", uid = "" } = pod.metadata;
         const reservedFor = [
-          ...(now.status?.reservedFor ?? []),
-          ...(isReservedFor(now, pod) ? [] : [{ resource: "pods", name, uid }]),
+          ...(latest.status?.reservedFor ?? []),
+          ...(isReservedFor(latest, pod) ? [] : [{ resource: "pods", name, uid }]),
         ];
-        return { ...now, status: { ...now.status, allocation: stored, reservedFor } };
+        return { ...latest, status: { ...latest.status, allocation: stored, reservedFor } };
       });
       if (mappings) await this.updatePodStatus(pod, claim, mappings);
     }
@@ -81,8 +82,10 @@ export class DeviceReservations {
       resourceClaimName: claim.metadata.name ?? "",
     };
     const { namespace = "", name = "", uid } = pod.metadata;
-    const change = (now: Pod): Pod | undefined =>
-      now.metadata.uid === uid ? { ...now, status: { ...now.status, extendedResourceClaimStatus } } : undefined;
+    const change = (latest: Pod): Pod | undefined =>
+      latest.metadata.uid === uid
+        ? { ...latest, status: { ...latest.status, extendedResourceClaimStatus } }
+        : undefined;
     await this.client.resource(PODS).modify(namespace, name, change, { subresource: "status" });
   }
 
@@ -92,11 +95,11 @@ export class DeviceReservations {
       const created = this.made.get(claim);
       if (created) await this.free(created);
       if (mappings) continue;
-      await this.modify(claim, "status", (now) => {
-        if (!isReservedFor(now, pod)) return undefined;
-        const { reservedFor = [], ...status } = now.status ?? {};
+      await this.modify(claim, "status", (latest) => {
+        if (!isReservedFor(latest, pod)) return undefined;
+        const { reservedFor = [], ...status } = latest.status ?? {};
         const left = reservedFor.filter(({ uid }) => uid !== pod.metadata.uid);
-        return { ...now, status: { ...status, ...(left.length ? { reservedFor: left } : {}) } };
+        return { ...latest, status: { ...status, ...(left.length ? { reservedFor: left } : {}) } };
       }).catch(ignoreErrors(isNotFound));
     }
   }
@@ -108,30 +111,30 @@ export class DeviceReservations {
   async free(claim: ResourceClaim): Promise<void> {
     if (claim.metadata.annotations?.[EXTENDED_CLAIM] === "true") {
       const { namespace = "", name = "" } = claim.metadata;
-      const unprotect = (now: ResourceClaim): ResourceClaim => ({
-        ...now,
+      const removeFinalizer = (latest: ResourceClaim): ResourceClaim => ({
+        ...latest,
         metadata: {
-          ...now.metadata,
-          finalizers: now.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER),
+          ...latest.metadata,
+          finalizers: latest.metadata.finalizers?.filter((finalizer) => finalizer !== FINALIZER),
         },
       });
-      await this.modify(claim, "", unprotect).catch(ignoreErrors(isNotFound));
+      await this.modify(claim, "", removeFinalizer).catch(ignoreErrors(isNotFound));
       await this.client.resource(RESOURCE_CLAIMS).delete(namespace, name).catch(ignoreErrors(isNotFound));
       return;
     }
-    await this.modify(claim, "status", (now) =>
-      now.metadata.resourceVersion === claim.metadata.resourceVersion ? { ...now, status: {} } : undefined,
+    await this.modify(claim, "status", (latest) =>
+      latest.metadata.resourceVersion === claim.metadata.resourceVersion ? { ...latest, status: {} } : undefined,
     ).catch(ignoreErrors(isNotFound));
   }
 
   private async modify(
     claim: ResourceClaim,
     subresource: string,
-    change: (now: ResourceClaim) => ResourceClaim | undefined,
+    change: (latest: ResourceClaim) => ResourceClaim | undefined,
   ): Promise<void> {
     const { namespace = "", name = "", uid } = claim.metadata;
     await this.client
       .resource<ResourceClaim>(RESOURCE_CLAIMS)
-      .modify(namespace, name, (now) => (now.metadata.uid === uid ? change(now) : undefined), { subresource });
+      .modify(namespace, name, (latest) => (latest.metadata.uid === uid ? change(latest) : undefined), { subresource });
   }
 }

@@ -65,11 +65,11 @@ const domainOf = (node: NodeInfo, key: string): string | undefined => (key === Z
 /** Counts the matching pods in each topology domain that has a feasible node. */
 function podsByDomain(
   c: ScoredConstraint,
-  fitting: readonly NodeInfo[],
+  feasible: readonly NodeInfo[],
   isCounted: (node: NodeInfo) => boolean,
 ): ReadonlyMap<string | undefined, number> {
   const domains = new Map<string | undefined, number>();
-  for (const node of fitting) domains.set(domainOf(node, c.topologyKey), 0);
+  for (const node of feasible) domains.set(domainOf(node, c.topologyKey), 0);
   for (const [node, pods] of c.pods) {
     if (!node.node || !isCounted(node)) continue;
     const value = domainOf(node, c.topologyKey);
@@ -107,8 +107,8 @@ export function scoreSpread(
     }
   }
   const rounded = raw.map(Math.round);
-  const [least, most] = [Math.min(...rounded), Math.max(...rounded)];
-  const scores = rounded.map((score) => (most === 0 ? 100 : Math.floor((100 * (most + least - score)) / most)));
+  const [min, max] = [Math.min(...rounded), Math.max(...rounded)];
+  const scores = rounded.map((score) => (max === 0 ? 100 : Math.floor((100 * (max + min - score)) / max)));
   if (scored.length === nodes.length) return scores;
   const byNode = new Map(scored.map((node, i) => [node, scores[i]]));
   return nodes.map((node) => byNode.get(node) ?? 0);

@@ -81,15 +81,15 @@ export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undef
 
 type SpreadVerdict = "fits" | "skew" | "no-label";
 
-export function judgeSpread(state: SpreadState, pod: Pod, node: NodeInfo): SpreadVerdict {
+export function checkSpread(state: SpreadState, pod: Pod, node: NodeInfo): SpreadVerdict {
   for (const [i, c] of state.constraints.entries()) {
     const value = node.labels[c.topologyKey];
     if (value === undefined) return "no-label";
     const domains = state.domains[i];
     // With fewer domains than `minDomains`, the smallest count is 0.
-    const least = domains.size < c.minDomains ? 0 : Math.min(...domains.values());
+    const minCount = domains.size < c.minDomains ? 0 : Math.min(...domains.values());
     const self = c.matches(pod.metadata.labels ?? {}) ? 1 : 0;
-    if ((domains.get(value) ?? 0) + self - least > c.maxSkew) return "skew";
+    if ((domains.get(value) ?? 0) + self - minCount > c.maxSkew) return "skew";
   }
   return "fits";
 }

@@ -100,10 +100,10 @@ export class SchedulerCache {
    */
   watch(changed: Changed, claimMoved: (key: string) => void): (() => void)[] {
     const classes = changeHandlers("Class", changed);
-    const onVolume = (what: PersistentVolume | undefined, old?: PersistentVolume): void => {
-      const ref = (what ?? old)?.spec.claimRef;
+    const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
+      const ref = (current ?? old)?.spec.claimRef;
       if (ref?.name) claimMoved(`${ref.namespace}/${ref.name}`);
-      changed("Volume", what, old);
+      changed("Volume", current, old);
     };
     const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
       claimMoved(keyOf(claim));

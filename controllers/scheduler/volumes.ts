@@ -223,18 +223,18 @@ export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFa
   return false;
 }
 
-export const ownDisks = (pod: Pod): Volume[] =>
+export const inlineDisks = (pod: Pod): Volume[] =>
   (pod.spec.volumes ?? []).filter((v) => v.gcePersistentDisk || v.awsElasticBlockStore || v.rbd || v.iscsi);
 
 /** Whether one of the pod's inline disks conflicts with a disk of the other pods. */
-export function disksClash(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
-  const disks = ownDisks(pod);
+export function hasDiskConflict(pod: Pod, others: Iterable<{ readonly pod: Pod }>): boolean {
+  const disks = inlineDisks(pod);
   if (disks.length === 0) return false;
-  for (const other of others) if (clash(disks, other.pod)) return true;
+  for (const other of others) if (conflictsWithPod(disks, other.pod)) return true;
   return false;
 }
 
-function clash(disks: readonly Volume[], other: Pod): boolean {
+function conflictsWithPod(disks: readonly Volume[], other: Pod): boolean {
   const shares = (a: readonly string[] | undefined | null, b: readonly string[] | undefined | null): boolean =>
     (a ?? []).some((x) => (b ?? []).includes(x));
   for (const b of other.spec.volumes ?? [])

@@ -47,11 +47,11 @@ export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject
 const encoded = (text = ""): string => Buffer.from(text).toString("base64");
 
 /** Whether a token Secret is missing data or has an outdated CA certificate. */
-export const lacks = ({ data }: Secret, caCert: string): boolean =>
+export const needsUpdate = ({ data }: Secret, caCert: string): boolean =>
   data?.["ca.crt"] !== encoded(caCert) || !data.namespace || !data.token;
 
 /** Fills in the missing data of a token Secret. Existing values are kept, except for an outdated CA certificate. */
-export function filled(
+export function withTokenData(
   secret: Secret,
   { metadata: { name = "", uid = "" } }: ApiObject,
   caCert: string,

@@ -5,7 +5,7 @@ import type { Informer } from "../../client/client.js";
 import type { Controller, ControllerContext, RunningController } from "../../client/component/types.js";
 import { isConflict, isNotFound } from "../../client/errors.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
-import { accountOf, belongsTo, filled, isTokenSecret, lacks, withoutSecret } from "./plan.js";
+import { accountOf, belongsTo, isTokenSecret, needsUpdate, withoutSecret, withTokenData } from "./plan.js";
 
 const BY_ACCOUNT = "tokens by account";
 
@@ -23,26 +23,28 @@ export interface TokenControllerOptions {
 export const createTokenController = ({ caCert, token }: TokenControllerOptions): Controller => ({
   name: "service-account-token-controller",
   start(ctx: ControllerContext): RunningController {
-    const acting = ctx.client.as("system:kube-controller-manager", "kube-controller-manager");
-    const [secrets, accounts] = [acting.resource(SECRETS), acting.resource(SERVICE_ACCOUNTS)];
-    const [known, knownAccounts]: Informer[] = [
+    const client = ctx.client.as("system:kube-controller-manager", "kube-controller-manager");
+    const [secrets, accounts] = [client.resource(SECRETS), client.resource(SERVICE_ACCOUNTS)];
+    const [secretInformer, accountInformer]: Informer[] = [
       ctx.informers.informer(SECRETS),
       ctx.informers.informer(SERVICE_ACCOUNTS),
     ];
 
-    known.addIndex(BY_ACCOUNT, (secret) =>
+    secretInformer.addIndex(BY_ACCOUNT, (secret) =>
       isTokenSecret(secret) ? [`${secret.metadata.namespace}/${accountOf(secret)}`] : [],
     );
 
     async function fill(secret: Secret): Promise<void> {
       const { namespace = "", name = "", uid, resourceVersion } = secret.metadata;
-      const account = knownAccounts.get(namespace, accountOf(secret));
+      const account = accountInformer.get(namespace, accountOf(secret));
       if (!account || !belongsTo(secret, account)) return secrets.delete(namespace, name, { preconditions: { uid } });
-      if (!lacks(secret, caCert)) return;
+      if (!needsUpdate(secret, caCert)) return;
       const text = token(account, secret);
       // if the Secret has changed meanwhile, that change requeues it
-      await secrets.modify(namespace, name, (now) =>
-        now.metadata.resourceVersion === resourceVersion ? filled(now, account, caCert, text) : undefined,
+      await secrets.modify(namespace, name, (current) =>
+        current.metadata.resourceVersion === resourceVersion
+          ? withTokenData(current, account, caCert, text)
+          : undefined,
       );
     }
 
@@ -54,10 +56,10 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       workers: 5,
       reconcile: async (key) => {
         const [namespace, name, account] = key.split("/") as [string, string, string?];
-        const secret = known.get(namespace, name);
+        const secret = secretInformer.get(namespace, name);
         try {
           if (account !== undefined)
-            await (!secret && accounts.modify(namespace, account, (now) => withoutSecret(now, name)));
+            await (!secret && accounts.modify(namespace, account, (current) => withoutSecret(current, name)));
           else if (secret && isTokenSecret(secret)) await fill(secret);
         } catch (error) {
           if (!isNotFound(error) && !isConflict(error)) throw error;
@@ -69,19 +71,19 @@ export const createTokenController = ({ caCert, token }: TokenControllerOptions)
       if (isTokenSecret(secret)) queue.add(keyOf(secret));
     };
     const stops = [
-      known.handle({
+      secretInformer.handle({
         add: enqueue,
         update: enqueue,
         delete(secret) {
           const account =
-            isTokenSecret(secret) && knownAccounts.get(secret.metadata.namespace ?? "", accountOf(secret));
+            isTokenSecret(secret) && accountInformer.get(secret.metadata.namespace ?? "", accountOf(secret));
           if (account && belongsTo(secret, account) && withoutSecret(account, secret.metadata.name))
             queue.add(`${keyOf(secret)}/${account.metadata.name}`);
         },
       }),
-      knownAccounts.handle({
+      accountInformer.handle({
         delete(account) {
-          for (const secret of known.byIndex(BY_ACCOUNT, keyOf(account))) queue.add(keyOf(secret));
+          for (const secret of secretInformer.byIndex(BY_ACCOUNT, keyOf(account))) queue.add(keyOf(secret));
         },
       }),
     ];

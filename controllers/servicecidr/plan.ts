@@ -43,20 +43,26 @@ function hasParent(object: ServiceCIDR, all: readonly ServiceCIDR[]): boolean {
 function canDelete(object: ServiceCIDR, all: readonly ServiceCIDR[], addresses: readonly IPAddress[]): boolean {
   if (hasParent(object, all)) return true;
   const families = new Set(networksOf(object).map((network) => (network.bits === 32 ? "IPv4" : "IPv6")));
-  const only = (address: IPAddress): boolean => {
+  const isOnlyCoveredHere = (address: IPAddress): boolean => {
     const containing = findServiceCIDRsOf(nameOf(address), all);
     return containing.length === 1 && containing[0] === nameOf(object);
   };
   return !addresses.some(
     (address) =>
-      isAllocated(address) && families.has((address.metadata.labels?.[FAMILY_LABEL] ?? "") as never) && only(address),
+      isAllocated(address) &&
+      families.has((address.metadata.labels?.[FAMILY_LABEL] ?? "") as never) &&
+      isOnlyCoveredHere(address),
   );
 }
 
 function differs(object: ServiceCIDR, wanted: Ready): boolean {
   const conditions = object.status?.conditions ?? [];
-  const now = conditions.find((condition) => condition.type === "Ready");
-  return now?.status !== wanted.status || (now?.reason ?? "") !== wanted.reason || now?.message !== wanted.message;
+  const current = conditions.find((condition) => condition.type === "Ready");
+  return (
+    current?.status !== wanted.status ||
+    (current?.reason ?? "") !== wanted.reason ||
+    current?.message !== wanted.message
+  );
 }
 
 /** The writes for a ServiceCIDR. `addresses` is called only when the decision depends on them. */
@@ -65,12 +71,15 @@ export function planServiceCIDR(
   all: readonly ServiceCIDR[],
   addresses: () => readonly IPAddress[],
 ): ServiceCIDRPlan {
-  const has = object.metadata.finalizers?.includes(FINALIZER) ?? false;
+  const hasFinalizer = object.metadata.finalizers?.includes(FINALIZER) ?? false;
   if (object.metadata.deletionTimestamp) {
-    if (canDelete(object, all, addresses())) return has ? { finalizer: "remove" } : {};
+    if (canDelete(object, all, addresses())) return hasFinalizer ? { finalizer: "remove" } : {};
     return differs(object, IN_USE) ? { ready: IN_USE } : {};
   }
-  return { ...(has ? {} : { finalizer: "add" as const }), ...(differs(object, READY) ? { ready: READY } : {}) };
+  return {
+    ...(hasFinalizer ? {} : { finalizer: "add" as const }),
+    ...(differs(object, READY) ? { ready: READY } : {}),
+  };
 }
 
 /**

@@ -18,10 +18,10 @@ export function expiry(job: Job): number | undefined {
 }
 
 /**
- * `shortestStayMs` is the minimum time for which a finished Job is kept. Upstream needs several requests to delete it.
+ * `minRetentionMs` is the minimum time for which a finished Job is kept. Upstream needs several requests to delete it.
  * Without that gap, Helm 4 can see a hook's success and deletion together, and fails with NotFound.
  */
-export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller => ({
+export const createTtlAfterFinishedController = (minRetentionMs = 0): Controller => ({
   name: "ttl-after-finished-controller",
   start(ctx) {
     const jobs = ctx.informers.informer(JOBS);
@@ -44,7 +44,7 @@ export const createTtlAfterFinishedController = (shortestStayMs = 0): Controller
     });
     const enqueue = (job: Job): void => {
       if (expiry(job) === undefined) return;
-      if (shortestStayMs > 0) queue.addAfter(keyOf(job), shortestStayMs);
+      if (minRetentionMs > 0) queue.addAfter(keyOf(job), minRetentionMs);
       else queue.add(keyOf(job));
     };
     const off = jobs.handle({ add: enqueue, update: enqueue });

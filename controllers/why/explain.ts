@@ -18,7 +18,7 @@ const leadsBack = ({ waitsFor = [] }: ControllerDecision, path: readonly NamedOb
   waitsFor.length > 0 && waitsFor.every((waited) => path.some((object) => isSameObject(object, waited)));
 
 /** Builds the tree of decisions that one decision waits for. Each appears once, even in a cycle. */
-function linked(
+function buildChain(
   root: ControllerDecision,
   decisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain {
@@ -53,7 +53,7 @@ export function explain(
   object: NamedObject,
   decisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain[] {
-  const links = decisions(object).map((decision) => linked(decision, decisions));
+  const links = decisions(object).map((decision) => buildChain(decision, decisions));
   const seen = new Set<string>();
   const kept = new Set<DecisionChain>();
   for (const link of [...links].sort((a, b) => chain(b).length - chain(a).length)) {

@@ -35,10 +35,10 @@ function next({ next }: ControllerDecision, now: number): Phrase | "" {
   return next.at > now ? say`, ${next.what} in ${span(next.at - now)}` : say`, ${next.what} now`;
 }
 
-function clause(link: DecisionChain, now: number, first: boolean, tell: PhraseTeller): Phrase {
+function clause(link: DecisionChain, now: number, first: boolean, translate: PhraseTeller): Phrase {
   const { about, state, because, rule } = link;
   // messages of the API server may end with a full stop
-  const reason = tell(because).replace(/\.$/, "");
+  const reason = translate(because).replace(/\.$/, "");
   if (link.part && !first) return say`${subject(about)}'s ${reason}${next(link, now)}`;
   const its = link.part ? say`its ${reason}` : reason;
   return say`${subject(about)} ${state}: ${its}${next(link, now)}${rule ? say` (${rule})` : ""}`;
@@ -51,16 +51,16 @@ export const chain = (link: DecisionChain): DecisionChain[] => [link, ...link.be
  * Formats a chain as in `web-1 is not created: web-0 is not Ready (OrderedReady). web-0's container is in
  * CrashLoopBackOff, next try in 20 s`. `now` in milliseconds.
  */
-export const sentence = (link: DecisionChain, now: number, tell: PhraseTeller): string =>
+export const sentence = (link: DecisionChain, now: number, translate: PhraseTeller): string =>
   chain(link)
-    .map((decision, i) => tell(clause(decision, now, i === 0, tell)))
+    .map((decision, i) => translate(clause(decision, now, i === 0, translate)))
     .join(". ");
 
 /**
  * The sentence, followed by what would unblock each part, the component that reported it, and its age. Duplicates are
  * omitted.
  */
-export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller): string[] {
+export function paragraph(link: DecisionChain, now: number, translate: PhraseTeller): string[] {
   const remedies = chain(link).flatMap(({ unblocks, by, since }) =>
     unblocks
       ? [
@@ -70,7 +70,7 @@ export function paragraph(link: DecisionChain, now: number, tell: PhraseTeller):
         ]
       : [],
   );
-  return [sentence(link, now, tell), ...new Set(remedies.map((way) => `  ${tell(way)}`))];
+  return [sentence(link, now, translate), ...new Set(remedies.map((remedy) => `  ${translate(remedy)}`))];
 }
 
 /** A reminder for clusters with a manual clock that timed steps do not happen by themselves. */

@@ -27,10 +27,10 @@ export const isReady = (pod: Pod): boolean => readyCondition(pod)?.status === "T
 export const podIPs = (pod: Pod): string[] => (pod.status?.podIPs ?? []).map((p) => p.ip);
 
 /** Source: ShouldPodBeInEndpoints. */
-export const shouldPodBeInEndpoints = (pod: Pod, terminatingToo: boolean): boolean =>
+export const shouldPodBeInEndpoints = (pod: Pod, includeTerminating: boolean): boolean =>
   !isTerminal(pod) &&
   Boolean(pod.status?.podIP || pod.status?.podIPs?.length) &&
-  (terminatingToo || !pod.metadata.deletionTimestamp);
+  (includeTerminating || !pod.metadata.deletionTimestamp);
 
 /** The pod's hostname under the service's name, if it has one (ShouldSetHostname). */
 export const endpointHostname = (pod: Pod, service: Service): string | undefined =>
@@ -91,9 +91,9 @@ export function labelsChanged(a: ApiObject, b: ApiObject): boolean {
 
 /** Returns a function that finds the services that select a pod. */
 export function indexServices(services: Informer<Service>): (pod: Pod) => Service[] {
-  const near = indexBySelector(services, (service) => service.spec?.selector);
+  const candidateServices = indexBySelector(services, (service) => service.spec?.selector);
   return (pod) =>
-    near(pod).filter(
+    candidateServices(pod).filter(
       (service) => hasManagedEndpoints(service) && matchesLabelSet(service.spec.selector, pod.metadata.labels),
     );
 }
@@ -109,17 +109,18 @@ export class TriggerTimeTracker {
     const last = this.seen.get(key);
     const created = parseTime(service.metadata.creationTimestamp) ?? 0;
     const now = { service: created, pods: new Map<string, number>() };
-    let least: number | undefined;
+    let earliest: number | undefined;
     for (const pod of pods) {
       const at = parseTime(readyCondition(pod)?.lastTransitionTime);
       if (at === undefined) continue;
       now.pods.set(pod.metadata.name ?? "", at);
-      if (at > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY)) least = Math.min(least ?? at, at);
+      if (at > (last?.pods.get(pod.metadata.name ?? "") ?? Number.NEGATIVE_INFINITY))
+        earliest = Math.min(earliest ?? at, at);
     }
-    if (created > (last?.service ?? Number.NEGATIVE_INFINITY)) least = Math.min(least ?? created, created);
+    if (created > (last?.service ?? Number.NEGATIVE_INFINITY)) earliest = Math.min(earliest ?? created, created);
     this.seen.set(key, now);
     if (!last) return created ? timestamp(created) : undefined;
-    return least === undefined ? undefined : timestamp(least);
+    return earliest === undefined ? undefined : timestamp(earliest);
   }
 
   /** The number of pods with a Ready condition at the Service's last sync. */

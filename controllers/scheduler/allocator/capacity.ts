@@ -17,8 +17,8 @@ import type { SharedDevice } from "./allocated.js";
 function roundUp(wanted: string, { min = "0", step }: CapacityRequestPolicyRange): string {
   if (compareQuantity(wanted, min) < 0) return min;
   if (!step) return wanted;
-  const [least, width] = [quantityValue(min), quantityValue(step)];
-  const amount = least + width * Math.ceil((quantityValue(wanted) - least) / width);
+  const [minValue, stepValue] = [quantityValue(min), quantityValue(step)];
+  const amount = minValue + stepValue * Math.ceil((quantityValue(wanted) - minValue) / stepValue);
   return formatQuantity({ unscaled: BigInt(amount), scale: 0, format: "BinarySI" });
 }
 
@@ -28,8 +28,8 @@ function consumed(wanted: string | undefined, { value, requestPolicy }: DeviceCa
   return requestPolicy?.validValues?.find((valid) => compareQuantity(wanted, valid) <= 0) ?? wanted;
 }
 
-function violates(amount: string, { default: standard, validRange, validValues }: CapacityRequestPolicy): boolean {
-  if (standard !== undefined && compareQuantity(amount, standard) === 0) return false;
+function violates(amount: string, { default: defaultValue, validRange, validValues }: CapacityRequestPolicy): boolean {
+  if (defaultValue !== undefined && compareQuantity(amount, defaultValue) === 0) return false;
   if (!validRange)
     return (
       validValues !== undefined &&

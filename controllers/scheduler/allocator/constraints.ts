@@ -12,7 +12,7 @@ function attributeOf({ device, pool }: DeviceCandidate, name: string): string | 
   const found: DeviceAttribute | undefined =
     device.attributes?.[name] ?? (domain === pool.driver && id ? device.attributes?.[id] : undefined);
   if (!found) return undefined;
-  const value = Object.entries(found).find(([, one]) => one !== undefined);
+  const value = Object.entries(found).find(([, fieldValue]) => fieldValue !== undefined);
   return value && `${value[0]}:${value[1]}`;
 }
 

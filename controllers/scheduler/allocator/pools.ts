@@ -41,19 +41,19 @@ function includes({ nodeName, allNodes, nodeSelector }: NodeChoice, node: Select
   return allNodes === true || (nodeSelector !== undefined && nodeSelectorMatches(nodeSelector, node));
 }
 
-const isCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCounters?.length ?? 0) > 0;
+const hasSharedCounters = ({ spec }: ResourceSlice): boolean => (spec.sharedCounters?.length ?? 0) > 0;
 
 function isRelevant(slice: ResourceSlice, node: SelectableNode): boolean {
-  if (isCounters(slice)) return true;
+  if (hasSharedCounters(slice)) return true;
   return slice.spec.perDeviceNodeSelection
     ? (slice.spec.devices ?? []).some((device) => includes(device, node))
     : includes(slice.spec, node);
 }
 
 /** Whether a name occurs twice, or a device uses a counter that the pool does not have. */
-function isInvalid(near: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
+function isInvalid(nodeSlices: readonly ResourceSlice[], all: readonly ResourceSlice[]): boolean {
   const names = new Set<string>();
-  for (const { name } of near.flatMap(({ spec }) => spec.devices ?? [])) {
+  for (const { name } of nodeSlices.flatMap(({ spec }) => spec.devices ?? [])) {
     if (names.has(name)) return true;
     names.add(name);
   }
@@ -68,26 +68,32 @@ function isInvalid(near: readonly ResourceSlice[], all: readonly ResourceSlice[]
 }
 
 /** The pool that these slices belong to; undefined when a newer generation has replaced them. */
-function buildPool(near: readonly ResourceSlice[], node: SelectableNode, lister: SliceLister): DevicePool | undefined {
-  const { driver, pool } = near[0].spec;
-  let all = near;
-  if (near.length !== pool.resourceSliceCount) {
+function buildPool(
+  nodeSlices: readonly ResourceSlice[],
+  node: SelectableNode,
+  lister: SliceLister,
+): DevicePool | undefined {
+  const { driver, pool } = nodeSlices[0].spec;
+  let all = nodeSlices;
+  if (nodeSlices.length !== pool.resourceSliceCount) {
     const known = lister.ofPool(driver, pool.name);
     if (known.some(({ spec }) => spec.pool.generation > pool.generation)) return undefined;
     all = known.filter(({ spec }) => spec.pool.generation === pool.generation);
   }
-  const state = all.length !== pool.resourceSliceCount ? "incomplete" : isInvalid(near, all) ? "invalid" : "usable";
+  const state =
+    all.length !== pool.resourceSliceCount ? "incomplete" : isInvalid(nodeSlices, all) ? "invalid" : "usable";
   const devices: DeviceCandidate[] = [];
-  const made: DevicePool = { driver, name: pool.name, state, devices, slices: all };
-  if (state !== "usable") return made;
-  for (const slice of [...near].sort(byName))
+  const devicePool: DevicePool = { driver, name: pool.name, state, devices, slices: all };
+  if (state !== "usable") return devicePool;
+  for (const slice of [...nodeSlices].sort(byName))
     for (const device of slice.spec.devices ?? [])
       if (!slice.spec.perDeviceNodeSelection || includes(device, node))
-        devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: made });
-  return made;
+        devices.push({ id: deviceId(driver, pool.name, device.name), device, slice, pool: devicePool });
+  return devicePool;
 }
 
-const waits = (pool: DevicePool): boolean => pool.devices.some(({ device }) => device.bindingConditions !== undefined);
+const hasBindingConditions = (pool: DevicePool): boolean =>
+  pool.devices.some(({ device }) => device.bindingConditions !== undefined);
 
 /** Pools sorted by driver and name. Those with binding conditions come last. */
 export function gatherPools(node: SelectableNode, lister: SliceLister): readonly DevicePool[] {
@@ -104,5 +110,5 @@ export function gatherPools(node: SelectableNode, lister: SliceLister): readonly
   const pools = [...found.values()].flatMap((slices) => buildPool(slices, node, lister) ?? []);
   const order = (a: DevicePool, b: DevicePool): number =>
     a.driver === b.driver ? (a.name < b.name ? -1 : 1) : a.driver < b.driver ? -1 : 1;
-  return pools.sort((a, b) => Number(waits(a)) - Number(waits(b)) || order(a, b));
+  return pools.sort((a, b) => Number(hasBindingConditions(a)) - Number(hasBindingConditions(b)) || order(a, b));
 }

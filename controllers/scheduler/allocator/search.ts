@@ -90,13 +90,13 @@ export class DeviceSearch {
   /** Returns whether all claims can be satisfied, and stores the result in `claims`. */
   run(): boolean {
     for (const { claim, requests } of this.claims) {
-      const least = requests.reduce(
+      const minDevices = requests.reduce(
         (sum, options) => sum + Math.min(...options.map((option) => this.countFor(claim, option))),
         0,
       );
-      if (least > MAX_DEVICES)
+      if (minDevices > MAX_DEVICES)
         throw new AllocationError(
-          `claim ${nameOfClaim(claim)}: number of requested devices ${least} exceeds the claim limit of ${MAX_DEVICES}`,
+          `claim ${nameOfClaim(claim)}: number of requested devices ${minDevices} exceeds the claim limit of ${MAX_DEVICES}`,
         );
     }
     return this.nextRequest(0, 0) === "found";
@@ -150,11 +150,11 @@ export class DeviceSearch {
     for (let i = first; i < end; i++) {
       const candidate = (all ?? this.candidates)[i];
       if (!this.isFree(place, candidate) || !this.selects(claim, option, candidate)) continue;
-      const giveBack = this.take(place, candidate);
-      if (!giveBack) continue;
+      const rollBack = this.take(place, candidate);
+      if (!rollBack) continue;
       const outcome = this.nextDevice(place, count + 1, i + 1);
       if (outcome === "found") return outcome;
-      giveBack();
+      rollBack();
       if (outcome === "full") return outcome;
     }
     return "none";
@@ -179,13 +179,13 @@ export class DeviceSearch {
   private matchSelectors(
     selectors: readonly DeviceSelector[] | undefined,
     candidate: DeviceCandidate,
-    whose: () => string,
+    describeOwner: () => string,
   ): boolean {
     if (!selectors?.length) return true;
     const device = this.seen.get(candidate) ?? celDevice(candidate.device, candidate.pool.driver);
     this.seen.set(candidate, device);
     const verdict = this.facts.selectors.match(selectors, device);
-    if (typeof verdict === "object") throw new AllocationError(`${whose()}: ${verdict.error}`);
+    if (typeof verdict === "object") throw new AllocationError(`${describeOwner()}: ${verdict.error}`);
     return verdict;
   }
 
@@ -206,7 +206,7 @@ export class DeviceSearch {
     const consumed = this.consumes(option, candidate);
     if (!consumed || isTainted(candidate, option)) return undefined;
     const undo: (() => void)[] = [];
-    const giveBack = (): void => {
+    const rollBack = (): void => {
       for (const step of undo.reverse()) step();
     };
     const isShared = device.allowMultipleAllocations === true;
@@ -222,7 +222,7 @@ export class DeviceSearch {
         undo.push(() => constraint.remove(option));
         continue;
       }
-      giveBack();
+      rollBack();
       if (!this.all.has(option)) return undefined;
       const about = `claim ${nameOfClaim(claim)}, request ${option.own}`;
       throw new AllocationError(`${about}: cannot add device ${id} because a claim constraint would not be satisfied`);
@@ -238,7 +238,7 @@ export class DeviceSearch {
     }
     chosen.push({ option, candidate, ...(isShared ? { share: consumed } : {}) });
     undo.push(() => chosen.pop());
-    return giveBack;
+    return rollBack;
   }
 }
 
