@@ -109,7 +109,10 @@ export interface ContainerGPU {
 /** Creates a program that runs instead of the image's. */
 export type StandIn = (config: ContainerConfig) => Program;
 
-/** Called when a command is not really run. `missing`: what mockube lacks; undefined for the command as a whole. */
+/**
+ * Called when a command is skipped. `missing` names what mockube lacks, and is undefined if the whole command was
+ * skipped.
+ */
 export type OnSkipped = (missing: string | undefined) => void;
 
 export interface ContainerConfig {
@@ -137,7 +140,7 @@ export interface ContainerConfig {
   isForeign?(mountPath: string): boolean;
   /** Whether the volume at this mount path has a Secret whose real contents would come from a skipped program. */
   hasUnknownSecret?(mountPath: string): boolean;
-  /** A placeholder runs instead of its command. One that is `resumed` has already written its log. */
+  /** Runs a placeholder instead of the command. A `resumed` placeholder has already written its log. */
   readonly placeholder?: "new" | "resumed" | undefined;
   /**
    * The container is expected to exit, like an init container or a Job's. If its result is unknown, it succeeds at
@@ -206,7 +209,7 @@ export interface RunningContainer {
   /** The exit code of its program. */
   readonly exited: Promise<number>;
   readonly isOomKilled: boolean;
-  /** Its command has skipped a program, which may be a server. */
+  /** Whether its command has skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
   /** Its programs have created or written files outside its volumes. */
   readonly hasWritten?: boolean;
@@ -219,8 +222,8 @@ export interface RunningContainer {
   signal(signal: Signal): void;
   kill(): void;
   /**
-   * Runs a command in the container. With `skipped` it is a probe or hook, which succeeds if its result is unknown,
-   * even when it is killed. Throws SystemError when the command cannot be started.
+   * Runs a command in the container. Passing `skipped` marks it as a probe or hook, which succeeds if its result is
+   * unknown, even when it is killed. Throws SystemError if the command cannot be started.
    */
   exec(command: readonly string[], streams: ProcessStreams, tty?: WindowSize, skipped?: OnSkipped): ContainerCommand;
   /**
@@ -237,9 +240,9 @@ export interface RunningContainer {
 }
 
 /**
- * When a container's program must start. `acts`: at once. `waits`: only when a client looks into the container or
- * connects to it, as it has no visible effect before; this includes a `sleep` of ten minutes or more. `none`: the same,
- * and it leads straight to a program that mockube lacks, so the container is a placeholder.
+ * When a container's program must start. `acts`: immediately. `waits`: on the first client access, because it has no
+ * visible effect before then (such as a `sleep` of ten minutes or more). `none`: like `waits`, but the program is not
+ * simulated, so the container is a placeholder.
  */
 export type ProgramActivity = "none" | "waits" | "acts";
 

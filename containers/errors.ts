@@ -34,11 +34,11 @@ export type Errno = keyof typeof MESSAGES;
 export const isErrno = (code: unknown): code is Errno => typeof code === "string" && Object.hasOwn(MESSAGES, code);
 
 /**
- * The error of a failed system call. Its message is errno's text alone; commands add their names and the path. It has
- * no stack trace, as programs fail often and a trace takes longer than the call.
+ * The error of a failed system call. Its message is only the errno text; commands add their name and the path. It has
+ * no stack trace, because these errors are frequent and traces are slow.
  */
 export class SystemError extends Error {
-  /** `reason`: why the host refuses what would work on a real node. */
+  /** `reason` explains a host limitation, if the call would work on a real node. */
   constructor(
     readonly code: Errno,
     reason?: string,

@@ -96,7 +96,7 @@ export function createContainers({
       )
         return "acts";
       if (activity === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
-      // it must really start: in strict mode to fail, or because the user's program handles missing commands
+      // start it anyway: strict mode must report the failure, and a user's program handles missing commands
       return activity === "none" && (strict || main) ? "acts" : activity;
     },
     isOwn: (name) => own?.(name) !== undefined,

@@ -6,7 +6,7 @@ export type { CommandList, Pipeline, ShellCommand } from "./shell/language/tree.
 
 const MAX_SCRIPT_LENGTH = 20_000;
 
-/** The last script is remembered, as all pods of a workload have the same one. */
+/** Caches the last script, because all pods of a workload share it. */
 let last: { readonly text: string; readonly isBash: boolean; readonly script: CommandList | undefined } | undefined;
 
 function parse(text: string, isBash: boolean): CommandList | undefined {

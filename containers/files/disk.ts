@@ -176,7 +176,7 @@ class DiskRoot {
   }
 
   unlink(at: string): void {
-    // Windows may keep the name of an open file until it is closed, and then delete what was written under that name
+    // Windows may delay deleting an open file until it is closed, and would then delete a new file with that name
     const last = this.names.host.isWindows ? scratchPathIn(dirname(this.folder)) : at;
     if (last !== at) renameSync(at, last);
     unlinkSync(last);
@@ -312,7 +312,7 @@ abstract class DiskNode {
   protected seen(stats: Stats): Stat {
     const { size, mtimeMs, ino, nlink } = stats;
     const { uid, gid, mode } = this.disk.ownership(this.path, stats);
-    // a range that the inodes of files in memory never reach
+    // use an inode range that in-memory files never reach
     return { kind: this.kind, mode, uid, gid, size, modified: mtimeMs, inode: 2 ** 40 + ino, links: nlink };
   }
 }
@@ -465,7 +465,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 }
 
-/** Windows replaces neither a folder, even an empty one, nor an open file, and moves no folder with open files. */
+/** Works around Windows, which cannot replace a folder or an open file, or move a folder that has open files. */
 function renameOnWindows(source: string, { at, stats }: HostEntry): void {
   if (stats?.isDirectory()) rmdirSync(at);
   try {
@@ -565,8 +565,8 @@ export class Disks {
   private isSameFolder(before: DiskRoot["identity"], now: Stats): boolean {
     if (before.ino !== now.ino) return false;
     if (before.birthtimeMs === now.birthtimeMs) return true;
-    // A new folder can get the inode of the last one. But some file systems have no birth time, and report the time of
-    // the last change instead.
+    // A recreated folder can reuse the inode. Birth times distinguish the two, but some file systems report the ctime
+    // instead.
     const root = lstatIfExists(this.root);
     return root?.birthtimeMs === root?.ctimeMs;
   }

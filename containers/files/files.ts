@@ -23,7 +23,7 @@ export interface Stat {
   readonly links: number;
   /** Set for devices such as `/dev/null`, which store nothing. */
   readonly isDevice?: true;
-  /** A named pipe: what is written to it waits for a reader. The same object means the same pipe. */
+  /** Set for a named pipe. The object's identity identifies the pipe. */
   readonly pipe?: object;
   /** The file is one of mockube's programs. */
   readonly program?: Program;

@@ -26,7 +26,7 @@ export class HostNames {
   private readonly listings = new Map<string, Set<string>>();
   private expires = 0;
 
-  /** `root`: the folder that contains all files concerned. */
+  /** `root` is the folder that contains all the files. */
   constructor(
     readonly host: HostFileSystem,
     private readonly root: string,
@@ -73,7 +73,7 @@ export class HostNames {
     this.listings.get(dirname(at))?.delete(basename(at));
   }
 
-  /** To be called when a folder with its content has been moved or replaced. */
+  /** Clears the cached listings. Call it after a folder was moved or replaced. */
   forget(): void {
     this.listings.clear();
   }

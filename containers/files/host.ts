@@ -19,7 +19,7 @@ export interface HostFileSystem {
   lstat(path: string): Stats | undefined;
 }
 
-/** A new path beside the disks. If the process is killed, the next start removes it (kubelet/programs/folders.ts). */
+/** A temporary path next to the disks. Leftovers are removed at the next start (kubelet/programs/folders.ts). */
 export const scratchPathIn = (folder: string): string => join(folder, `.${randomUUID()}.gone`);
 
 /**

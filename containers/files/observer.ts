@@ -10,7 +10,7 @@ export interface FileAccess {
   readonly mount: Mount | undefined;
 }
 
-/** Follows the file accesses of one process. */
+/** Observes the file accesses of one process. */
 export interface FileObserver {
   missed(access: FileAccess): void;
   opened(access: FileAccess, isWrite: boolean): void;
@@ -23,7 +23,7 @@ export interface FileObserver {
   isForeignProgram(name: string): boolean;
 }
 
-/** Runs lookups that are mockube's own, and not those of the program. */
+/** Runs mockube's own lookups without reporting them to the observer. */
 export function unobserved<T>(files: ProcessFiles, look: () => T): T {
   const { observer } = files;
   files.observer = undefined;

@@ -1,6 +1,6 @@
 /**
- * The space for files in memory. Each file system has its size, and those of all containers share one quota, as they
- * share the disk of a real node.
+ * Limits the size of in-memory files. Each file system has its own limit, and all containers share one quota, like a
+ * node's disk.
  */
 import { SystemError } from "../errors.js";
 

@@ -1,6 +1,6 @@
 /**
- * The names under which pods' files are stored when the host's file system cannot hold their own names. Every host
- * decodes them, because a volume may be copied to another file system.
+ * Escapes file names that the host cannot store. They are decoded on every host, because a volume may be copied to
+ * another file system.
  */
 import { createHash } from "node:crypto";
 

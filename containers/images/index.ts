@@ -55,7 +55,7 @@ const CLIENTS: Readonly<Record<string, string>> = {
 const systemOf = memoize((kind): FolderEntry => {
   if (kind === "alpine") return alpineSystem("", {}, ["sh", "ash", "bash"], ALL_PACKAGES);
   const debian = debianSystem("", {}, ALL_PACKAGES);
-  // the real `sh` may be dash, ash or bash, and ash runs the most scripts that are written for any of them
+  // the real `sh` may be dash, ash or bash; ash is the most compatible with all three
   return kind === "debian" ? debian : layers(debian, installed({ sh: COMMANDS.ash }, "bin"));
 });
 

@@ -60,7 +60,7 @@ interface DialTarget {
 
 /**
  * Connects to other servers. After a failure or disconnect, `onRetry` is called with increasing backoff. The dialing
- * processes always wait for something, so that they do not count as busy.
+ * processes stay blocked, so that they do not count as busy.
  */
 class PeerDialer {
   private readonly targets = new Map<string, DialTarget>();
@@ -133,7 +133,7 @@ interface PeerLink {
   isGreeted: boolean;
 }
 
-/** The connections between a server and its peers. Either side can make them, and both use them. */
+/** The connections between a server and its peers. Either side can open one, and both send over it. */
 export class PeerLinks {
   private readonly links = new Map<Duplex, PeerLink>();
   private readonly dialer: PeerDialer;
@@ -176,7 +176,7 @@ export class PeerLinks {
 
   private to = (name: string): PeerLink | undefined => [...this.links.values()].find((link) => link.name === name);
 
-  /** Connects to a server, unless that is being tried already. `name`: absent when it is not known yet. */
+  /** Connects to a server, unless an attempt is in progress. `name` is omitted if it is not known yet. */
   dial(host: string, port: number, name?: string): void {
     this.dialer.dial(host, port, (connection) => this.greet(this.accept(connection), name), name === undefined);
   }
@@ -187,7 +187,6 @@ export class PeerLinks {
       if (name !== undefined) this.to(name)?.send(this.handler.stateFor(name));
   }
 
-  /** Sends something to one peer. */
   send(name: string, message: unknown): void {
     this.to(name)?.send(message);
   }

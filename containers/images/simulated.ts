@@ -48,7 +48,10 @@ async function waitForDetach(process: Process): Promise<number> {
   return Promise.race([interrupted, read()]);
 }
 
-/** Accepts connections in place of a skipped server, as other pods may wait for it. The returned function stops that. */
+/**
+ * Accepts connections in place of a skipped server, as other pods may wait for it. Returns a function that stops
+ * listening.
+ */
 export function answerOtherPorts(network: NetworkStack, args: readonly string[]): () => void {
   try {
     return network.listen("others", (connection) => answer(connection, greetingOf(args)));

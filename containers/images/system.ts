@@ -60,7 +60,7 @@ export const entrypointOf =
     return process.become(isArgument(words[0] ?? "") ? [server, ...words] : words);
   };
 
-/** The folders that every system has. */
+/** Builds the base file system of an image. */
 export function system({
   etc,
   users = [],

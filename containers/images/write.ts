@@ -33,7 +33,7 @@ export function makeFolders(files: ProcessFiles, path: string, mode = 0o755): vo
   }
 }
 
-/** Writes a whole file. After a crash, it has the old or the new content. Throws SystemError. */
+/** Replaces a file atomically. Throws SystemError. */
 export function replaceFile({ files, pid }: Process, path: string, text: string): void {
   const temporary = `${path}.tmp-${pid}`;
   files.write(temporary, Buffer.from(text), { mode: 0o644 });

@@ -42,7 +42,7 @@ export class DatagramWires {
     };
   }
 
-  /** Whether a pod gets what is sent to an address, rather than a server outside of pods. */
+  /** Whether datagrams to this address go to a pod, as opposed to a built-in server. */
   async reachesPod(from: string, to: NetworkAddress): Promise<boolean> {
     const route = this.options.route?.(to, from, "UDP");
     const place = route === "lost" ? undefined : route ? route.places[0] : to;

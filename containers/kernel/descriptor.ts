@@ -45,7 +45,7 @@ export interface Terminal {
   foreground: number;
   /** Other process groups that get those signals: the programs that a shell waits for. */
   readonly groups: Set<number>;
-  /** ^Z: stops what runs in the foreground. Without it, the key only sends its signal. */
+  /** Suspends the foreground job on ^Z. If unset, ^Z only sends its signal. */
   stop: (() => void) | undefined;
 }
 

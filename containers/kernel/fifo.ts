@@ -16,7 +16,7 @@ class Fifo {
   }
 
   open({ write }: Opening): Descriptor {
-    // the next reader gets the remaining bytes of the last writer, and then the end
+    // the next reader gets the previous writer's remaining bytes, then EOF
     if (write || this.isIdle) this.pipe.reopen();
     if (write) {
       this.writers++;

@@ -29,10 +29,7 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
   return load(files, interpreter, [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)], depth + 1);
 }
 
-/**
- * Finds a program: the name itself when it is a path, else the first match in PATH. Throws ENOENT, EACCES when the user
- * may not run it.
- */
+/** Resolves a path, or looks a name up in PATH. Throws ENOENT, or EACCES if the file is not executable. */
 export function locate(files: ProcessFiles, name: string, path = PATH): string {
   const candidates = name.includes("/") ? [name] : path.split(":").map((folder) => `${folder || "."}/${name}`);
   let code: "ENOENT" | "EACCES" = "ENOENT";
@@ -63,7 +60,7 @@ export function mayExist(files: ProcessFiles, name: string): boolean {
 export const findFile = (files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable =>
   load(files, locate(files, args[0] ?? "", env.get("PATH")), args);
 
-/** As `findFile`, but a program that the real image may have says that it is not simulated. */
+/** Like `findFile`, but returns a "not simulated" stub for a program that the real image may have. */
 export function find(files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable {
   const { observer } = files;
   return unobserved(files, () => {

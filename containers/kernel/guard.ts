@@ -1,4 +1,4 @@
-/** Keeps the errors of a program's callbacks inside its container. Node would end the whole process for them. */
+/** Confines errors in a program's callbacks to its container. Uncaught, they would crash the Node process. */
 import { captureRejectionSymbol } from "node:events";
 import type { Duplex } from "node:stream";
 import type { NetworkStack } from "../program.js";

@@ -128,7 +128,10 @@ export class Kernel implements ContainerMachine {
     return this.options.isTracing === true;
   }
 
-  /** Ends the container for an error in a network callback, unless the callback only outlived its process. */
+  /**
+   * Ends the container after an error in a network callback, unless the error only means that the callback's process
+   * has exited.
+   */
   private fail(error: unknown): void {
     if (!(error instanceof ProcessEnded)) void this.tasks.get(this.first)?.fail(error);
   }
@@ -261,8 +264,7 @@ export class Kernel implements ContainerMachine {
   }
 
   /**
-   * Ends all processes from outside. Their ports are free at once, as the next container may need them in the same
-   * turn.
+   * Kills all processes. Ports are released synchronously, because the next container may bind them in the same turn.
    */
   kill(): void {
     for (const task of [...this.tasks.values()]) task.end(137);

@@ -66,8 +66,8 @@ const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
 
 /**
- * `isSimulated`: the server answers on any port. `isPlaceholder`: it stands for a program that mockube does not have, so
- * its response means nothing.
+ * `isSimulated`: the server accepts connections on any port. `isPlaceholder`: it replaces an unsimulated program, so
+ * its response is meaningless.
  */
 export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPlaceholder?: boolean };
 
@@ -111,7 +111,7 @@ export interface WiresOptions {
   lets?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
 }
 
-/** A port, or all ports without another listener. */
+/** A port number, or "others" for every port that has no listener of its own. */
 type ListenPort = number | "others";
 
 export const isOwn = (address: string): boolean =>
@@ -128,8 +128,8 @@ export class VirtualNetwork {
   }
 
   /**
-   * The network as a container sees it. `ask`: sends a DNS message to its name server; `others`: its ports when several
-   * pods have the address.
+   * Creates a container's network stack. `ask` sends a DNS query to its name server. `others` lists its ports if
+   * several pods share the address.
    */
   at(address: string, ask: NetworkStack["ask"], others?: readonly number[]): NetworkStack {
     return {

@@ -108,8 +108,8 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
 }
 
 /**
- * Returns a function that starts TLS on a server's connections. `ready` gets each one after the handshake. `plain` gets
- * connections without TLS; when absent, they get the error of Go's servers. Throws TlsError, as for `contextOf`.
+ * Returns a function that accepts TLS on a server's connections, and calls `ready` after each handshake. Plaintext
+ * connections go to `plain`, or else get the same error as from a Go server. Throws TlsError, like `contextOf`.
  */
 export function createTlsAcceptor(
   identity: TlsIdentity,

@@ -1,9 +1,9 @@
-/** How programs say that the real program can do something that mockube cannot. */
+/** Reports features of real programs that are not simulated. */
 import type { Process, Program } from "../program.js";
 
 export const unsimulated = (what: string): string => `${what} is not simulated by mockube`;
 
-/** For a name that may also be a typing error, as mockube has no list of the real ones. */
+/** The message for a name that is either unsimulated or a typo, where mockube cannot tell which. */
 export const unsimulatedOrUnknown = (what: string): string => `${unsimulated(what)}, or does not exist`;
 
 const REFUSAL = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
@@ -22,7 +22,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
   if (!supervisor?.isActive) return undefined;
   const [name] = process.args;
-  // a script that must end is likely to wait for what it starts in the background
+  // a script that is expected to exit probably waits for its background jobs
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
   supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
   return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);

@@ -9,8 +9,8 @@ interface ProcessAccount {
 }
 
 /**
- * The container's user, with groups and home from its own files; `own`: the image's user. Source: containerd pkg/oci
- * WithUser, WithAdditionalGIDs.
+ * Resolves the container's user, groups and home directory from its account files. `own` is the image's default user.
+ * Source: containerd pkg/oci WithUser, WithAdditionalGIDs.
  */
 export function accountOf(
   { uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">,

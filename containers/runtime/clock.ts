@@ -3,7 +3,7 @@ import type { Time } from "../kernel/kernel.js";
 /** How long the clock stays at the start time if the programs never block, in real milliseconds. */
 const MAX_CATCH_UP_MS = 200;
 
-/** The clock of a container whose programs start late: it shows the container's start time until they first wait. */
+/** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements Time {
   private past: number | undefined;
   private readonly madeAt = performance.now();

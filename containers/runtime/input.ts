@@ -14,7 +14,7 @@ export class ContainerInput {
     this.writer.hold();
   }
 
-  /** Reads a client's stream, and calls `onEnd` at its end. The returned function stops this. */
+  /** Forwards a client's stream, and calls `onEnd` at EOF. Returns a function that detaches the client. */
   attach(stream: Readable, onEnd: () => void): () => void {
     const take = (bytes: Uint8Array): void => {
       stream.pause();

@@ -12,7 +12,10 @@ import type { Program } from "../program.js";
 import { ContainerKnowledge } from "../supervision/knowledge.js";
 import { type Gap, Supervisor } from "../supervision/supervisor.js";
 
-/** runc has already reported the start when `execve` fails. Source: runc's libcontainer/standard_init_linux.go. */
+/**
+ * Fails at run time, because runc has already reported a successful start when `execve` fails. Source: runc's
+ * libcontainer/standard_init_linux.go.
+ */
 const noInterpreter: Program = ({ args, stderr }) =>
   finish(stderr, `exec ${args[0]}: no such file or directory\n`, 255);
 
@@ -38,7 +41,7 @@ export class MainProcess {
       knowledge: new ContainerKnowledge(image, config),
       streams: boot.descriptors,
       isServer: !config.mustEnd,
-      // the user's program stands for every program that its image lacks
+      // the user's program replaces any program that the image lacks
       stopsAtProgram: isStrict || image.main !== undefined,
       isStrict,
       onGap: (gap) => this.report(gap),
@@ -64,7 +67,7 @@ export class MainProcess {
     this.task.signal(this.translate(signal));
   }
 
-  /** The image's own program may have another stop signal than TERM. */
+  /** Maps TERM to the image's STOPSIGNAL for the image's own program. */
   translate(signal: Signal): Signal {
     return signal === "TERM" && !this.isPlaceholder ? (this.image.stopSignal ?? signal) : signal;
   }

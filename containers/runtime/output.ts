@@ -27,7 +27,8 @@ export class ContainerOutput implements ByteSink {
   }
 
   /**
-   * Sends all further output to a client; the first one also gets the output so far. The returned function stops this.
+   * Sends all further output to a client. The first client also gets the earlier output. Returns a function that
+   * detaches the client.
    */
   attach(reader: Writable): () => void {
     this.readers.add(reader);

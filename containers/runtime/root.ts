@@ -21,7 +21,7 @@ const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
 const TERMINATION_LOG_BYTES = 64 * 1024;
 const ROOT = { uid: 0, gid: 0, groups: [] };
 
-/** What a container of the image has at a path, without mounts. */
+/** The type of the file at a path in the image, ignoring mounts. */
 export const kindAt = (layer: FolderEntry, path: string): ReturnType<ProcessFiles["kind"]> =>
   new FileTreeView(new FileTree(memoryVolume({ layer, size: 0, now: () => 0 })), ROOT).kind(path);
 

@@ -7,7 +7,7 @@ import { possiblyLacking } from "../kernel/unsimulated.js";
 import { Supervisor } from "../supervision/supervisor.js";
 import type { MainProcess } from "./main-process.js";
 
-/** Starts the command of a probe or hook, which succeeds if its result is unknown. Errors: those of `Kernel.start`. */
+/** Starts a probe or hook command, which succeeds if its result is unknown. Throws like `Kernel.start`. */
 export function startSupervised(
   kernel: Kernel,
   main: MainProcess,

@@ -17,7 +17,7 @@ function decide({ layer, uid: own = 0, writes = [] }: Image, { uid, isRootReadOn
   return writes.every((path) => free.has(real(path)) || (!isRootReadOnly && files.may(path, "write")));
 }
 
-/** The last answer for each image, as the pods of one workload have the same settings. */
+/** Caches the last result for each image, as the pods of one workload have the same settings. */
 const last = new WeakMap<Image, { readonly key: string; readonly may: boolean }>();
 
 /** Also false if it cannot be predicted, as with a claim mounted there. The server must then be started to find out. */

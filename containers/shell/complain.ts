@@ -60,7 +60,7 @@ export const failingWith =
     }
   };
 
-/** Returns the result of system calls; undefined when one of them fails. */
+/** Returns the result of `act`, or undefined if a system call fails. */
 export function tryCall<T>(act: () => T): T | undefined {
   try {
     return act();
@@ -70,7 +70,7 @@ export function tryCall<T>(act: () => T): T | undefined {
   }
 }
 
-/** Returns the result of `act`. When it fails, prints the error after `what`, and returns undefined. */
+/** Returns the result of `act`. On failure, prints the error prefixed with `what`, and returns undefined. */
 export async function attempt<T>(process: Process, what: string, act: () => T | Promise<T>): Promise<T | undefined> {
   try {
     return await act();
@@ -81,7 +81,7 @@ export async function attempt<T>(process: Process, what: string, act: () => T | 
   }
 }
 
-/** Calls `act` for each word, in order. Errors are printed with the word, and the result is then 1. */
+/** Calls `act` for each operand in order, printing any errors. Returns 1 if one failed. */
 export async function forEachOperand(
   process: Process,
   words: Iterable<string>,

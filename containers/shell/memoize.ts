@@ -1,7 +1,7 @@
 const MAX_ENTRIES = 500;
 const MAX_KEY_LENGTH = 1000;
 
-/** Keeps the latest results of a function, as programs use the same patterns and expressions repeatedly. */
+/** Caches recent results, because programs reuse the same patterns and expressions. */
 export function memoize<T>(make: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>();
   return (text) => {

@@ -12,7 +12,7 @@ export const ENTRY_OVERHEAD = 120;
  */
 export const textSize = (text: string): number => Buffer.byteLength(text);
 
-/** The memory of one buffer. What is not freed earlier is freed when the process ends. */
+/** Accounts for the memory of one buffer. It is released at the latest when the process exits. */
 export class Allocation {
   private bytes = 0;
 

@@ -57,9 +57,9 @@ function helpFor(rules: ReadonlyMap<string, CommandOptionRule>): readonly string
 }
 
 /**
- * `known` has each option with its names, as in `n,lines: q,quiet,silent --color:: ab`: `-n` and `--lines` have a
- * value, `--color` an optional one, and `-a` and `-b` are letters without a long name. A leading `+` stops at the first
- * argument that is not an option. Throws UsageError.
+ * Parses options according to `known`, such as `n,lines: q,quiet,silent --color:: ab`. Commas separate aliases, `:`
+ * marks a required value and `::` an optional one, and `ab` declares the flags `-a` and `-b`. A leading `+` stops
+ * parsing at the first operand. Throws UsageError.
  */
 export function readOptions(args: readonly string[], known: string): CommandOptions {
   const rules = rulesOf(known);

@@ -20,7 +20,7 @@ export const humanWhole = (bytes: number): string =>
     String(Number(whole) + (Number(tenths) >= 5 ? 1 : 0)),
   );
 
-/** `512`, `4.0K`, `12K`, with GNU's rounding: up, and without a fraction from ten on. */
+/** Formats a size as GNU does, rounding up and omitting the fraction from 10 on: `512`, `4.0K`, `12K`. */
 export function humanGnu(bytes: number): string {
   let [value, unit] = [bytes, 0];
   for (; value >= 1024; unit++) value /= 1024;

@@ -34,7 +34,7 @@ export async function takeNext(process: Process, source: ByteSource): Promise<Ui
 /** Adapts a byte source to a program's input. */
 export const readerOf = (process: Process, source: ByteSource): ProgramInput => ({
   read: () => takeNext(process, source),
-  // an empty piece would mean the end
+  // an empty chunk would mean EOF
   unread: (bytes) => void (bytes.length > 0 && source.untake(bytes)),
 });
 
@@ -83,10 +83,7 @@ export async function* chunksOf(input: ProgramInput): AsyncGenerator<Uint8Array,
   for (let bytes = await input.read(); bytes; bytes = await input.read()) yield bytes;
 }
 
-/**
- * The next `length` bytes, in chunks as they arrive. The rest stays in the input. `early` is called when the input ends
- * before.
- */
+/** Yields the next `length` bytes in chunks, leaving the rest unread. Calls `early` on a premature EOF. */
 export async function* take(
   input: ProgramInput,
   length: number,
@@ -101,10 +98,7 @@ export async function* take(
   }
 }
 
-/**
- * The next line with its newline, or what comes before the end; undefined at the end. It is cut when it is longer than
- * `longest`.
- */
+/** Reads a line with its newline, if it has one, truncated if it exceeds `longest`. Returns undefined at EOF. */
 export async function takeLine(input: ProgramInput, longest: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
@@ -165,8 +159,7 @@ export const readingError = ({ files }: Process, path: string, { code, message }
   `${code === "EISDIR" && !isGnu(files) ? "read error" : `can't open '${path}'`}: ${message}`;
 
 /**
- * Passes each named file, or standard input when there is none, to `use`. Files that cannot be read are reported, and
- * the result is then 1.
+ * Calls `use` for each file, or for stdin if none is given. Reports unreadable files, and returns 1 if there were any.
  */
 export async function eachInput(
   process: Process,

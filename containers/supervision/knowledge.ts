@@ -10,7 +10,7 @@ import { INCOMPLETE, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
 /** Where packages put their files. */
 const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
-/** Of these folders, mockube has only a part even in the images that it describes. */
+/** Folders whose contents are incomplete even in simulated images. */
 const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 /** mockube's kernel has only the most used of these files. */
@@ -20,14 +20,14 @@ const INSTALLER = /^(?:cpan|dnf|dpkg|microdnf|python3?|rpm|yum)$/;
 const MAX_CHANGED = 1000;
 
 /**
- * Other top-level domains, such as `dev` and `app`, are also common names of namespaces. RFC 2606 reserves the example
- * domains.
+ * Whether a name is on the public internet. Top-level domains such as `dev` and `app` are excluded, because they are
+ * also common namespace names. RFC 2606 reserves the example domains.
  */
 export const isInternetHost = (name: string): boolean =>
   /\.(?:com|org|net|io|co|sh|edu|gov)\.?$/.test(name) && !/(?:^|\.)example\.\w+\.?$/.test(name);
 
 export class ContainerKnowledge {
-  /** The user's program stands for the image from now on, so a file that it has not written is missing. */
+  /** The user's program has replaced the image, so any file that it has not written is certainly missing. */
   hasOwnProgram = false;
   /** apt or apk has installed packages. mockube knows their main programs, but not the others or their dependencies. */
   hasInstalledPackages = false;
@@ -68,7 +68,7 @@ export class ContainerKnowledge {
     return mount?.source.kind === "folder" && this.config.isForeign?.(mount.path) === true;
   }
 
-  /** Whether the command is a file in such a volume, which the skipped program may have left unfinished. */
+  /** Whether the command is a file in a foreign volume (see `isForeign`), and so may be incomplete. */
   isForeignProgram(files: ProcessFiles, name: string): boolean {
     return name.includes("/") && this.isForeign({ mount: this.mountOf(posix.resolve(files.folder, name)) });
   }

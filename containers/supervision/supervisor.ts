@@ -39,11 +39,11 @@ export interface SupervisorOptions {
   isUnknown?(code: number): boolean;
 }
 
-/** Ends repetitions that no shell loop reveals, such as a recursion. */
+/** Stops repetition that the shell's loop detection misses, such as recursion. */
 const MAX_SKIPPED_PROGRAMS = 1000;
 
 export class Supervisor {
-  /** Running totals, from which a shell learns what happened during a condition or a round of a loop. */
+  /** Running totals, which a shell compares before and after a condition or loop iteration. */
   readonly counts = { gaps: 0, skippedPrograms: 0, certainFailures: 0 };
   isActive = true;
   /** A script has evaluated a condition after a gap. */
@@ -51,7 +51,7 @@ export class Supervisor {
   hasBackgroundJobs = false;
   private readonly kinds = new Set<Gap["kind"]>();
   private latent: Gap | undefined;
-  /** A script has captured the output of a program that missed a file, so any later argument may be wrong. */
+  /** A script has captured the output of a program that could not find a file, so any later argument may be wrong. */
   private hasUnknownData = false;
   /** Why the latest command failed, if it would also have failed on a real node. */
   private cause: "error" | "exit" | undefined;
@@ -99,37 +99,37 @@ export class Supervisor {
     if (isNeeded || this.options.stopsAtProgram || this.counts.skippedPrograms >= MAX_SKIPPED_PROGRAMS) this.abandon();
   }
 
-  /** The running command fails as it would on a real node, whatever was skipped before. */
+  /** Records a failure that would also occur on a real node, regardless of earlier gaps. */
   failCertainly(): void {
     if (this.hasUnknownData) return;
     this.counts.certainFailures++;
     this.cause = "error";
   }
 
-  /** A script fails on purpose, as with `exit 1`. That is certain unless a condition led there after a gap. */
+  /** Records a deliberate failure, such as `exit 1`. It is certain unless the script has branched after a gap. */
   failExplicitly(): void {
     if (!this.hasBranched) this.cause ??= "exit";
   }
 
-  /** A script has evaluated a condition. */
+  /** Records that a script has evaluated a condition. */
   branch(): void {
     if (this.kinds.size === 0 && !this.has("program")) return;
     this.hasBranched = true;
     if (this.cause === "exit") this.cause = undefined;
   }
 
-  /** A script goes on with other work, so the last failure does not explain a later one. */
+  /** Forgets the cause of the last failure, because the script has continued past it. */
   proceed(): void {
     this.cause = undefined;
   }
 
-  /** A built-in server has started, so the files and results that were missing on the way did not matter. */
+  /** Called when a built-in server has started, which shows that earlier missing files and results did not matter. */
   serverStarted(): void {
     this.kinds.delete("content");
     this.kinds.delete("result");
   }
 
-  /** The command's first process ends, or has timed out. */
+  /** Called when the command's main process exits or times out. */
   finish(code: number): void {
     if (!this.isActive) return;
     if (this.options.isUnknown?.(code) ?? (code !== 0 && this.isFailureUncertain)) this.abandon();
@@ -150,7 +150,7 @@ export class Supervisor {
     this.options.knowledge.hasOwnProgram = true;
   }
 
-  /** Ends the supervision: from now on, results count as they are. */
+  /** Ends supervision. Later results are taken at face value. */
   release(): void {
     this.isActive = false;
   }

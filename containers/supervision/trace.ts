@@ -1,6 +1,6 @@
 /**
- * Collects what one supervised process has touched. Programs look for many things that they can do without, so most of
- * it becomes a gap only if the process then fails.
+ * Records what a supervised process has accessed. Programs look for many optional things, so most misses become gaps
+ * only if the process then fails.
  */
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
@@ -39,8 +39,8 @@ export class ProcessTrace implements FileObserver {
   }
 
   /**
-   * The process polls a file that has not grown. A script that must end and waits for this output, as in
-   * `daemon; tail -F log | grep -m1 up`, would hang if the writer was skipped.
+   * Called when the process polls a file that has not grown. If its writer was skipped, a script such as `daemon; tail
+   * -F log | grep -m1 up` would hang.
    */
   polledFile(path: string): void {
     const { supervisor, process } = this;
@@ -89,7 +89,7 @@ export class ProcessTrace implements FileObserver {
   }
 
   refusedWrite(): void {
-    // the path may be wrong for lack of a variable
+    // a missing variable may have made the path wrong
     if (this.definition === undefined) this.hasCertainError = true;
   }
 
@@ -125,14 +125,16 @@ export class ProcessTrace implements FileObserver {
     if (!isOwn(address) && !this.supervisor.has("program")) this.hasCertainError = true;
   }
 
-  /** Servers refuse unsimulated statements through their clients, so the message is what all refusals share. */
+  /**
+   * Detects "not simulated" errors in the output, because a server's refusal is only visible in what its client prints.
+   */
   printed(text: string): void {
     if (isRefusal(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
   }
 
   /**
-   * The process, or one command of a shell, has ended. `isTest`: the command only asks a question, so a missing file
-   * matters even if it succeeds, and an unset variable is an answer.
+   * Called when the process or a shell command has ended. `isTest` marks a conditional test, for which a missing file
+   * matters even on success, and an unset variable does not.
    */
   settle(code: number, isTest = false): void {
     const { supervisor, response } = this;

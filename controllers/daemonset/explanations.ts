@@ -7,7 +7,7 @@ import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /**
- * `set` has the latest status, `pods` are its active pods, and `failure` is the error from creating or deleting pods.
+ * Expects the DaemonSet with its latest status, its active pods, and any error from creating or deleting pods.
  */
 export function statementsOf(
   { metadata, spec, status }: DaemonSet,

@@ -79,7 +79,10 @@ async function convert(process: Process, type: string, body: string): Promise<We
 
 const ACCOUNT = "/var/run/secrets/kubernetes.io/serviceaccount/token";
 
-/** What the pod lacks for client-go's in-cluster configuration. Source: rest.InClusterConfig. */
+/**
+ * The error of client-go's in-cluster configuration, if the pod lacks something that it needs. Source:
+ * rest.InClusterConfig.
+ */
 function inClusterConfigError({ env, files }: Process): string | undefined {
   if (!env.get("KUBERNETES_SERVICE_HOST") || !env.get("KUBERNETES_SERVICE_PORT"))
     return "unable to load in-cluster configuration, KUBERNETES_SERVICE_HOST and KUBERNETES_SERVICE_PORT must be defined";

@@ -33,7 +33,7 @@ export async function serveUdp(process: Process, port: number): Promise<() => vo
   return () => own.close();
 }
 
-/** The client's error when no answer comes. */
+/** A UDP request got no reply. */
 export class UdpError extends Error {}
 
 const LIMIT_MS = 5000;

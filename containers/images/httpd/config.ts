@@ -2,7 +2,7 @@
 import type { ProcessFiles } from "../../files/files.js";
 import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 
-/** The text that httpd prints before it ends. */
+/** A fatal configuration error, with httpd's message. */
 export class HttpdConfigError extends Error {}
 
 export interface Listener {

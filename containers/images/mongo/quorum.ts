@@ -7,7 +7,7 @@ import { MongoError } from "./errors.js";
 
 interface QuorumAnswer {
   readonly host: string;
-  /** Which server has answered. */
+  /** The ID of the server that responded. */
   readonly id?: string;
   readonly problem?: string;
 }

@@ -93,7 +93,7 @@ export class MongoServer implements PeerHandler {
     return `${this.settings.folder}/replset.json`;
   }
 
-  /** A new configuration, in which this server has the name `host`. */
+  /** Installs a new configuration, in which this server is named `host`. */
   configure(config: MongoSetConfig, host: string): void {
     this.view.adopt(config, host);
     this.onChange();

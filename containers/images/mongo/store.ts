@@ -6,7 +6,7 @@ import type { MongoDocument } from "./values.js";
 export interface MongoChange {
   /** Unique across all members. */
   readonly id: string;
-  /** `shop.orders` */
+  /** The namespace, such as `shop.orders`. */
   readonly collection: string;
   /** The `_id` as JSON. Absent if the whole collection is dropped. */
   readonly key?: string;

@@ -57,7 +57,7 @@ const OLD: MysqlLogFormat = {
 
 const stamped = (ms: number, entries: readonly string[]): string =>
   lines(entries.map((entry) => `${stamp(ms)} ${entry}`));
-/** A line that MySQL 8.4 has added. */
+/** Includes a log line only for MySQL 8.4 and later. */
 const added = (version: string, entry: string): string[] => (isAtLeast(version, "8.4") ? [entry] : []);
 const INNODB = [
   "1 [System] [MY-013576] [InnoDB] InnoDB initialization has started.",

@@ -12,7 +12,7 @@ import { LOG_START, type SqlLogEntry, setEntry } from "../sql/store.js";
 import type { SqlTokens } from "../sql/tokens.js";
 import { MYSQL_PORT } from "./settings.js";
 
-/** What CHANGE MASTER has set. */
+/** The settings of CHANGE MASTER. */
 interface MysqlSource {
   readonly HOST?: string;
   readonly PORT?: string;
@@ -201,7 +201,7 @@ export class MysqlReplica {
     return true;
   }
 
-  /** The main fields of SHOW SLAVE STATUS. `isRenamed`: those of MySQL's SHOW REPLICA STATUS. */
+  /** The main fields of SHOW SLAVE STATUS. With `isRenamed`, they are named as in SHOW REPLICA STATUS. */
   status(isRenamed: boolean): SqlReply {
     const { source, io, ioError, sqlError } = this;
     const fields = {

@@ -26,7 +26,7 @@ export function checkDatabase(catalog: SqlCatalog, user: SqlUser, database: stri
 export const parseSetting = (text: string): SqlScalar =>
   /^(?:on|true)$/i.test(text) ? 1 : /^(?:off|false)$/i.test(text) ? 0 : /^\d{1,15}$/.test(text) ? Number(text) : text;
 
-/** The session variables that have an effect here, or whose effect would not be visible. Dumps set the latter. */
+/** Session variables that are implemented, or that dumps set and that are safe to ignore. */
 const SESSION_VARIABLES =
   /^(?:autocommit|foreign_key_checks|sql_log_bin|sql_notes|note_verbosity|unique_checks|character_set_\w+|collation_connection|\w+_timeout)$/;
 /** Other variables, with the only values that are accepted for them. */

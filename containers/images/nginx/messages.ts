@@ -1,4 +1,4 @@
-/** The texts of nginx's answers and logs. */
+/** The text of nginx's responses and log messages. */
 import type { WebRequest } from "../web/http.js";
 
 const TITLES: Readonly<Record<number, string>> = {
@@ -21,7 +21,7 @@ const TITLES: Readonly<Record<number, string>> = {
   504: "Gateway Time-out",
 };
 
-/** The text of an internal status for which the client sees 400. */
+/** The reason phrases of internal status codes, which clients receive as 400. */
 const REASONS: Readonly<Record<number, string>> = { 497: "The plain HTTP request was sent to HTTPS port" };
 
 /** nginx's own page for a status; empty when there is none. */

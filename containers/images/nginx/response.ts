@@ -26,7 +26,7 @@ export interface Located extends NginxResponse {
   readonly location?: NginxLocation | undefined;
   /** The `proxy_pass` directive, if the request must be proxied. */
   readonly pass?: NginxDirective;
-  /** The other server's URL, for the error log. */
+  /** The upstream URL, for the error log. */
   readonly upstream?: string;
   /** The response comes from an upstream server, and is passed on unchanged. */
   readonly isProxied?: true;

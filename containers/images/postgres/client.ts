@@ -191,7 +191,7 @@ class Psql {
   }
 }
 
-/** The two lines that show the place of an error. libpq shows at most 60 characters. */
+/** Formats the two lines that point at an error's position. libpq shows at most 60 characters. */
 function pointAt(sql: string, at: number | undefined): string {
   if (at === undefined) return "";
   const before = sql.slice(0, at).split("\n");

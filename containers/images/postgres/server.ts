@@ -1,4 +1,4 @@
-/** The PostgreSQL server: its data directory, its authentication, and what psql's commands show. */
+/** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
 import { isOwn } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { lockFile } from "../lock.js";
@@ -120,7 +120,7 @@ const FLAVOR: SqlFlavor = {
   authenticate({ store, process, folder }, { user: name, password, database }, host) {
     const catalog = store.catalog();
     const user = catalog.get<SqlUser>(userKey({ name, host: "%" }));
-    // of pg_hba.conf, only the method of the last rule for remote clients counts
+    // only the method of the last pg_hba.conf rule for remote clients is used
     const rule = readText(process, `${folder}/pg_hba.conf`)
       .match(/^host.*$/gm)
       ?.at(-1);

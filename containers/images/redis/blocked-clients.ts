@@ -47,7 +47,7 @@ export class BlockedClients {
     });
   }
 
-  /** Tries all waiting clients again, the one that has waited longest first. */
+  /** Retries all blocked clients, oldest first. */
   retryAll(): void {
     this.isChanged = true;
     if (this.isRetrying || this.waiters.size === 0) return;

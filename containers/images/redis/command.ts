@@ -83,7 +83,7 @@ export function float(text: string, otherwise = "ERR value is not a valid float"
 export const formatFloat = (number: number): string =>
   Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf";
 
-/** Start and end for `slice`. Negative numbers count from the end. */
+/** Converts an inclusive Redis range to `slice` arguments. Negative numbers count from the end. */
 export function span(length: number, first: string, last: string): [from: number, to: number] {
   const [from, to] = [first, last].map((text) => {
     const at = parseInteger(text);
@@ -93,8 +93,8 @@ export function span(length: number, first: string, last: string): [from: number
 }
 
 /**
- * The options after a command's fixed arguments: `known` has the number of values of each. Throws a syntax error for an
- * unknown option.
+ * Parses the options after a command's fixed arguments. `known` maps each option to its number of values. Throws a
+ * syntax error for an unknown option.
  */
 export function optionsOf(
   words: readonly string[],

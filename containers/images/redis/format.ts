@@ -1,4 +1,4 @@
-/** Formats answers as redis-cli does. Source: redis-cli.c, cliFormatReplyTTY and cliFormatReplyRaw. */
+/** Formats replies as redis-cli does. Source: redis-cli.c, cliFormatReplyTTY and cliFormatReplyRaw. */
 import { RedisError, type RedisReply, StatusReply } from "./protocol.js";
 
 const LETTERS: Readonly<Record<string, string>> = {
@@ -30,7 +30,7 @@ export function formatted(reply: RedisReply, indent = ""): string {
     .join("");
 }
 
-/** The format for scripts, as bytes, without a newline at the end. */
+/** The raw format for scripts: a binary string without a trailing newline. */
 export function raw(reply: RedisReply): string {
   if (reply instanceof StatusReply) return reply.text;
   if (reply instanceof RedisError) return `${reply.message}\n`;

@@ -114,7 +114,7 @@ export class RedisReader {
     return found;
   }
 
-  /** Adds an item to the innermost array; returns a complete value of the stream. */
+  /** Adds an item to the innermost open array. Returns the top-level value once it is complete. */
   private put({ value, count }: ReplyItem): RedisReply | undefined {
     if (count) {
       this.open.push({ values: [], left: count });

@@ -23,7 +23,7 @@ export class RedisReplicas {
     return [...this.all.values()];
   }
 
-  /** `PSYNC`: continues at the replica's position, or sends all data. */
+  /** `PSYNC`: does a partial resync from the replica's offset if possible, and a full resync otherwise. */
   join(session: RedisSession, id: string, position: number): void {
     const { server } = this;
     const { stream, log } = server;

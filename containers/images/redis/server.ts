@@ -134,7 +134,7 @@ export class RedisServer {
     }
   }
 
-  /** For the reply to a replayed or replicated command, which no client reads. */
+  /** Discards the reply to a replayed or replicated command. */
   discard(reply: RedisResult): void {
     if (reply instanceof Promise) this.process.background(reply);
   }

@@ -10,7 +10,7 @@ export const newId = (): string => randomBytes(20).toString("hex");
 
 export class ReplicationStream {
   id = newId();
-  /** The stream's former id, and the first position that does not belong to it. */
+  /** The previous replication ID, and the offset at which it ended. */
   formerId = NO_ID;
   formerEnd = -1;
   /** How many characters were written in total. */

@@ -94,7 +94,7 @@ function readScopes(context: SqlContext): string[] {
   if (word === "DATABASE" && !catalog.get(`database:${name}`)) fail("noDatabase", name);
   if (word.includes("TABLES"))
     return catalog.list<SqlTable>(`table:${database}.`).map((table) => `${database}.${table.name}`);
-  // everyone may connect and use sequences, and neither allows access to a table
+  // CONNECT and sequence privileges can be ignored: everyone has them here, and they give no access to tables
   return word === "SCHEMA" ? [`${database}.*`] : [];
 }
 

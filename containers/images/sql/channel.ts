@@ -50,14 +50,14 @@ export function selectNumber(sql: string, isPostgres: boolean): SqlReply | undef
 /** A server's first line contains this, which real clients print as an error. */
 export const GREETING = "the wire protocol is not simulated by mockube: use the command-line client in a pod";
 const MAX_LINE_LENGTH = 64 * 1024 * 1024;
-/** How long a client waits for the greeting before it takes the server for a different program. */
+/** How long a client waits for the greeting before concluding that the server is another program. */
 const LOGIN_MS = 1000;
-/** How much larger than its text a parsed message is. */
+/** The memory of a parsed message, as a multiple of its text length. */
 const PARSED_FACTOR = 3;
 
 export class SqlChannel {
   readonly connection: ClientConnection;
-  /** The port is open, but its program is not one of these servers: perhaps it stands in for an unknown image. */
+  /** The port is open, but not by a simulated SQL server. It may be a placeholder for an unknown image. */
   isForeign = false;
   /** Accounts for the memory of the last message. */
   private readonly memory: Allocation;

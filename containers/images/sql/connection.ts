@@ -8,7 +8,7 @@ import { convert, formatValue, isLike, round, type SqlScalar, type SqlType } fro
 
 const MIB = 1024 * 1024;
 export const MAX_STATEMENT = MIB;
-/** Also the limit of a value, and of a transaction in the binary log. */
+/** The maximum size of a result, a value, or a transaction in the binary log. */
 export const MAX_RESULT = 8 * MIB;
 const MAX_DATABASE = 64 * MIB;
 /** SQLite blocks the cluster's thread. A statement gets this much CPU time, and 1 ms more for each kB of its text. */
@@ -106,7 +106,7 @@ export class SqlConnection {
     for (const [name, run] of Object.entries(functions)) {
       const xFunc = (_: number, ...args: unknown[]) => {
         try {
-          // one long expression has no loop in which SQLite would check the time
+          // SQLite checks the deadline only in loops, so check it here for long expressions
           if (String(args[0]).length > 1000 && this.isLate()) throw this.translate("SQLITE_INTERRUPT");
           return (args.includes(null) ? null : run(...(args as never[]))) as SqlScalar;
         } catch (error) {

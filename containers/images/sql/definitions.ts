@@ -223,7 +223,9 @@ export const dropStatements = (table: SqlTable): string[] => [
   ...table.columns.filter(isSerial).map((column) => setEntry(sequenceKey(table, column))),
 ];
 
-/** SQLite would apply ON DELETE to the rows of other tables, where real servers refuse. */
+/**
+ * Rejects the statement if other tables refer to this one, as real servers do. SQLite would apply ON DELETE instead.
+ */
 function checkUnreferenced({ catalog, constant }: SqlContext, tables: readonly SqlTable[], cascade?: string): void {
   if (constant("@@foreign_key_checks") === 0) return;
   const keys = tables.map(tableKey);

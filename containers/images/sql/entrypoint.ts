@@ -21,8 +21,8 @@ export function settingOf(process: Process, ...names: readonly string[]): string
 export const listScripts = ({ files }: Process): string[] => filesIn(files, "/docker-entrypoint-initdb.d");
 
 /**
- * Runs a script under its own supervisor, so that the server outlives what the script lacks. Undefined if its result is
- * unknown.
+ * Runs a script under its own supervisor, so that an unsimulated command in it does not end the server. Returns
+ * undefined if its result is unknown.
  */
 async function runScript(process: Process, start: ProcessStart, onGap: () => void): Promise<number | undefined> {
   const knowledge = process.trace?.supervisor.options.knowledge;

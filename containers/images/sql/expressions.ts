@@ -227,7 +227,7 @@ function explicitCast(context: SqlContext, value: SqlValue): SqlValue {
 }
 
 const startsQuery = (tokens: SqlTokens): boolean => ["SELECT", "WITH"].includes(tokens.key());
-/** Words that start no expression, and are no alias. */
+/** Reserved words, which cannot start an expression or be an alias. */
 export const RESERVED =
   /^(?:ALL|AND|AS|CROSS|DISTINCT|DIV|EXCEPT|FETCH|FOR|FROM|FULL|GROUP|HAVING|INNER|INTERSECT|INTO|JOIN|LEFT|LIMIT|MOD|NATURAL|OFFSET|ON|OR|ORDER|RETURNING|RIGHT|SELECT|SET|TABLE|UNION|USING|WHERE|WINDOW)$/;
 /** Words that start expressions which are not translated. */
@@ -313,7 +313,7 @@ const PRECEDENCE = new Map(
 /** Some translations duplicate an operand, so nesting could make them grow exponentially. */
 const MAX_TRANSLATION = 4 * 1024 * 1024;
 
-/** Reads an expression whose operators bind more strongly than `weakest`. */
+/** Parses an expression whose operators have a higher precedence than `weakest`. */
 export function expression(context: SqlContext, weakest = 0): SqlValue {
   const { tokens, isPostgres } = context;
   for (let left = operand(context); ; ) {

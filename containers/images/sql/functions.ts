@@ -17,8 +17,8 @@ import { BIGINT, DATE, DECIMAL, FLOAT, isNumeric, type SqlType, TEXT, TIMESTAMP,
 const NOW = `convert(now(), ${typeText(TIMESTAMP)})`;
 
 /**
- * The names of functions with their number of arguments, their translation, and their type if it is not that of the
- * first argument. `$1` is an argument, and `#1` its text. Names with `my:` or `pg:` exist in one dialect.
+ * Each entry has function names with their arity, the SQLite template, and the result type (by default, the first
+ * argument's). `$1` is an argument, and `#1` its text. A `my:` or `pg:` prefix limits a name to one dialect.
  */
 const TEMPLATES: readonly (readonly [string, string, SqlType?])[] = [
   ["now/0 current_timestamp/0", NOW, TIMESTAMP],

@@ -30,8 +30,8 @@ export class SqlServer {
   /** `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
   /**
-   * Set while the entry point runs its scripts. Statements that are not simulated are then skipped with a warning, and
-   * so are all errors after that, as they may be consequences: the pod would start on a real cluster.
+   * Set while the entry point runs its init scripts. Unsimulated statements are then skipped with a warning. So are all
+   * later errors, which may be caused by the skipped statement and would not occur on a real cluster.
    */
   initialization: { hasSkipped: boolean } | undefined;
   private readonly startedAt: number;
@@ -48,7 +48,7 @@ export class SqlServer {
     this.startedAt = process.now();
   }
 
-  /** Listens until `work` has ended. `isTaken`: another program has the port. */
+  /** Listens until `work` finishes. Calls `isTaken` if the port is in use. */
   async listen(port: number, isTaken: () => Promise<number>, work: () => Promise<number>): Promise<number> {
     const accept = (stream: Duplex): void => {
       try {

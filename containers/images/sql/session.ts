@@ -18,7 +18,7 @@ import { formatValue, isNumeric, type SqlScalar } from "./types.js";
 /** The default of innodb_lock_wait_timeout. */
 const LOCK_WAIT_MS = 50_000;
 
-/** After a slow statement, all servers of this thread pause for as long, so that the cluster keeps responding. */
+/** After a slow statement, all servers in this thread pause for as long as it took, to keep the cluster responsive. */
 let pause: Promise<void> | undefined;
 
 export async function throttled<T>(work: () => T): Promise<T> {
@@ -154,7 +154,7 @@ export class SqlSession {
     }
   }
 
-  /** Drops what has not been committed. */
+  /** Rolls back uncommitted changes. */
   finish(next?: "failed"): void {
     const { store } = this.server;
     this.transaction = next;

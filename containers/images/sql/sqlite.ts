@@ -18,7 +18,7 @@ const VFS = "container";
 /** The heap limit shared by all databases in this thread. */
 const HEAP_BYTES = 256 * 1024 * 1024;
 
-/** By the number that starts a file's name in SQLite: `7/var/lib/mysql/…`. */
+/** Keyed by the numeric prefix of SQLite's file names, as in `7/var/lib/mysql/…`. */
 const fileSystems = new Map<number, ProcessFiles>();
 let lastNumber = 0;
 let loading: Promise<Sqlite3Static> | undefined;

@@ -131,7 +131,7 @@ export class SqlStore {
     });
   }
 
-  /** Makes a session the only writer. */
+  /** Acquires the write lock for a session. */
   async lock(process: Process, session: object, timeout = Number.POSITIVE_INFINITY): Promise<void> {
     const until = process.now() + timeout;
     while (this.holder && this.holder !== session) {
@@ -147,7 +147,10 @@ export class SqlStore {
     if (!this.writer.isInTransaction) this.writer.query("BEGIN IMMEDIATE");
   }
 
-  /** Commits, and adds the events to the binary log. A copy of the data knows how much of each log it contains. */
+  /**
+   * Commits, and appends the events to the binary log. The log positions are stored with the data, so backups include
+   * them.
+   */
   commit(events: readonly SqlEvent[], serverId = "0"): void {
     const { writer } = this;
     if (events.length > 0) {
@@ -162,7 +165,7 @@ export class SqlStore {
     this.sequences.clear();
   }
 
-  /** Rolls back what a session has not committed, and lets the next one write. */
+  /** Rolls back a session's uncommitted changes, and releases the write lock. */
   release(session: object): void {
     if (!this.holds(session) || this.isClosed) return;
     this.holder = undefined;

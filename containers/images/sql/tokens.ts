@@ -85,7 +85,7 @@ export class SqlTokens {
     return this.tokens[this.position++];
   }
 
-  /** Consumes the first of the phrases that comes next, and returns it. */
+  /** Consumes and returns the first phrase that matches the next tokens. */
   take(...phrases: readonly string[]): string | undefined {
     const key = this.key();
     const found = phrases.find(

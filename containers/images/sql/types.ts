@@ -58,7 +58,7 @@ export function readType(tokens: SqlTokens): SqlType {
   return { kind, name: tokens.take("UNSIGNED") ? `${name} unsigned` : name, size, bits };
 }
 
-/** A type as an argument of the functions that convert and format values in SQLite. */
+/** Serializes a type for the SQLite functions that convert and format values. */
 export const typeText = (type: SqlType): string => quoteText(JSON.stringify(type));
 
 export const isNumeric = ({ kind }: SqlType): boolean => kind === "integer" || kind === "decimal" || kind === "float";
@@ -155,7 +155,7 @@ export function formatValue(
     const [whole, fraction = ""] = Number(value)
       .toLocaleString("en", { useGrouping: false, maximumSignificantDigits: 15 })
       .split(".");
-    // zeros must not stand in for digits that are unknown
+    // do not pad with zeros where precision was lost
     const isExact = (whole + fraction).replace(/^[-0]+/, "").length < 15 || (scale ?? 0) < 15;
     const digits = isExact ? fraction.padEnd(scale ?? 0, "0") : fraction;
     return digits ? `${whole}.${digits}` : whole;

@@ -18,7 +18,7 @@ export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
   return Buffer.concat(chunks);
 }
 
-/** Fetches a response body as text. Throws NameError, SystemError or ProtocolError. */
+/** Fetches a response body as text. Throws NameError, SystemError or HttpProtocolError. */
 export async function textFrom(process: Process, host: string, port: number, target: string): Promise<string> {
   const name = host.includes(":") ? `[${host}]` : host;
   return (await textAt(process, new URL(`http://${name}:${port}${target}`))).text;
@@ -29,7 +29,7 @@ export interface WebPage {
   readonly text: string;
 }
 
-/** Fetches a URL. Throws NameError, SystemError, ProtocolError or TlsError. */
+/** Fetches a URL. Throws NameError, SystemError, HttpProtocolError or TlsError. */
 export async function textAt(
   process: Process,
   url: URL,

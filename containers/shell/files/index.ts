@@ -1,4 +1,4 @@
-/** Commands for files and folders: each export is one, by its name. */
+/** File commands. Each export is a command of the same name. */
 export { base64 } from "./base64.js";
 export { cp } from "./cp.js";
 export { dd, fallocate, truncate } from "./dd.js";

@@ -32,7 +32,7 @@ export const mv: Program = async (process) => {
       files.rename(from, to);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code !== "EXDEV") throw error;
-      // another file system needs a copy
+      // a move across file systems needs a copy
       if (target && (target.kind === "directory") !== (source.kind === "directory")) {
         const [a, b] = target.kind === "directory" ? ["", "non-"] : ["non-", ""];
         await printError(process, `can't overwrite ${a}directory with ${b}directory`);

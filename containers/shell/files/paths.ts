@@ -40,7 +40,7 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
       files.readLink(path).startsWith("/") ? files.readLink(path) : join(parentOf(path), files.readLink(path)),
       missing,
     );
-  // busybox expects a folder before the name, and fails for a name alone
+  // busybox fails for a bare name without a directory
   if (missing === "last" && !path.includes("/") && !isGnu(files)) throw new SystemError("ENOENT");
   const name = baseName(path);
   const parent = missing === "any" ? realPath(files, parentOf(path), missing) : files.real(parentOf(path));

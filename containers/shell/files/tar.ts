@@ -19,7 +19,7 @@ const OPTIONS = `
   --overwrite,numeric-owner,same-owner --warning,format:
 `;
 
-/** The first word needs no dash: `tar cf FILE …`. The values of its letters follow in order. */
+/** Expands old-style options, as in `tar cf FILE …`, whose values follow the bundled letters in order. */
 function withDashes(args: readonly string[]): readonly string[] {
   const [name, first = "", ...rest] = args;
   if (first === "" || first.startsWith("-")) return args;
@@ -141,7 +141,7 @@ async function run(process: Process): Promise<number> {
   const isCreating = options.has("c");
   const zone = zoneOf(process.env.get("TZ"));
   const verbose = options.values("v").length;
-  // names go to the stream that the archive does not use
+  // print names to stderr if the archive goes to stdout
   const names =
     (isCreating || options.has("O")) && (path === "-" || options.has("O")) ? process.stderr : process.stdout;
   const job: TarTask = {

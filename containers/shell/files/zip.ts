@@ -19,7 +19,7 @@ export async function* streamThroughZlib(
   engine.on("error", ({ code }: NodeJS.ErrnoException) => {
     failure ??= new ZipError(code === "Z_BUF_ERROR" ? "unexpected end of file" : "invalid magic");
   });
-  // an error does not call back, but ends the stream
+  // on an error, zlib closes the stream without calling back
   let wake = (): void => {};
   engine.on("close", () => wake());
   const step = async (act: (done: () => void) => void): Promise<void> => {

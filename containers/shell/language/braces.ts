@@ -3,7 +3,7 @@ import { ShellError } from "./errors.js";
 import { PartCollector, wordOf } from "./scanner.js";
 import type { ShellWord, WordPart } from "./tree.js";
 
-/** A character without quotes, or a part that stays as it is. */
+/** An unquoted character, or a word part that brace expansion leaves unchanged. */
 type Atom = string | WordPart;
 
 const MAX_WORDS = 100_000;

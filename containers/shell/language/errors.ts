@@ -1,7 +1,7 @@
 import { unsimulated } from "../../kernel/unsimulated.js";
 import { forDialect, type PerDialect } from "./dialect.js";
 
-/** A syntax error. `isUnfinished`: more text could correct it. */
+/** A syntax error. `isUnfinished` means that the input is only incomplete. */
 export class ShellSyntaxError extends Error {
   /** The built-in command that runs this text. */
   command: string | undefined;

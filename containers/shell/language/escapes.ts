@@ -17,8 +17,8 @@ const SIMPLE: Readonly<Record<string, string>> = {
 const SEQUENCE = /\\(?:x([0-9A-Fa-f]{1,2})|u([0-9A-Fa-f]{1,4})|U([0-9A-Fa-f]{1,8})|(0?[0-7]{1,3})|c(?:.*)|(.))/gs;
 
 /**
- * Interprets backslashes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and formats of `printf` (`\101`, `\"`).
- * Unknown ones stay. `isStopped`: `\c` ends the output.
+ * Expands backslash escapes for `echo` and `%b` (`\0101`), `$'…'` (`\101`, `\'`) and `printf` formats (`\101`, `\"`).
+ * Unknown escapes are kept. `isStopped` is set if `\c` ended the output.
  */
 export function unescaped(
   text: string,
@@ -38,7 +38,7 @@ export function unescaped(
     }
     if (octal !== undefined) {
       if (where === "echo" && isBash && !octal.startsWith("0")) return all;
-      // only echo has four digits, with a zero first
+      // only echo accepts four octal digits, the first being 0
       const isLong = where === "echo" || !octal.startsWith("0") || octal.length < 4;
       return isLong
         ? byteText(Number.parseInt(octal, 8) & 0xff)

@@ -119,7 +119,7 @@ const isPlain = ({ operator, index, name }: Parameter): boolean =>
 
 function* addParameter(shell: Shell, parameter: Parameter, to: FieldCollector, isQuoted: boolean): Steps<void> {
   const found = yield* parameterValue(shell, parameter);
-  // `"${x:-}"` also gives a word
+  // `"${x:-}"` yields a field even if it is empty
   if ("word" in found && isQuoted) to.add("", true);
   if ("word" in found) return yield* collect(shell, found.word.parts, to, isQuoted, true);
   const { value = "" } = found;

@@ -1,6 +1,6 @@
 /**
- * Collects the parts of a word during expansion. The text is stored as a pattern, with backslashes before quoted
- * special characters.
+ * Collects the parts of a word during expansion. The text is stored as a glob pattern, with quoted metacharacters
+ * escaped.
  */
 
 import { OutOfMemory } from "../../errors.js";

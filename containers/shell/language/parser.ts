@@ -1,7 +1,4 @@
-/**
- * The grammar of the shell. As commands are parsed one by one, an error in the tenth line comes after nine lines have
- * run.
- */
+/** The shell's parser. Commands are parsed one at a time, so the lines before a syntax error still run. */
 import { braces } from "./braces.js";
 import { wordOf } from "./scanner.js";
 import { type TestWords, testOf } from "./test-words.js";
@@ -325,7 +322,7 @@ export class ShellParser extends ShellLexer {
     const { aliases } = this.language;
     const bare = aliases?.size ? this.bare(token) : undefined;
     const text = bare === undefined ? undefined : aliases?.get(bare);
-    // an alias does not apply again in its own text
+    // aliases are not expanded recursively
     const place = `${token.from} ${bare}`;
     if (text === undefined || this.replaced.has(place)) return false;
     this.replaced.add(place);

@@ -201,7 +201,7 @@ export function isPattern(text: string): boolean {
   return false;
 }
 
-/** The text with backslashes before special characters. */
+/** Escapes glob metacharacters with backslashes. */
 export const quoted = (text: string): string =>
   /[\\*?[\]!^()|-]/.test(text) ? text.replace(/[\\*?[\]!^()|-]/g, "\\$&") : text;
 export const unquoted = (text: string): string => (text.includes("\\") ? text.replace(/\\(.)/gs, "$1") : text);

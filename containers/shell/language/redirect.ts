@@ -87,7 +87,8 @@ function* assigned(
 }
 
 /**
- * Redirects the shell's own streams. The returned function restores them; without `isUndone` they stay. Throws Fault.
+ * Redirects the shell's own streams, and returns a function that restores them. Without `isUndone`, the redirections
+ * are permanent. Throws ShellError.
  */
 export function* redirect(shell: Shell, redirections: readonly Redirection[], isUndone = true): Steps<() => void> {
   const { process } = shell;

@@ -226,7 +226,7 @@ function* runCompound(
         const supervisor = supervisorOf(shell);
         const skipped = supervisor?.counts.skippedPrograms;
         const status = yield* runCondition(shell, () => runList(shell, test));
-        // either branch could be the wrong one, and do harm
+        // the condition's result is unknown, and running the wrong branch could do harm
         if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
         supervisor?.branch();
         if (shell.skip) return status;
@@ -296,7 +296,7 @@ function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean
       shell.skip = undefined;
       if (skip.kind === "break") break;
     }
-    // the condition may leave the loop too
+    // the condition itself may run `break` or `continue`
     if (shell.skip && shell.skip.kind !== "return" && shell.skip.levels <= 0) shell.skip = undefined;
   } finally {
     shell.loops--;

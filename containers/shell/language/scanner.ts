@@ -116,7 +116,7 @@ export abstract class ShellScanner {
     return found || undefined;
   }
 
-  /** Reads one word. `isRegular`: parentheses and bars belong to it, as after `=~`. */
+  /** Reads one word. With `isRegular`, it is a regular expression after `=~`, and may contain parentheses and `|`. */
   protected word(isRegular = false): ShellWord {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
@@ -195,13 +195,13 @@ export abstract class ShellScanner {
     return unescaped(text, "quotes").text;
   }
 
-  /** Moves on, and counts the lines. */
+  /** Advances the position, and updates the line number. */
   private advance(to: number): void {
     for (let i = this.text.indexOf("\n", this.at); i >= 0 && i < to; i = this.text.indexOf("\n", i + 1)) this.line++;
     this.at = to;
   }
 
-  /** Reads parts up to an end mark, and the mark. */
+  /** Reads word parts up to and including the closing delimiter. */
   protected parts({ end, isQuoted }: QuoteContext): WordPart[] {
     const parts = new PartCollector(isQuoted);
     for (;;) {
@@ -288,10 +288,7 @@ export abstract class ShellScanner {
     return { kind: "number", expression };
   }
 
-  /**
-   * Reads an arithmetic expression up to an end mark outside of parentheses; undefined when the parentheses do not
-   * match.
-   */
+  /** Reads an arithmetic expression up to the delimiter `end`. Returns undefined if its parentheses are unbalanced. */
   protected expression(end: string): ShellWord | undefined {
     let open = 0;
     const parts = new PartCollector(true);
@@ -394,7 +391,7 @@ export abstract class ShellScanner {
   }
 }
 
-/** Characters with a meaning when they are not quoted. */
+/** Characters that are special when unquoted. */
 const ACTIVE = /[*?[~\\]|[+@!]\(/;
 
 export function wordOf(parts: readonly WordPart[]): ShellWord {

@@ -66,8 +66,8 @@ async function readAvailableLines(process: Process, input: ProgramInput): Promis
 }
 
 /**
- * Runs commands from standard input. Bash reads no further than to the end of each command, as the rest may be input
- * for the commands; the other shells read what is there.
+ * Runs commands from stdin. Bash reads only to the end of each command, leaving the rest as its input. The other shells
+ * read ahead.
  */
 export async function runInput(shell: Shell): Promise<number> {
   const next = shell.isBash ? readText : readAvailableLines;

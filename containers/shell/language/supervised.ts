@@ -37,10 +37,11 @@ export function abandon(shell: Shell): void {
   void shell.process.turn();
 }
 
-/** A round that takes this long has waited for something, in milliseconds. */
+/** An iteration that takes this long is assumed to have waited for something. */
 const MIN_WAIT_MS = 100;
-/** How many rounds without a known result a loop gets: one that waits and is bounded, and one that never waits. */
+/** The maximum number of iterations with an unknown result, for a bounded loop that waits. */
 const MAX_RETRIES = 3;
+/** The same limit for a loop that never waits. */
 const MAX_BUSY_ROUNDS = 100;
 
 const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");
@@ -62,7 +63,7 @@ export class LoopWatch {
   private since: number;
   private unknownRounds = 0;
   private isFirst = true;
-  /** The variables of the condition, as of the last round without a known result. */
+  /** The values of the condition's variables at the last iteration with an unknown result. */
   private values: string | undefined;
 
   constructor(
@@ -79,7 +80,7 @@ export class LoopWatch {
     this.beforeCondition = { ...this.supervisor.counts };
   }
 
-  /** The condition asks for another round. Throws ProcessEnded if the command is abandoned. */
+  /** Called before each iteration. Throws ProcessEnded if the command is abandoned. */
   beginRound(): void {
     const { shell, supervisor, before, loop } = this;
     const { counts } = supervisor;
@@ -108,7 +109,7 @@ export class LoopWatch {
     if (counts.gaps > this.beforeCondition.gaps || canLeave(shell, loop.body)) return true;
     if (loop.kind !== "while") return false;
     const condition = textOf(loop.test).trim();
-    // such a loop around a skipped program restarts a server, which would not have ended
+    // an infinite loop around a skipped program is a restart loop for a server, which would still be running
     if (/^(?:true|false|:|sleep \S+|\[ \w+ \])$/.test(condition))
       return options.isServer === true && counts.skippedPrograms > this.before.skippedPrograms;
     const previous = this.values;

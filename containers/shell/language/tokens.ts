@@ -204,7 +204,7 @@ export abstract class ShellLexer extends ShellScanner {
     while (this.isSign("newline")) this.token = undefined;
   }
 
-  /** Reads the strings of here-documents, which begin after the current line. */
+  /** Reads the bodies of here-documents, which begin after the current line. */
   protected readHereDocs(): void {
     for (const { redirection, isIndented } of this.pendingHereDocs.splice(0)) {
       const isQuoted = redirection.target.parts.some((part) => part.kind !== "text" || part.isQuoted);
@@ -232,7 +232,7 @@ export abstract class ShellLexer extends ShellScanner {
     }
   }
 
-  /** Parses the text of a here-document whose end mark has no quotes. */
+  /** Parses the body of a here-document with an unquoted delimiter. */
   abstract document(text: string): ShellWord;
 }
 

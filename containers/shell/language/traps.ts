@@ -1,4 +1,4 @@
-/** The traps of a script. They run between commands: a running command in the foreground ends first. */
+/** A script's traps. They run between commands, after the foreground command has finished. */
 import { SIGNALS, type Signal } from "../../kernel/signals.js";
 import type { Process } from "../../program.js";
 import { Interrupted } from "./errors.js";
@@ -22,7 +22,7 @@ export class Traps {
 
   private isInterrupted = false;
 
-  /** For an interactive shell: ^C ends only its present command. */
+  /** Makes ^C interrupt only the current command, for an interactive shell. */
   catchInterrupts(): void {
     this.catches = true;
     this.process.on("INT", () => {
@@ -84,7 +84,7 @@ export class Traps {
     return this.pending.shift();
   }
 
-  /** Waits for the promise, or until a trap must run: then the result is undefined. */
+  /** Waits for the promise. Resolves to undefined if a trap interrupts the wait. */
   async interruptible<T>(promise: Promise<T>): Promise<T | undefined> {
     if (this.isPending) return undefined;
     const woken = new Promise<undefined>((resolve) => {

@@ -29,7 +29,7 @@ export class Unreachable extends Error {
 /** An operation has timed out. */
 export class OperationTimeoutError extends Error {}
 
-/** The result of `work`, if it comes in time. Throws Late. */
+/** Returns the result of `work`, or throws OperationTimeoutError. */
 export async function withTimeout<T>(process: Process, ms: number | undefined, work: Promise<T>): Promise<T> {
   if (ms === undefined) return work;
   const late = process.sleep(ms).then(() => {

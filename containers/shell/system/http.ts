@@ -61,7 +61,7 @@ const broken = (): never => {
 const MAX_LINE_LENGTH = 65_536;
 const MAX_HEADERS = 1000;
 
-/** Reads a line. Throws HttpProtocolError, SystemError when the connection breaks off. */
+/** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
 async function lineOf(input: ProgramInput): Promise<string> {
   const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? broken();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
@@ -91,8 +91,8 @@ async function* chunked(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
 }
 
 /**
- * Throws NameError, Unreachable, TlsError, HttpProtocolError, SystemError when the connection breaks off. `onAttempt` is
- * called before the connection attempt, `onConnect` after it.
+ * Calls `onAttempt` before connecting, and `onConnect` afterwards. Throws NameError, Unreachable, TlsError,
+ * HttpProtocolError, or SystemError if the connection is lost.
  */
 export async function sendRequest(
   process: Process,
@@ -116,7 +116,7 @@ export async function sendRequest(
     const [, version, digits, reason = ""] = /^HTTP\/(\d\.\d) (\d{3})(?: (.*))?$/.exec(await lineOf(input)) ?? [];
     if (version === undefined) throw new HttpProtocolError("no status line");
     const [status, found] = [Number(digits), await headersOf(input)];
-    // skips interim answers such as 100 Continue
+    // skips interim responses such as 100 Continue
     if (status < 200 && status !== 101) continue;
     const header = (name: string): string | undefined =>
       found.find(([headerName]) => headerName.toLowerCase() === name.toLowerCase())?.[1];

@@ -22,7 +22,7 @@ function show(process: Process, args: readonly string[]): string {
   // the process's own groups are sorted; another user's keep the order of /etc/group
   const others = other ? further : [...further].sort((a, b) => a - b);
   const who: UserGroups = { uid: other?.id ?? files.user.uid, groups: [...new Set([own, ...others])] };
-  // busybox leaves the primary group at its place
+  // busybox does not list the primary group first
   const listed = other || isGnu(files) ? who.groups : [...who.groups].sort((a, b) => a - b);
   const isOne = ["u", "g", "G"].filter(options.has);
   if (isOne.length > 1 || (options.has("n") && isOne.length === 0))

@@ -1,4 +1,4 @@
-/** Commands for processes, time, users and the network: each export is one, by its name. */
+/** Process, time, user and network commands. Each export is a command of the same name. */
 export { addgroup, adduser, delgroup, deluser } from "./accounts.js";
 export { crond, crontab, runParts as "run-parts" } from "./cron/index.js";
 export { curl } from "./curl/index.js";

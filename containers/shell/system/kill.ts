@@ -30,7 +30,7 @@ function signalIn(words: readonly string[]): SignalArguments {
   return { signal, rest };
 }
 
-/** Sends a signal; without one, only looks for the process. False when there is none. */
+/** Sends a signal, or without one only checks that the process exists. Returns false if it does not. */
 export const sendSignal = (machine: ContainerMachine, pid: number, signal: Signal | undefined): boolean =>
   signal
     ? machine.signal(pid, signal)
@@ -49,7 +49,7 @@ function list(words: readonly string[]): string {
     .join("");
 }
 
-/** The work of `kill`, which is also a shell builtin. */
+/** Implements both the `kill` program and the shell builtin. */
 async function killWith(process: Process, words: readonly string[]): Promise<number> {
   if (words[0] === "-l") {
     await process.stdout.write(list(words.slice(1)));

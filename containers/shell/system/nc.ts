@@ -50,7 +50,7 @@ async function relay(process: Process, connection: ClientConnection, limit?: num
   connection.end();
 }
 
-/** Over UDP, neither side can signal its end. */
+/** UDP has no EOF in either direction. */
 async function relayUdp(
   process: Process,
   options: CommandOptions,

@@ -5,7 +5,7 @@ import { DnsError, type LookupAnswer, type RecordType, rcodeName, reverseName } 
 import { type LookupRequest, readRequest, recordText, serverFor } from "./dns/request.js";
 import { addressesOf, isAddress, nameOfAddress, query, resolverConfig } from "./dns/resolver.js";
 
-/** Only a name without a dot is tried in the search list, and then with every entry. */
+/** The search list applies only to names without a dot, and all its domains are queried. */
 function questions(process: Process, { name, types }: LookupRequest): readonly (readonly [string, RecordType])[] {
   const reverse = reverseName(name);
   const wanted: readonly RecordType[] = types.length > 0 ? types : reverse ? ["PTR"] : ["A", "AAAA"];

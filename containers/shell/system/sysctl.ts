@@ -1,4 +1,4 @@
-/** `sysctl`: shows kernel settings, and changes those that it may. */
+/** `sysctl`: reads and writes kernel parameters. */
 import { SystemError } from "../../errors.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";

@@ -13,7 +13,7 @@ import { rowOf } from "../text/editors/characters.js";
 import { isGnu } from "../users.js";
 import { durationOf } from "./sleep.js";
 
-/** More does not fit on a screen. */
+/** More output than fits on any screen. */
 const MAX_OUTPUT = 1024 * 1024;
 const TAB = 8;
 
@@ -24,7 +24,7 @@ class WatchScreen implements FullScreen {
   private date = "";
   private draw = (): void => {};
 
-  /** `marks`: what has changed since the last time is shown in reverse video. */
+  /** With `marks`, changes since the last run are highlighted. */
   constructor(
     private readonly title: string | undefined,
     private readonly marks: boolean,

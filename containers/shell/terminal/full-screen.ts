@@ -7,9 +7,9 @@ import { BRACKETED_PASTE } from "./keys.js";
 import { KeyReader } from "./reader.js";
 
 export interface ScreenFrame {
-  /** From the top; missing ones are empty. */
+  /** The rows from top to bottom. Missing rows are blank. */
   readonly rows: readonly string[];
-  /** From 0. */
+  /** Zero-based. */
   readonly cursor: readonly [row: number, column: number];
 }
 

@@ -70,8 +70,8 @@ function plain(code: number): string {
 }
 
 /**
- * The first key; undefined when the bytes are incomplete. `hasAlt`: Escape and another key belong together, as
- * terminals send Alt in this way.
+ * Parses the first key, or returns undefined if the bytes are incomplete. With `hasAlt`, Escape followed by a key means
+ * Alt plus that key.
  */
 export function keyOf(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
   const [first] = bytes;

@@ -158,7 +158,7 @@ export class LineEditor {
       const size = char === "\t" ? shownChar(char, column % width).length : widthOf(char);
       const isTooWide = column + size > width;
       if (isTooWide) row++;
-      // the spaces of a tab go on in the next row
+      // a tab wraps onto the next row
       column = (isTooWide ? (char === "\t" ? column - width : 0) : column) + size;
     }
     return { row, column };

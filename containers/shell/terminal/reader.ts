@@ -48,7 +48,7 @@ export class KeyReader {
     this.left = new Uint8Array();
   }
 
-  /** Waits for the promise, or until the user types ^C: then the result is undefined. Other keys wait. */
+  /** Waits for the promise. Resolves to undefined if the user types ^C; other keys stay buffered. */
   async interruptible<T>(promise: Promise<T>): Promise<T | undefined> {
     const cancels: (() => void)[] = [];
     const interrupted = new Promise<undefined>((resolve) => {

@@ -25,7 +25,7 @@ export interface Lines {
   readonly isWhole: boolean;
 }
 
-/** Lines in groups, as they arrive. A group is never empty. */
+/** Yields non-empty batches of lines as they arrive. */
 export async function* lineBatches(process: Process, input: ProgramInput, end = "\n"): AsyncGenerator<Lines> {
   let left: string[] = [];
   const memory = new Allocation(process);
@@ -66,7 +66,7 @@ export async function* eachLine(process: Process, input: ProgramInput, end?: str
     }
 }
 
-/** Prints the result of `change` for each line. Works in groups of lines, which is much faster. */
+/** Prints the result of `change` for each line, in batches for speed. */
 export async function mapLines(
   process: Process,
   paths: readonly string[],
@@ -118,7 +118,7 @@ export class BufferedOutput {
   }
 }
 
-/** Opens an input that the command cannot do without. Throws UsageError with the path. */
+/** Opens a required input. Throws UsageError with the path. */
 export function requireInput(process: Process, path: string): ReturnType<typeof inputOf> {
   try {
     return inputOf(process, path);
@@ -146,8 +146,8 @@ export async function readProgram(
 }
 
 /**
- * Passes each named file, or standard input when there is none, to `use`. Errors are printed after the path, and the
- * result is then 1.
+ * Calls `use` for each file, or for stdin if none is given. Prints errors prefixed with the path, and returns 1 if
+ * there were any.
  */
 export const eachFile = (
   process: Process,

@@ -40,7 +40,7 @@ function formatFloat(value: number, type: string, places: number, isFull: boolea
   return `${mantissa}e${exponentOf(power)}`;
 }
 
-/** Fills a number to a width; zeros go after the sign. */
+/** Pads a number to a width. Zeros go after the sign. */
 export function padded(text: string, width: number, flags: string, sign = ""): string {
   if (flags.includes("-")) return (sign + text).padEnd(width);
   if (flags.includes("0")) return sign + text.padStart(width - sign.length, "0");

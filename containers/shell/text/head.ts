@@ -6,7 +6,7 @@ import { count, withNumber } from "./numbers.js";
 
 const END = 10;
 
-/** The end of the line with the number `lines` in `bytes`; undefined when there are fewer. */
+/** The offset at the end of the first `lines` lines, or undefined if there are fewer. */
 function endOf(bytes: Uint8Array, lines: number): number | undefined {
   let at = 0;
   for (let left = lines; left > 0; left--) {

@@ -1,4 +1,4 @@
-/** Commands that read, change and write text: each export is one, by its name. */
+/** Text commands. Each export is a command of the same name. */
 export { awk } from "./awk/index.js";
 export { bc } from "./bc/index.js";
 export { cat } from "./cat.js";

@@ -25,7 +25,7 @@ const MAX_EXPRESSION_SIZE = 20_000;
 
 const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBackReference);
 
-/** Whether the expression begins with `.*`: when there is no match from one place, there is none from a later one. */
+/** Whether the expression begins with `.*`, so that a failed match need not be retried at later positions. */
 const beginsWithAll = (node: RegexNode): boolean => {
   if (node.kind === "all") return node.nodes.length > 0 && beginsWithAll(node.nodes[0]);
   if (node.kind === "group") return beginsWithAll(node.node);

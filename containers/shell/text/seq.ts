@@ -28,7 +28,7 @@ export const seq: Program = async (process) => {
   const out = new BufferedOutput(process.stdout);
   const format = options.value("f");
   const between = options.value("s") ?? "\n";
-  // adds half a step, as sums of fractions are not exact
+  // the epsilon allows for floating-point error
   const count = Math.floor((last - from) / step + 1e-9);
   for (let i = 0; i <= count; i++) {
     await out.add(

@@ -53,7 +53,7 @@ async function last(input: ProgramInput, process: Process, { amount, inBytes }: 
     memory.grow(bytes.length);
     kept.push({ bytes: Uint8Array.from(bytes), size });
     total += size;
-    // one newline more, as the one before the first printed line is needed too
+    // keep one extra newline, to find the start of the first printed line
     while (total - kept[0].size > amount) {
       const [oldest] = kept.splice(0, 1);
       total -= oldest.size;

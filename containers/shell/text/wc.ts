@@ -23,7 +23,7 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
       continue;
     }
     for (const byte of bytes) {
-      // later bytes of a character begin with the bits 10
+      // UTF-8 continuation bytes start with the bits 10
       if ((byte & 0xc0) !== 0x80) counts.m++;
       const isSpace = byte === 32 || (byte >= 9 && byte <= 13);
       if (!isSpace && byte > 32 && !isInWord) counts.w++;

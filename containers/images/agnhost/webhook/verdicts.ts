@@ -36,7 +36,7 @@ export interface AgnhostVerdict {
   readonly patchType?: "JSONPatch";
 }
 
-/** Undefined if upstream does not expect this request, and does not answer. */
+/** Returns undefined for an unexpected request, to which upstream sends no response. */
 type AgnhostRule = (request: AdmissionRequest) => AgnhostVerdict | undefined;
 
 const verdictWithMessage = (allowed: boolean, message: string): AgnhostVerdict => ({

@@ -163,7 +163,7 @@ export class MongoshDatabase extends ShellObject {
     dropDatabase: () => this.run("dropDatabase"),
     getCollection: (name) => new Collection(this.server, this.currentName, String(name)),
     getCollectionNames: async () => batchOf(await this.run("listCollections")).map(({ name }) => name),
-    // any member answers reads
+    // a no-op, because every member serves reads
     getMongo: () => ({ setReadPref: () => undefined }),
     getName: () => this.currentName,
     getSiblingDB: (name) => new MongoshDatabase(this.server, String(name)),

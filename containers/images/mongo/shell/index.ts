@@ -29,7 +29,7 @@ class Quit extends Error {
   }
 }
 
-/** How often the shell looks for a primary, and how long it waits in between. */
+/** The maximum number of polls for a primary, and the interval between them. */
 const [MAX_PRIMARY_POLLS, PRIMARY_POLL_MS] = [20, 100];
 
 /** Connects to a server, or to the primary of a replica set. Throws NameError or MongoNetworkError. */

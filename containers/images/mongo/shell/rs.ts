@@ -55,7 +55,7 @@ export class ReplicaSetHelper extends ShellObject {
     isMaster: () => this.ask({ isMaster: 1 }),
     reconfig: this.reconfigure,
     remove: this.remove,
-    // any member answers reads
+    // a no-op, because every member serves reads
     secondaryOk: () => undefined,
     slaveOk: () => undefined,
     status: () => this.ask({ replSetGetStatus: 1 }),

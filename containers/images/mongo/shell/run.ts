@@ -34,7 +34,7 @@ export class ScriptRunner {
   private readonly globals: Scope;
   private depth = 0;
 
-  /** `turn`: lets other work run in long loops. */
+  /** `turn` yields to the event loop during long loops. */
   constructor(
     globals: Readonly<Record<string, ScriptValue>>,
     private readonly turn: () => Promise<void> | undefined,

@@ -16,7 +16,7 @@ export type ScriptStatement =
   | { readonly kind: "expression"; readonly value: ScriptNode }
   | { readonly kind: "declare"; readonly name: string; readonly value: ScriptNode }
   | { readonly kind: "if"; readonly test: ScriptNode; readonly yes: ScriptStatement; readonly no?: ScriptStatement }
-  /** `step` runs after each round. */
+  /** `step` runs after each iteration. */
   | { readonly kind: "while"; readonly test: ScriptNode; readonly body: ScriptStatement; readonly step?: ScriptNode }
   | { readonly kind: "each"; readonly name: string; readonly list: ScriptNode; readonly body: ScriptStatement }
   | { readonly kind: "block"; readonly body: readonly ScriptStatement[] }

@@ -20,7 +20,7 @@ export interface Ballot {
 }
 
 export interface RedisNode extends RedisNodeInfo {
-  /** `fail?`: this node cannot reach it; `fail`: most masters cannot. */
+  /** `fail?` means that this node cannot reach it, `fail` that a majority of masters cannot. */
   readonly health: "" | "fail?" | "fail";
   readonly isLinked: boolean;
   /** When the link last went up or down. */

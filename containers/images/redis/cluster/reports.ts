@@ -1,10 +1,9 @@
-/** The answers to `CLUSTER INFO`, `SLOTS` and `SHARDS`. Source: cluster.c. */
+/** The replies to `CLUSTER INFO`, `SLOTS` and `SHARDS`. Source: cluster.c. */
 import type { RedisReply } from "../protocol.js";
 import type { RedisNode } from "./messages.js";
 import { sizeOfRanges } from "./slots.js";
 import type { ClusterView } from "./view.js";
 
-/** How many messages a node has sent and got. */
 interface MessageCounts {
   readonly sent: number;
   readonly received: number;

@@ -1,6 +1,6 @@
 /**
- * Whether a node of a Redis Cluster answers a command itself. Source: getNodeByQuery and clusterRedirectClient in
- * cluster.c.
+ * Decides whether a Redis Cluster node serves a command or redirects the client. Source: getNodeByQuery and
+ * clusterRedirectClient in cluster.c.
  */
 import type { RedisCommand } from "../command.js";
 import { slotOf } from "./slots.js";
@@ -34,7 +34,7 @@ interface RoutedRequest {
   has(key: string): boolean;
 }
 
-/** The error that sends the client to another node; undefined if this node answers. */
+/** The redirection error, or undefined if this node serves the command. */
 export function redirection(
   view: ClusterView,
   { keys, isWrite, isAsking, isReading, has }: RoutedRequest,

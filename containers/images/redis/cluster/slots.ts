@@ -1,4 +1,4 @@
-/** Which slot a key belongs to, and slots as ranges. Source: crc16.c, and keyHashSlot in cluster.h. */
+/** Hash slots and slot ranges. Source: crc16.c, and keyHashSlot in cluster.h. */
 
 export const SLOTS = 16_384;
 

@@ -11,7 +11,7 @@ export interface ClusterRules {
   /** The cluster fails when a slot has no master. */
   readonly needsAllSlots: boolean;
   readonly mayFailOver: boolean;
-  /** The random part of the time before an election. */
+  /** The random jitter before an election. */
   delay(): number;
   log(text: string): void;
 }
@@ -58,7 +58,7 @@ export class ClusterView {
   get master(): RedisNode | undefined {
     return this.nodes.get(this.me.main ?? "");
   }
-  /** The masters with slots: they vote. */
+  /** The masters that own slots. Only they can vote. */
   get voters(): readonly RedisNode[] {
     return [...this.nodes.values()].filter(({ id, main }) => !main && this.slots.of(id).length > 0);
   }

@@ -11,8 +11,8 @@ import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
 /**
- * `EXPIRE` and similar commands. `unit`: the milliseconds in each unit of their number; `isMoment`: the number is a
- * time, and not a duration.
+ * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isMoment`, it is a timestamp instead
+ * of a duration.
  */
 const expire =
   (name: string, unit: number, isMoment = false): RedisHandler =>

@@ -16,7 +16,7 @@ export const TRANSACTIONS: CommandGroup = {
       session.hasQueueError = false;
       if (hasQueueError) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
       session.isInTransaction = true;
-      // commands do not wait in a transaction
+      // blocking commands return immediately in a transaction
       const replies = queue.map((words) => (server.answer(session, words) ?? null) as RedisReply);
       session.isInTransaction = false;
       return replies;

@@ -1,5 +1,5 @@
 /**
- * `redis-cli --cluster check`, and its summary, which `info` shows alone. Source: clusterManagerCheckCluster and
+ * `redis-cli --cluster check`, and `info`, which prints only the summary. Source: clusterManagerCheckCluster and
  * clusterManagerShowClusterInfo.
  */
 import { SLOTS } from "../cluster/slots.js";

@@ -14,7 +14,7 @@ import { rebalance, reshard } from "./reshard.js";
 interface ManagerCommand {
   readonly min: number;
   readonly max?: number;
-  /** False: exit code 1. */
+  /** Returning false sets exit code 1. */
   run(manager: ClusterManager, words: readonly string[]): Promise<boolean>;
 }
 

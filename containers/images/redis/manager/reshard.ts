@@ -60,7 +60,7 @@ async function move(
     if (!isQuiet) await manager.print(".".repeat(keys.length));
   }
   if (!isQuiet) await manager.print("\n");
-  // a source without its last slot has become a replica, and learns the rest from its master
+  // a source that loses its last slot becomes a replica, and gets further updates from its master
   const isLast = source.slots.size === 1;
   for (const node of [target, source, ...manager.masters.filter((peer) => peer !== source && peer !== target)])
     if (node !== source || !isLast) await set(node, "node", target.id);

@@ -1,4 +1,4 @@
-/** Turns the command line of `find` into a function that runs for each file. */
+/** Compiles the `find` expression into a function that runs for each file. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { attempt } from "../../complain.js";

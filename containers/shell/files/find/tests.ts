@@ -66,7 +66,7 @@ const counting =
   };
 const wholePath = (path: string): string => path;
 
-/** Tests with a value. */
+/** Tests that take an argument. */
 const VALUED: Readonly<Record<string, ValuedTest>> = {
   name: matching(baseName, false),
   iname: matching(baseName, true),
@@ -142,7 +142,7 @@ const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
   },
 };
 
-/** Undefined when the word names no test. `value` is called for tests with a value. */
+/** Returns undefined for an unknown test. Calls `value` to read the test's argument, if it has one. */
 export function testOf(process: Process, word: string, value: () => string): FindTest | undefined {
   const name = word.slice(1);
   const known = Object.hasOwn(SAME, name) ? SAME[name] : name;

@@ -139,7 +139,7 @@ export const trap: ShellBuiltin = async (shell, args) => {
     await shell.process.stdout.write(lines.join(""));
     return 0;
   }
-  // a single word is a signal whose trap is removed
+  // with a single argument, reset the trap of that signal
   const [action, ...events] = words.length === 1 || /^\d+$/.test(words[0]) ? ["-", ...words] : words;
   let status = 0;
   for (const word of events) {

@@ -18,7 +18,7 @@ export const history: ShellBuiltin = async (shell, args) => {
     const path = value ?? shell.get("HISTFILE");
     if (path) process.files.write(path, encode(lines.map((line) => `${line}\n`).join("")), { mode: 0o600 });
   }
-  // the file has every line already
+  // no-ops, because the history file is always up to date
   else if (/^-[anr]$/.test(word ?? "")) return 0;
   else if (word !== undefined && !/^\d+$/.test(word)) throw new ShellError(`${word}: numeric argument required`, 1);
   else {

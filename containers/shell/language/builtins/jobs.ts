@@ -7,7 +7,7 @@ import { jobLine, type ShellJob, stateOf } from "../jobs.js";
 import type { Shell } from "../shell.js";
 import type { ShellBuiltin } from "./index.js";
 
-/** A signal with a trap interrupts the wait, and gives the status. */
+/** Waits for a job. A trapped signal interrupts the wait, and determines the status. */
 async function waitFor(shell: Shell, job: ShellJob): Promise<number> {
   const status = job.status ?? (await shell.traps.interruptible(job.children[job.children.length - 1].exited));
   if (status === undefined) return shell.traps.status;

@@ -82,7 +82,7 @@ export const builtin: ShellBuiltin = (shell, args) => {
   return own(shell, args.slice(1));
 };
 
-/** `command exec …`, without redirections to keep. */
+/** Implements `command exec …`, whose redirections do not persist. */
 export const replace: ShellBuiltin = async (shell, args) => {
   const env = shell.variables.environment();
   const found = args.length < 2 ? 0 : await findProgram(shell, args.slice(1), env);

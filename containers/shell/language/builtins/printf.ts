@@ -15,7 +15,7 @@ interface Printed {
   readonly status: number;
 }
 
-/** `say`: prints the errors. */
+/** `say` prints error messages. */
 export async function printf(
   process: Process,
   args: readonly string[],

@@ -128,7 +128,7 @@ const ATTRIBUTES: Readonly<Record<string, (variable: Variable, isOn: boolean) =>
     variable.recase = isOn ? "upper" : undefined;
   },
 };
-/** Letters with their own rule in `declare`; `t` has no effect on variables. */
+/** Options that `declare` handles separately. `t` has no effect on variables. */
 const OTHERS = "fFgInprtx";
 
 /** `declare -f` and `-F`: functions. */

@@ -132,7 +132,7 @@ export class Editor {
       argument: { back: 0, length: 0 },
     };
     await this.show(line.draw());
-    // clients that attach first send another size, to make the shell draw its prompt. Source: kubectl attach
+    // attaching clients first resize the terminal, to make the shell redraw its prompt Source: kubectl attach
     terminal.redraw = () => (sink as ByteSink).put(encode(line.redraw()), () => {});
     for (;;) {
       const key = await keys.next();
@@ -228,7 +228,7 @@ export class Editor {
     return shown;
   }
 
-  /** ^X^E: the text goes through an editor, and runs. */
+  /** ^X^E: opens the line in an editor, then runs it. */
   private async compose({ line, keys }: LineEditState): Promise<boolean> {
     const key = await keys.next();
     if (key?.name !== "^E" || !this.options.compose) return false;
@@ -241,7 +241,7 @@ export class Editor {
     return true;
   }
 
-  /** ^R: finds the last line that contains the typed text. The key that ends the search is used afterwards. */
+  /** ^R: reverse history search. The key that ends the search is then processed normally. */
   private async search({ line, keys }: LineEditState): Promise<void> {
     const before = line.text;
     let wanted = "";

@@ -8,7 +8,7 @@ import { TerminalGate } from "./gate.js";
 /** 128 + SIGTSTP. */
 const STOPPED = 148;
 
-/** The streams for a program that the user can stop. Undefined if the shell has no terminal. */
+/** Creates the streams for a program that ^Z can suspend. Undefined if the shell has no terminal. */
 export function gateFor({
   process,
   isInteractive,
@@ -25,9 +25,7 @@ export function gateFor({
   return { gate, descriptors: new Map(gated) };
 }
 
-/**
- * Waits until the programs end, or until the user stops them: then they are a job. Returns the last one's exit code.
- */
+/** Waits until the programs exit, or become a stopped job through ^Z. Returns the last one's exit code. */
 export async function waitInForeground(
   shell: Shell,
   children: readonly Child[],

@@ -41,7 +41,7 @@ export class TerminalGate {
     return !this.writes;
   }
 
-  /** In the background, a job writes and does not read. */
+  /** A background job can write, but not read. */
   set(state: "foreground" | "background" | "stopped"): void {
     this.reads = state === "foreground";
     this.writes = state !== "stopped";

@@ -45,7 +45,7 @@ function paths(
     .map((item) => ({ text: head + item.entry + (item.isFolder ? "/" : "") }));
 }
 
-/** What a program prints for completion. ^C ends it. */
+/** Runs a completion program and returns its output. ^C interrupts it. */
 async function runCompleter(
   shell: Shell,
   args: readonly string[],
@@ -106,7 +106,7 @@ async function declared(
   };
 }
 
-/** `start`: the part of the word that the suggestions continue. */
+/** `start` is the prefix to complete. */
 export async function suggest(
   shell: Shell,
   typed: TypedWords,

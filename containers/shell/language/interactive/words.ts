@@ -1,4 +1,4 @@
-/** The words of the command in which the cursor is, for completion. */
+/** Splits the command at the cursor into words, for completion. */
 
 export interface TypedWords {
   /** Without quotes; the last one, perhaps empty, is at the cursor. */

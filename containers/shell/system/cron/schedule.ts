@@ -1,7 +1,7 @@
 /** The lines of crontabs, as busybox's crond reads them. */
 
 export interface CrontabJob {
-  /** Undefined: once, when crond starts. */
+  /** Undefined for `@reboot`. */
   readonly times: CronTimes | undefined;
   readonly command: string;
   readonly shell?: string;
@@ -35,8 +35,8 @@ const NAMED: Readonly<Record<string, string>> = {
 };
 
 /**
- * Reads `1-5`, `0-59/15`, `mon,wed`; undefined when the text is not a valid field. `count`: how many values there are,
- * from `first` on.
+ * Parses a field such as `1-5`, `0-59/15` or `mon,wed`, or returns undefined if it is invalid. The field has `count`
+ * possible values, starting at `first`.
  */
 function valuesOf(
   text: string,

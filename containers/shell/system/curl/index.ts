@@ -210,7 +210,8 @@ async function get(process: Process, options: CommandOptions, request: HttpReque
 }
 
 /**
- * The pause doubles up to ten minutes, unless `--retry-delay` sets it. Source: curl's src/tool_operate.c retrycheck.
+ * Retries with a delay that doubles up to ten minutes, unless `--retry-delay` fixes it. Source: curl's
+ * src/tool_operate.c retrycheck.
  */
 async function getWithRetries(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
   const [tries, delay, seconds] = ["retry", "retry-delay", "retry-max-time"].map((name) =>

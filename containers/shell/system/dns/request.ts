@@ -50,8 +50,8 @@ export function readRequest(args: readonly string[]): LookupRequest {
 }
 
 /**
- * The address of the server to query; undefined when it cannot be reached: a pod reaches its own name servers, and
- * those in pods.
+ * The address of the server to query, or undefined if it is unreachable. A pod can reach only its configured name
+ * servers and those that run in pods.
  */
 export async function serverFor(process: Process, server: string | undefined): Promise<string | undefined> {
   const { servers } = resolverConfig(process.files);

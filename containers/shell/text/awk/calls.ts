@@ -1,4 +1,4 @@
-/** awk's functions that change variables, or take arrays and expressions. */
+/** awk's built-in functions that modify variables, or take arrays or regular expressions. */
 import { unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import { CommandError } from "../../options.js";
 import { Regex } from "../regex.js";

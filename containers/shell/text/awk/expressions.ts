@@ -214,7 +214,7 @@ export class ExpressionParser {
   private power(): AwkExpression {
     const left = this.increment();
     if (!this.accept("^")) return left;
-    // powers are evaluated from the right, and may have a sign
+    // exponentiation is right-associative, and the exponent may have a sign
     const right = this.isAt("-", "+", "!") ? this.unary() : this.power();
     return { kind: "binary", operator: "^", left, right };
   }

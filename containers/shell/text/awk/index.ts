@@ -15,7 +15,7 @@ import { type AwkValue, InputText, toNumber } from "./values.js";
 
 const ASSIGNMENT = /^([A-Za-z_]\w*)=([\s\S]*)$/;
 
-/** The files in ARGV, one after the other; words like `a=b` set variables in between. */
+/** Reads the files in ARGV in order. Operands such as `a=b` assign variables between files. */
 class Operands implements MainInput {
   hasFailed = false;
   private next_ = 1;
@@ -25,7 +25,7 @@ class Operands implements MainInput {
 
   constructor(private readonly machine: AwkMachine) {}
 
-  /** The next record, if it is there without waiting. */
+  /** The next record, if it is already buffered. */
   take(): string | undefined {
     return this.counted(this.reader?.take(this.separator));
   }
@@ -112,7 +112,7 @@ async function execute(machine: AwkMachine, entries: AwkEntryPoints, input: Oper
       if (ended()) break;
       if (machine.ending === "nextfile") input.skip();
     }
-  // `exit` jumps to END, and there ends the program
+  // `exit` jumps to END; within END, it ends the program
   if (entries.end !== undefined) await machine.run(entries.end);
   await machine.streams.closeAll();
   return machine.code || (input.hasFailed ? (isGnu(machine.process.files) ? 2 : 1) : 0);

@@ -37,8 +37,8 @@ export interface MainInput {
 }
 
 /**
- * Runs a compiled program with a stack of values. Steps return a promise only when they must wait, so calculations are
- * fast, and other work still gets its turn.
+ * A stack machine for compiled awk programs. For speed, instructions return a promise only when they must block or
+ * yield.
  */
 export class AwkMachine {
   /** Values, and the expressions and arrays for calls. */

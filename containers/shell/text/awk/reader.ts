@@ -29,7 +29,7 @@ export class RecordReader {
       if (isParagraph) while (this.text[this.at] === "\n") this.at++;
       const rest = this.text.slice(this.at);
       const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
-      // at the end of the current text, the separator may continue
+      // a separator at the end of the buffer may continue in the next chunk
       if (match && match.end > match.start && (match.end < rest.length || this.isOver))
         return this.cut(this.at + match.start, this.at + match.end);
     }

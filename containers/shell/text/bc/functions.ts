@@ -31,7 +31,7 @@ const oddSum = (x: bigint, square: bigint, unit: bigint): bigint =>
   );
 
 const exponential: Series = (x, unit) => {
-  // halves the value until it is small, and squares the result as often
+  // halve the argument until it is small, then square the result as many times
   let halves = 0n;
   while ((x < 0n ? -x : x) >> halves > unit) halves++;
   let result = sum(unit, (term, i) => (term * x) / ((unit * i) << halves));

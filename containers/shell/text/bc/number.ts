@@ -101,7 +101,7 @@ export function formatDecimal(value: Decimal, base: number): string {
 export function read(text: string, base: number): Decimal {
   const [front, behind = ""] = text.split(".");
   let digits = 0n;
-  // a digit that is too large for the base counts as its largest one
+  // clamp a digit that is too large for the base
   for (const char of front + behind)
     digits =
       digits * BigInt(base) +

@@ -7,15 +7,12 @@ export interface LineChange {
   readonly to: readonly [number, number];
 }
 
-/**
- * With more differences, the rest counts as one change: time and memory of the search grow with the square of their
- * number.
- */
+/** Beyond this many edits, the rest is reported as one change, because time and memory grow quadratically. */
 const MAX_EDITS = 2000;
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
 
-/** Myers' algorithm: the fewest changes between the two lists. `turn`: lets other work run. */
+/** Computes the shortest edit script with Myers' algorithm. `turn` yields to the event loop. */
 export async function changes(
   oldLines: readonly string[],
   newLines: readonly string[],

@@ -7,7 +7,7 @@ export const marked = (mark: string, { lines, isWhole }: Lines, at: number): str
 const range = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
 
-/** The changes with the lines around them. */
+/** Formats the changes as hunks with context lines. */
 export function* unified(
   oldLines: Lines,
   newLines: Lines,
@@ -16,7 +16,7 @@ export function* unified(
 ): Generator<string> {
   for (let first = 0; first < changes.length; ) {
     let last = first;
-    // changes that are close to each other appear together
+    // merge nearby changes into one hunk
     while (last + 1 < changes.length && changes[last + 1].from[0] - changes[last].from[1] <= 2 * context) last++;
     const before = Math.min(context, changes[first].from[0]);
     const after = Math.min(context, oldLines.lines.length - changes[last].from[1]);

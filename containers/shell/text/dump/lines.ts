@@ -15,7 +15,7 @@ interface Dump {
   end?(offset: number): string;
 }
 
-/** Shows all inputs as one, with a fixed number of bytes on each line. */
+/** Dumps the concatenated inputs, with a fixed number of bytes per line. */
 export async function dump(
   process: Process,
   paths: readonly string[],

@@ -1,4 +1,4 @@
-/** Steps over the characters of a line, whose parts must stay together: surrogates and combining marks. */
+/** Moves through a line by whole characters, keeping surrogate pairs and combining marks together. */
 import { shownChar, widthOf } from "../../terminal/width.js";
 
 const isPart = (line: string, at: number): boolean => {
@@ -58,11 +58,11 @@ interface RowOptions {
   readonly tab: number;
   /** A known index and screen column before the row, to avoid scanning from the start of the line. */
   readonly start?: { readonly column: number; readonly index: number };
-  /** Whether the character at this place of the line is shown in reverse video; at the line's end, its newline. */
+  /** Whether the character at this index is highlighted. The index at the end of the line stands for the newline. */
   isMarked?(column: number): boolean;
 }
 
-/** A part of a line as a row of the terminal. A character that is cut leaves spaces. */
+/** Renders part of a line as a terminal row. A partly visible character becomes spaces. */
 export function rowOf(
   line: string,
   { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions,

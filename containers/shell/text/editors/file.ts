@@ -24,6 +24,6 @@ export const editorFiles = (files: ProcessFiles): EditorFiles => ({
   isWritable: (path) => files.kind(path) === undefined || files.may(path, "write"),
 });
 
-/** Lines that end with a carriage return, as on Windows, are edited without it. */
+/** Whether the text has CRLF line endings, which are edited as LF. */
 export const isDos = (text: string): boolean => text.includes("\r\n") && !/(?:^|[^\r])\n/.test(text);
 export const withoutReturns = (text: string): string => (isDos(text) ? text.replaceAll("\r\n", "\n") : text);

@@ -15,7 +15,7 @@ export interface FoundText {
   readonly isWrapped: boolean;
 }
 
-/** Finds the matches in a line, in order; the places are columns of the line. */
+/** Finds the matches in a line, as column ranges in order. */
 export type LineSearch = (line: string) => readonly (readonly [from: number, to: number])[];
 
 export const plainSearch =

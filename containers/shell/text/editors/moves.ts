@@ -1,9 +1,9 @@
-/** Moves of the cursor that all editors have. */
+/** Cursor movements shared by all editors. */
 
 import type { EditBuffer, TextPosition } from "./buffer.js";
 import { after, before, columnAt, columnsTo } from "./characters.js";
 
-/** A cursor that goes up and down returns to its column after shorter lines. */
+/** Remembers the goal column while the cursor moves up or down across shorter lines. */
 export class VerticalMoves {
   private goal: { readonly at: TextPosition; readonly columns: number } | undefined;
 

@@ -28,7 +28,7 @@ function startsOf(text: string, width: number, tab: number): readonly RowStart[]
   for (const char of text) {
     const size = char === "\t" ? tab - (at % tab) : widthOf(char);
     if (at + size > first + width) {
-      // a tab goes on in the next row
+      // a tab wraps onto the next row
       first = char === "\t" ? first + width : at;
       starts.push({ column: first, index });
     }

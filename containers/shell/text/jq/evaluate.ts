@@ -212,7 +212,7 @@ export class JqEvaluator {
     }
   }
 
-  /** All combinations of the filters' values; those of the first filter change slowest. */
+  /** The Cartesian product of the filters' outputs. The first filter varies slowest. */
   private *product(
     filters: readonly JqFilter[],
     scope: JqScope | undefined,
@@ -405,7 +405,7 @@ export class JqEvaluator {
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
-    // a function sees itself and earlier names; a filter that was passed to it sees the names of its caller
+    // lexical scope: a function sees itself and earlier definitions, and a filter argument sees the caller's scope
     let inner: JqScope | undefined = parameters.length === 0 && own ? own : at;
     const values = parameters.flatMap((parameter, i) =>
       parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],

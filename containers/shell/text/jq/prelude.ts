@@ -99,7 +99,7 @@ def input_filename: null;
 
 let definitions: ReadonlyMap<string, JqDefinition> | undefined;
 
-/** Finds a function by its name and number of parameters, `map/1`. The text is parsed when it is needed first. */
+/** Finds a function by name and arity, such as `map/1`. The prelude is parsed on first use. */
 export function prelude(key: string): JqDefinition | undefined {
   definitions ??= new Map(
     new FilterParser(SOURCE)

@@ -4,7 +4,7 @@ import { describeValue, JqError } from "./operators.js";
 /** Texts up to this length may be searched with any expression. */
 const SHORT = 24;
 
-/** Whether the expression has a repetition within a repetition, which can take very long. */
+/** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
 function isRisky(source: string): boolean {
   const open: boolean[] = [false];
   /** The last token was the end of a group with a repetition. */

@@ -19,7 +19,7 @@ export interface JqDefinition {
 export type JqFilter =
   | { readonly kind: "identity" }
   | { readonly kind: "literal"; readonly value: JqJson }
-  /** The parts of a string, with filters between the strings. */
+  /** An interpolated string: literal parts and filters. */
   | { readonly kind: "string"; readonly parts: readonly (string | JqFilter)[]; readonly format: string }
   | { readonly kind: "format"; readonly name: string }
   | { readonly kind: "index"; readonly of: JqFilter; readonly at: JqFilter }

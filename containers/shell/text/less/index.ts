@@ -46,7 +46,7 @@ export const less: Program = async (process: Process) => {
   );
   const paths = options.rest;
   const terminal = process.descriptors.get(1)?.terminal && terminalIn(process);
-  // with -F, a short text is only printed; whether it is short is not known yet
+  // -F prints short input without paging; the length is not known yet, so always print
   if (!terminal || options.has("F")) return printFiles(process, paths);
   if (paths.length === 0 && process.descriptors.get(0)?.terminal) throw new CommandError("missing filename");
   const inputs: ReturnType<typeof inputOf>[] = [];

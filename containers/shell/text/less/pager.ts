@@ -45,7 +45,7 @@ export class LessPager implements FullScreen {
 
   attach(show: () => void): void {
     this.show = show;
-    // more of the text may have arrived since the first picture
+    // more input may have arrived since the first frame
     show();
   }
 

@@ -15,7 +15,7 @@ function steps(node: RegexNode): readonly ByteSet[] | undefined {
   return parts.includes(undefined) ? undefined : parts.flatMap((part) => part ?? []);
 }
 
-/** Whether at most one of the two can match at any place. */
+/** Whether the two expressions can never match at the same position. */
 function excludes(left: RegexNode, right: RegexNode): boolean {
   const first = left.kind === "all" ? left.nodes : [left];
   const second = right.kind === "all" ? right.nodes : [right];
@@ -70,7 +70,7 @@ export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number):
   return length;
 }
 
-/** The size of the expression when every count is written out. */
+/** The size of the expression with all counted repetitions expanded. */
 export function size(node: RegexNode): number {
   if (node.kind === "group") return 2 + size(node.node);
   if (node.kind === "repeat")

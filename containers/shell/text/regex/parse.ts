@@ -1,7 +1,7 @@
 import { CommandError } from "../../options.js";
 import { ANY, type ByteSet, CLASSES, folded, inverse, SPACE, setOf, single, union, WORD } from "./sets.js";
 
-/** A syntax error in a POSIX regular expression, in the words of C libraries. */
+/** A syntax error in a POSIX regular expression, with libc's message. */
 export class RegexError extends CommandError {}
 
 export type RegexAnchor =
@@ -26,7 +26,7 @@ export type RegexNode =
   | { readonly kind: "either"; readonly nodes: readonly RegexNode[] };
 
 export interface Syntax {
-  /** `+ ? | ( ) { }` have a meaning without a backslash. */
+  /** Extended syntax: `+ ? | ( ) { }` are special without a backslash. */
   readonly extended?: boolean;
   readonly ignoreCase?: boolean;
   /** `\n` and `\t` stand for characters, as in sed; `awk` also reads all escapes between brackets. */

@@ -37,7 +37,7 @@ export const CLASSES: Readonly<Record<string, (code: number) => boolean>> = {
   xdigit: (code) => digit(code) || within("a", "f")(code) || within("A", "F")(code),
 };
 
-/** Whether a character belongs to words. */
+/** Whether this is a word character, as for `\w`. */
 export const isWord = (code: number): boolean => alnum(code) || code === 95;
 export const WORD = setOf(isWord);
 export const SPACE = setOf(space);

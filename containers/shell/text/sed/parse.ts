@@ -86,9 +86,7 @@ export class ScriptParser extends TextScanner {
       : new Regex(source, { ...this.syntax, ignoreCase: /i/i.test(flags), lines: /m/i.test(flags) });
   }
 
-  /**
-   * Reads up to the next `mark` without a backslash. In regular expressions, a mark between brackets does not count.
-   */
+  /** Reads up to the next unescaped delimiter, `mark`. In a regular expression, bracket expressions may contain it. */
   private until(mark: string, isRegex: boolean): string {
     let text = "";
     while (this.at < this.source.length) {

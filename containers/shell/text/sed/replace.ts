@@ -53,7 +53,7 @@ function filled(parts: readonly ReplacementPart[], { groups }: RegexMatch): stri
   return result;
 }
 
-/** The text with its matches replaced, and how many they were; undefined when there are none. */
+/** Returns the new text and the number of replacements, or undefined if nothing matched. */
 export function replace(
   text: string,
   regex: Regex,

@@ -13,7 +13,7 @@ type LineComparison = (left: number, right: number) => number;
 /** How many lines are sorted before yielding to the event loop. */
 const RUN = 8192;
 
-/** Merges sorted runs, and lets other work run in between. */
+/** A merge sort that yields to the event loop between runs. */
 async function sorted(process: Process, count: number, compare: LineComparison): Promise<Uint32Array> {
   let from = Uint32Array.from({ length: count }, (_, i) => i);
   for (let at = 0; at < count; at += RUN) {

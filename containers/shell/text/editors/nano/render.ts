@@ -70,7 +70,7 @@ function helpOf(question: ActivePrompt | undefined, columns: number): readonly s
   );
 }
 
-/** The column at which a long line begins on the terminal, so that the cursor is seen. Source: nano, get_page_start */
+/** The horizontal scroll offset that keeps the cursor visible on a long line. Source: nano, get_page_start */
 function pageStart(column: number, width: number): number {
   if (column === 0 || column + 2 < width) return 0;
   return width > 8 ? column - 6 - ((column - 6) % (width - 8)) : column - width + 2;

@@ -60,7 +60,7 @@ export class NanoText {
     this.buffer.cursor = to;
   }
 
-  /** Both count from 1; a negative line from the end. */
+  /** Line and column are one-based. A negative line counts from the end. */
   goTo(line: number, column = 1): void {
     const { lines } = this.buffer;
     const to = Math.max(0, Math.min(lines.length, line < 0 ? lines.length + line + 1 : line) - 1);
@@ -109,7 +109,7 @@ export class NanoText {
     this.type(hasSpaces ? " ".repeat(tab - (this.column % tab)) : "\t");
   }
 
-  /** Removes the text from the cursor to this place, or what is marked. */
+  /** Deletes the selection, or else the text from the cursor to this position. */
   remove(to: TextPosition): void {
     const [start, end] = this.marked ?? inOrder(this.buffer.cursor, to);
     if (this.options.isReadOnly) return;

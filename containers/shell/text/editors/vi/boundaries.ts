@@ -3,7 +3,10 @@ import type { TextPosition } from "../buffer.js";
 
 type TextLines = readonly string[];
 
-/** 0 for blanks. Scripts such as Hangul are words of their own. Source: vim, mbyte.c utf_class_buf */
+/**
+ * The character class for word motions, 0 for blanks. Writing systems such as Hangul have their own class. Source: vim,
+ * mbyte.c utf_class_buf
+ */
 function classOf(char: string, isBig: boolean): number {
   if (char === " " || char === "\t") return 0;
   if (isBig) return 1;
@@ -64,7 +67,7 @@ export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig:
   }
 }
 
-/** The word, or the blanks, at a column: its begin and end. */
+/** The start and end of the word or run of blanks at a column. */
 export function wordAround(text: string, column: number, isBig: boolean): readonly [from: number, to: number] {
   if (text === "") return [0, 0];
   const kind = classOf(text[column], isBig);
@@ -101,7 +104,7 @@ export function matchingBracket(lines: TextLines, { line, column }: TextPosition
   return undefined;
 }
 
-/** The open bracket of this kind around a place. */
+/** The opening bracket of this kind that encloses a position. */
 export function enclosingBracket(
   lines: TextLines,
   { line, column }: TextPosition,

@@ -29,7 +29,7 @@ export function openFile(vi: ViSession, path: string): void {
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     vi.load("");
-    // without a name, :w cannot replace the file by an empty one
+    // clear the name, so that :w cannot overwrite the file with an empty buffer
     vi.name = "";
     vi.message = error.code === "EISDIR" ? `"${path}" is a directory` : `"${path}" [${error.message}]`;
   }

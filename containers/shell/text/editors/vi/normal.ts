@@ -19,7 +19,7 @@ interface ViCommand {
   readonly register: string | undefined;
 }
 
-/** True if it has changed the text, and `.` repeats it. */
+/** Returns true if the command changed the text, so that `.` can repeat it. */
 type CommandRun = (vi: ViSession, command: ViCommand) => ViSteps<boolean>;
 
 interface ViOperand {
@@ -50,7 +50,7 @@ function* operand(vi: ViSession, key: string, count: number | undefined): ViStep
   return motion && { range: rangeOf(vi, from, motion, isWord), start: inOrder(from, motion.to)[0] };
 }
 
-/** `cw` on a word's last character changes that one, where `e` would go on to the next word. */
+/** On a word's last character, `cw` changes only that character, whereas `e` would move to the next word. */
 function endKey({ line, cursor }: ViSession, key: string, count = 1): string {
   const next = line[after(line, cursor.column)] ?? " ";
   const isLast = /\s/.test(next) || (key === "w" && /\w/.test(line[cursor.column]) !== /\w/.test(next));
@@ -219,8 +219,8 @@ function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): 
 }
 
 /**
- * Runs a whole command that begins with this key. True if it has changed the text, and `.` repeats it. Throws ViError
- * or RegexError.
+ * Runs the command that starts with this key. Returns true if it changed the text, so that `.` can repeat it. Throws
+ * ViError or RegexError.
  */
 export function* runCommand(vi: ViSession, command: ViCommand): ViSteps<boolean> {
   const { key, count } = command;

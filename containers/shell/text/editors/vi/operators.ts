@@ -17,10 +17,7 @@ export const linesOf = ({ lines }: ViSession, first: number, last: number): ViRa
   return { from: { line: first, column: 0 }, to: { line: end, column: lines[end].length }, isLinewise: true };
 };
 
-/**
- * The text between two places that a motion connects. `isWord`: the motion was `w`, which does not take the end of a
- * line.
- */
+/** The range that a motion covers. `isWord` is set for `w`, which excludes the line break. */
 export function rangeOf(vi: ViSession, at: TextPosition, { to, kind }: ViMotion, isWord = false): ViRange {
   const [from, end] = inOrder(at, to);
   if (kind === "lines") return linesOf(vi, from.line, end.line);
@@ -87,7 +84,7 @@ export function recase(vi: ViSession, { from, to }: ViRange, how: string): void 
   vi.cursor = vi.onCharacter(from);
 }
 
-/** `J`, and without spaces `gJ`. */
+/** `J`, and `gJ`, which inserts no spaces. */
 export function joinLines(vi: ViSession, first: number, count: number, hasSpaces = true): boolean {
   if (first + 1 >= vi.lines.length) return false;
   const last = Math.min(first + count, vi.lines.length) - 1;

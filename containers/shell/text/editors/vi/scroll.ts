@@ -3,7 +3,7 @@ import type { ViSession } from "./session.js";
 
 const within = (line: number, first: number, last: number): number => Math.max(first, Math.min(last, line));
 
-/** ^F, ^D and the others; with `isCursorKept`, the cursor only moves where it would be out of sight. */
+/** Scrolls for ^F, ^D and similar keys. With `isCursorKept`, the cursor moves only to stay on screen. */
 export function scrollBy(vi: ViSession, by: number, isCursorKept = false): void {
   const last = vi.lines.length - 1;
   const top = within(vi.top.line + by, 0, last);

@@ -21,14 +21,14 @@ interface ViRegister {
   readonly isLinewise: boolean;
 }
 
-/** Ends a command, and says why. */
+/** Aborts a command with a message for the status line. */
 export class ViError extends Error {}
 
 export class ViSession {
   buffer = new EditBuffer();
   moves: VerticalMoves;
   name = "";
-  /** The file's lines end as on Windows. */
+  /** The file has CRLF line endings. */
   isDos = false;
   /** The exit code, at the end. */
   status: number | undefined;
@@ -46,7 +46,7 @@ export class ViSession {
   charSearch: { readonly key: string; readonly char: string } | undefined;
   /** The first row on the screen: a line, and which of its rows. */
   top = { line: 0, row: 0 };
-  /** How many rows the text has. */
+  /** The height of the text area, in rows. */
   height = 23;
   readonly history: Record<string, string[]> = { ":": [], "/": [] };
 
@@ -111,7 +111,7 @@ export class ViSession {
     this.registers.set('"', kept);
   }
 
-  /** Runs something that can fail, and shows the reason. */
+  /** Calls `run`, and shows any error in the status line. */
   guard<T>(run: () => T): T | undefined {
     try {
       return run();

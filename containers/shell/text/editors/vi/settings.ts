@@ -52,7 +52,7 @@ const isSize = (settings: ViSettings, name: string): name is Size =>
 const fullName = (name: string): string =>
   Object.hasOwn(FLAGS, name) ? FLAGS[name] : Object.hasOwn(SIZES, name) ? SIZES[name] : name;
 
-/** One word after `:set`. Returns a text for the user, if there is one. */
+/** Applies one argument of `:set`. Returns the message to show, if any. */
 export function setOption(settings: ViSettings, word: string): string {
   const [, written = "", sign = "", value] = /^([a-zA-Z_]+)(?:([!?])|[=:](.*))?$/.exec(word) ?? [];
   const name = fullName(written);
@@ -71,6 +71,6 @@ export function setOption(settings: ViSettings, word: string): string {
   return "";
 }
 
-/** How far `>` shifts lines, and one Tab in insert mode goes. */
+/** The indentation width for `>`, and for Tab in insert mode. */
 export const shiftOf = ({ shiftwidth, tabstop }: ViSettings): number => shiftwidth || tabstop;
 export const tabOf = ({ softtabstop, tabstop }: ViSettings): number => softtabstop || tabstop;

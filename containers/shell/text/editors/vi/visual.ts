@@ -33,7 +33,7 @@ const OPERATORS: Readonly<Record<string, string>> = {
   },
 };
 
-/** What is selected. The end of a line belongs to it after `$`. */
+/** The selected range. After `$`, it includes the line break. */
 export function selected(vi: ViSession): ViRange | undefined {
   const { anchor, cursor, lines, mode } = vi;
   if (!anchor) return undefined;
@@ -58,7 +58,7 @@ function replaceEach(vi: ViSession, { from, to }: ViRange, char: string): void {
   vi.cursor = from;
 }
 
-/** `p`: the text of a register replaces the selection, which becomes the text of the unnamed one. */
+/** `p`: replaces the selection with a register, and stores the replaced text in the unnamed register. */
 function putOver(vi: ViSession, range: ViRange, name: string | undefined): void {
   const { from, to, isLinewise } = range;
   const kept = vi.register(name);
