@@ -24,11 +24,11 @@ export interface FileObserver {
 }
 
 /** Runs mockube's own lookups without reporting them to the observer. */
-export function unobserved<T>(files: ProcessFiles, look: () => T): T {
+export function unobserved<T>(files: ProcessFiles, lookup: () => T): T {
   const { observer } = files;
   files.observer = undefined;
   try {
-    return look();
+    return lookup();
   } finally {
     files.observer = observer;
   }

@@ -17,7 +17,15 @@ import { ignoredDirectives } from "./nginx/ignored.js";
 import { accessLine, CONFIG, ERROR_PAGE, logTime, SITE, WELCOME } from "./nginx/messages.js";
 import { finalResponse, handleLocation, type NginxRequest } from "./nginx/response.js";
 import { addressesOf, locationFor, type NginxSite, settingOf, siteFor, sitesOf } from "./nginx/sites.js";
-import { AddressesTaken, complain, makeTemporaryFolders, notice, openPorts, pidFile, writePid } from "./nginx/start.js";
+import {
+  AddressesTaken,
+  logStartupError,
+  makeTemporaryFolders,
+  notice,
+  openPorts,
+  pidFile,
+  writePid,
+} from "./nginx/start.js";
 import { identitiesOf } from "./nginx/tls.js";
 import { proxyRequest, type Upstreams, upstreamsOf } from "./nginx/upstream.js";
 import { waitForSignals } from "./signals.js";
@@ -64,7 +72,7 @@ async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   await warnOfIgnored(process, ignoredDirectives(config));
   const user = config.find(({ name }) => name === "user");
   if (user && files.user.uid !== 0)
-    await complain(
+    await logStartupError(
       process,
       `the "user" directive makes sense only if the master process runs with super-user privileges, ignored in ${user.at}`,
       "warn",
@@ -236,7 +244,7 @@ const nginx =
       );
     } catch (error) {
       if (!(error instanceof NginxConfigError)) throw error;
-      await complain(process, error.message);
+      await logStartupError(process, error.message);
       if (has("t")) await process.stderr.write(`nginx: configuration file ${path} test failed\n`);
       return 1;
     }

@@ -83,23 +83,23 @@ export async function* chunksOf(input: ProgramInput): AsyncGenerator<Uint8Array,
   for (let bytes = await input.read(); bytes; bytes = await input.read()) yield bytes;
 }
 
-/** Yields the next `length` bytes in chunks, leaving the rest unread. Calls `early` on a premature EOF. */
+/** Yields the next `length` bytes in chunks, leaving the rest unread. Calls `onEarlyEof` on a premature EOF. */
 export async function* take(
   input: ProgramInput,
   length: number,
-  early = (): void => {},
+  onEarlyEof = (): void => {},
 ): AsyncGenerator<Uint8Array, void> {
   for (let left = length; left > 0; ) {
     const bytes = await input.read();
-    if (!bytes) return early();
+    if (!bytes) return onEarlyEof();
     input.unread(bytes.subarray(left));
     yield bytes.subarray(0, left);
     left -= bytes.length;
   }
 }
 
-/** Reads a line with its newline, if it has one, truncated if it exceeds `longest`. Returns undefined at EOF. */
-export async function takeLine(input: ProgramInput, longest: number): Promise<Buffer | undefined> {
+/** Reads a line with its newline, if it has one, truncated if it exceeds `maxLength`. Returns undefined at EOF. */
+export async function takeLine(input: ProgramInput, maxLength: number): Promise<Buffer | undefined> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
@@ -107,7 +107,7 @@ export async function takeLine(input: ProgramInput, longest: number): Promise<Bu
     input.unread(bytes.subarray(end));
     chunks.push(bytes.subarray(0, end));
     size += end;
-    if (bytes[end - 1] === 10 || size > longest) break;
+    if (bytes[end - 1] === 10 || size > maxLength) break;
   }
   return size === 0 ? undefined : Buffer.concat(chunks);
 }

@@ -46,15 +46,19 @@ export async function mounttest(process: Process, words: readonly string[]): Pro
   const { flags } = readFlags(words, FLAGS);
   const { files, stdout } = process;
   let code = 0;
-  /** Prints the result of `look`, or its error as formatted by `fault`. */
-  const step = async (path: string, look: () => string, fault: (error: SystemError) => string): Promise<void> => {
+  /** Prints the result of `inspect`, or its error as formatted by `formatError`. */
+  const step = async (
+    path: string,
+    inspect: () => string,
+    formatError: (error: SystemError) => string,
+  ): Promise<void> => {
     if (path === "") return;
     let text: string;
     try {
-      text = look();
+      text = inspect();
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      text = fault(error);
+      text = formatError(error);
       code = 1;
     }
     await stdout.write(`${text}\n`);

@@ -67,8 +67,9 @@ export class ReplicaSetView {
   /** The primary's name. */
   get primary(): string | undefined {
     if (this.role === "PRIMARY") return this.host;
-    return [...this.connected.values()].find(({ news }) => news.role === "PRIMARY" && news.term === this.term)?.news
-      .host;
+    return [...this.connected.values()].find(
+      ({ news: heartbeat }) => heartbeat.role === "PRIMARY" && heartbeat.term === this.term,
+    )?.news.host;
   }
 
   heartbeat(position: number): MongoHeartbeat | undefined {
@@ -94,13 +95,13 @@ export class ReplicaSetView {
   }
 
   /** `to`: the name by which the sender knows this member. */
-  onHeartbeat(news: MongoHeartbeat, to: string, now: number): void {
-    if (isNewer(news.config, this.config)) this.adopt(news.config, to);
-    if (!this.members.some(({ host }) => host === news.host)) return;
-    const before = this.connected.get(news.host);
-    this.connected.set(news.host, { news, since: before?.since ?? now });
-    if (news.term <= this.term) return;
-    this.term = news.term;
+  onHeartbeat(heartbeat: MongoHeartbeat, to: string, now: number): void {
+    if (isNewer(heartbeat.config, this.config)) this.adopt(heartbeat.config, to);
+    if (!this.members.some(({ host }) => host === heartbeat.host)) return;
+    const before = this.connected.get(heartbeat.host);
+    this.connected.set(heartbeat.host, { news: heartbeat, since: before?.since ?? now });
+    if (heartbeat.term <= this.term) return;
+    this.term = heartbeat.term;
     if (this.role === "PRIMARY") this.become("SECONDARY");
   }
 
@@ -136,17 +137,17 @@ export class ReplicaSetView {
 
   /** Votes once per term, for a candidate that is up to date. */
   private castVote({ votes, host }: MongoMember, position: number): void {
-    for (const { news } of this.connected.values()) {
-      const { candidacy = 0 } = news;
+    for (const { news: heartbeat } of this.connected.values()) {
+      const { candidacy = 0 } = heartbeat;
       if (
         votes === 0 ||
         candidacy < this.term ||
         candidacy <= (this.vote?.term ?? 0) ||
-        news.position < position ||
-        news.host === host
+        heartbeat.position < position ||
+        heartbeat.host === host
       )
         continue;
-      this.vote = { term: candidacy, host: news.host };
+      this.vote = { term: candidacy, host: heartbeat.host };
     }
   }
 

@@ -146,27 +146,28 @@ export class MongoServer implements PeerHandler {
 
   stateFor(to = ""): MemberMessage {
     const { view, store } = this;
-    const news = view.heartbeat(store.length);
-    return { host: view.host, to, last: store.last, ...(news ? { news } : {}) };
+    const heartbeat = view.heartbeat(store.length);
+    return { host: view.host, to, last: store.last, ...(heartbeat ? { news: heartbeat } : {}) };
   }
 
   onMessage(message: unknown): string | undefined {
     const { view, store, links } = this;
     if (!isMessage(message)) return undefined;
-    const { host, to, news, last = "", from, changes } = message;
+    const { host, to, news: heartbeat, last = "", from, changes } = message;
     if (changes) {
       if (host !== view.primary) return host;
       if (store.follow(from ?? 0, changes)) this.writtenAt = this.process.now();
       else links.send(host, this.stateFor(host));
       return host;
     }
-    if (!news || news.config._id !== this.set || (view.config && view.host !== to && view.me)) return undefined;
-    view.onHeartbeat(news, to, this.process.now());
-    if (news.position === store.length && last === store.last) return host;
-    if (view.role === "PRIMARY" && news.role !== "ARBITER")
-      links.send(host, { host: view.host, to: host, ...store.since(news.position, last) } satisfies MemberMessage);
+    if (!heartbeat || heartbeat.config._id !== this.set || (view.config && view.host !== to && view.me))
+      return undefined;
+    view.onHeartbeat(heartbeat, to, this.process.now());
+    if (heartbeat.position === store.length && last === store.last) return host;
+    if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
+      links.send(host, { host: view.host, to: host, ...store.since(heartbeat.position, last) } satisfies MemberMessage);
     // the primary replies with the missing oplog entries
-    if (view.role === "SECONDARY" && news.role === "PRIMARY") links.send(host, this.stateFor(host));
+    if (view.role === "SECONDARY" && heartbeat.role === "PRIMARY") links.send(host, this.stateFor(host));
     return host;
   }
 
@@ -181,9 +182,9 @@ export class MongoServer implements PeerHandler {
     view.evaluate(process.now(), store.length);
     for (const { host } of view.members)
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
-    const news = JSON.stringify({ ...view.heartbeat(0) });
-    if (news !== this.lastBroadcast) {
-      this.lastBroadcast = news;
+    const heartbeat = JSON.stringify({ ...view.heartbeat(0) });
+    if (heartbeat !== this.lastBroadcast) {
+      this.lastBroadcast = heartbeat;
       links.broadcast();
     }
     this.save();

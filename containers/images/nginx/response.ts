@@ -36,7 +36,7 @@ const hostOf = ({ request, process }: NginxRequest): string =>
   (request.headers.host ?? process.machine.network.address).replace(/:\d+$/, "");
 
 /** Built-in variables. They are computed lazily, because most responses need none. */
-const VARIABLES: Readonly<Record<string, (asked: NginxRequest) => string>> = {
+const VARIABLES: Readonly<Record<string, (context: NginxRequest) => string>> = {
   uri: ({ request }) => request.path,
   document_uri: ({ request }) => request.path,
   request_uri: ({ request }) => request.target,

@@ -8,7 +8,7 @@ export const notice = (process: Process, text: string, level = "notice"): Promis
   process.stderr.write(`${logTime(process.now())} [${level}] ${process.pid}#${process.pid}: ${text}\n`);
 
 /** During startup, nginx writes errors to stderr as well as to its log. Source: ngx_log.c ngx_log_error_core. */
-export async function complain(process: Process, text: string, level = "emerg"): Promise<void> {
+export async function logStartupError(process: Process, text: string, level = "emerg"): Promise<void> {
   await notice(process, text, level);
   await process.stderr.write(`nginx: [${level}] ${text}\n`);
 }
@@ -69,7 +69,8 @@ export async function openPorts(process: Process, open: () => () => void, isAlpi
     } catch (error) {
       if (!(error instanceof AddressesTaken)) throw error;
       const reason = isAlpine ? "Address in use" : "Address already in use";
-      for (const address of error.addresses) await complain(process, `bind() to ${address} failed (98: ${reason})`);
+      for (const address of error.addresses)
+        await logStartupError(process, `bind() to ${address} failed (98: ${reason})`);
       await notice(process, "try again to bind() after 500ms");
       await process.sleep(PAUSE_MS);
     }

@@ -72,8 +72,8 @@ export class SqlChannel {
   }
 
   /** Undefined at the end of the connection, or if the other side speaks another protocol. */
-  async receive<T>(longest = MAX_LINE_LENGTH): Promise<T | undefined> {
-    const line = (await takeLine(this.connection.input, longest))?.toString() ?? "";
+  async receive<T>(maxLength = MAX_LINE_LENGTH): Promise<T | undefined> {
+    const line = (await takeLine(this.connection.input, maxLength))?.toString() ?? "";
     this.memory.resize(line.length);
     return line.startsWith("{") && line.endsWith("\n") ? JSON.parse(line) : undefined;
   }

@@ -104,7 +104,7 @@ export function cast({ isPostgres }: SqlContext, value: SqlValue, type: SqlType)
 }
 
 /** Types earlier in this list are converted to later ones. */
-const WIDTH = ["unknown", "text", "boolean", "integer", "decimal", "float", "time", "date", "timestamp"];
+const COERCION_ORDER = ["unknown", "text", "boolean", "integer", "decimal", "float", "time", "date", "timestamp"];
 export const familyOf = (type: SqlType): string =>
   isNumeric(type) ? "number" : type.kind.replace("timestamp", "date");
 
@@ -116,7 +116,9 @@ export function unify(
 ): { type: SqlType; sqls: string[] } {
   const types = values.map(({ type }) => type);
   const digits = ({ scale, bits }: SqlType): number => scale ?? bits ?? 0;
-  let [type] = types.toSorted((a, b) => WIDTH.indexOf(b.kind) - WIDTH.indexOf(a.kind) || digits(b) - digits(a));
+  let [type] = types.toSorted(
+    (a, b) => COERCION_ORDER.indexOf(b.kind) - COERCION_ORDER.indexOf(a.kind) || digits(b) - digits(a),
+  );
   const other = values.find((candidate) => familyOf(candidate.type) !== familyOf(type) && candidate.sql !== "NULL");
   if (
     context.isPostgres &&
@@ -128,7 +130,7 @@ export function unify(
         ? `operator does not exist: ${types[0].name} ${operator} ${types[1].name}`
         : `types ${types[0].name} and ${types[1].name} cannot be matched`,
     );
-  if (!context.isPostgres && !operator && other && WIDTH.indexOf(other.type.kind) < 2) type = TEXT;
+  if (!context.isPostgres && !operator && other && COERCION_ORDER.indexOf(other.type.kind) < 2) type = TEXT;
   return { type, sqls: values.map((value) => cast(context, value, type)) };
 }
 
@@ -146,7 +148,7 @@ function compare(context: SqlContext, operator: string, left: SqlValue, right: S
 function calculate(context: SqlContext, operator: string, left: SqlValue, right: SqlValue): SqlValue {
   const { isPostgres } = context;
   const operands = [left, right].map((value) => {
-    if (WIDTH.indexOf(value.type.kind) > WIDTH.indexOf("float"))
+    if (COERCION_ORDER.indexOf(value.type.kind) > COERCION_ORDER.indexOf("float"))
       fail("notSimulated", "arithmetic with dates and times");
     if (isNumeric(value.type) || isPostgres) return value;
     return { sql: cast(context, value, FLOAT), type: value.type.kind === "boolean" ? INTEGER : FLOAT };
@@ -313,14 +315,14 @@ const PRECEDENCE = new Map(
 /** Some translations duplicate an operand, so nesting could make them grow exponentially. */
 const MAX_TRANSLATION = 4 * 1024 * 1024;
 
-/** Parses an expression whose operators have a higher precedence than `weakest`. */
-export function expression(context: SqlContext, weakest = 0): SqlValue {
+/** Parses an expression whose operators have a higher precedence than `minPrecedence`. */
+export function expression(context: SqlContext, minPrecedence = 0): SqlValue {
   const { tokens, isPostgres } = context;
   for (let left = operand(context); ; ) {
     if (left.sql.length > MAX_TRANSLATION) fail("limit", "the size of an expression");
     const operator = tokens.key() === "||" && !isPostgres ? "OR" : tokens.key();
     const level = PRECEDENCE.get(operator) ?? 0;
-    if (level <= weakest) return left;
+    if (level <= minPrecedence) return left;
     tokens.next();
     if (operator === "::") left = explicitCast(context, left);
     else if (level === 3 && /\w/.test(operator)) left = condition(predicate(context, operator, left));

@@ -87,10 +87,10 @@ function* assigned(
 }
 
 /**
- * Redirects the shell's own streams, and returns a function that restores them. Without `isUndone`, the redirections
+ * Redirects the shell's own streams, and returns a function that restores them. Without `isTemporary`, the redirections
  * are permanent. Throws ShellError.
  */
-export function* redirect(shell: Shell, redirections: readonly Redirection[], isUndone = true): Steps<() => void> {
+export function* redirect(shell: Shell, redirections: readonly Redirection[], isTemporary = true): Steps<() => void> {
   const { process } = shell;
   const saved: (readonly [number, Descriptor | undefined])[] = [];
   const undo = (): void => {
@@ -111,7 +111,7 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
       }
       for (const [number, stream] of changes) {
         const old = process.descriptors.get(number);
-        if (isUndone && redirection.variable === undefined) {
+        if (isTemporary && redirection.variable === undefined) {
           old?.hold();
           saved.push([number, old]);
         }

@@ -5,7 +5,7 @@ import { unescaped } from "./escapes.js";
 import type { CommandList, Parameter, ShellWord, WordPart } from "./tree.js";
 
 /** Characters that end a word without quotes. */
-const ENDS = new Set(" \t\n;&|<>()");
+const WORD_DELIMITERS = new Set(" \t\n;&|<>()");
 const NAME = /[A-Za-z_][A-Za-z0-9_]*/y;
 const SPECIAL = /[0-9@*#?$!-]/y;
 /** The operators after a name in `${…}`. */
@@ -116,8 +116,8 @@ export abstract class ShellScanner {
     return found || undefined;
   }
 
-  /** Reads one word. With `isRegular`, it is a regular expression after `=~`, and may contain parentheses and `|`. */
-  protected word(isRegular = false): ShellWord {
+  /** Reads one word. With `isRegex`, it is a regular expression after `=~`, and may contain parentheses and `|`. */
+  protected word(isRegex = false): ShellWord {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
     let open = 0;
@@ -130,8 +130,8 @@ export abstract class ShellScanner {
         this.at += 2;
         continue;
       }
-      if (ENDS.has(char)) {
-        if (open > 0 ? /[|() ]/.test(char) : isRegular && /[|(]/.test(char)) {
+      if (WORD_DELIMITERS.has(char)) {
+        if (open > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
           open += char === "(" ? 1 : char === ")" ? -1 : 0;
           parts.addText(char);
           this.at++;
@@ -392,14 +392,15 @@ export abstract class ShellScanner {
 }
 
 /** Characters that are special when unquoted. */
-const ACTIVE = /[*?[~\\]|[+@!]\(/;
+const SPECIAL_CHARACTERS = /[*?[~\\]|[+@!]\(/;
 
 export function wordOf(parts: readonly WordPart[]): ShellWord {
   let plain = "";
   for (const part of parts) {
     const inside = part.kind === "quotes" ? part.parts : [part];
     for (const innerPart of inside) {
-      if (innerPart.kind !== "text" || (!innerPart.isQuoted && ACTIVE.test(innerPart.text))) return { parts };
+      if (innerPart.kind !== "text" || (!innerPart.isQuoted && SPECIAL_CHARACTERS.test(innerPart.text)))
+        return { parts };
       plain += innerPart.text;
     }
   }

@@ -208,7 +208,7 @@ const SPECIAL = new Set([
   "unset",
 ]);
 /** Built-in commands whose errors end a script. */
-const ENDS = new Set([...SPECIAL, "local"]);
+const FATAL_BUILTINS = new Set([...SPECIAL, "local"]);
 const RUNS_OTHERS = new Set([".", "builtin", "command", "eval", "source"]);
 
 function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string[]): Steps<number> {
@@ -222,7 +222,7 @@ function* callBuiltin(shell: Shell, builtin: ShellBuiltin, args: readonly string
       error.command ??= shell.command;
       const isFatal = shell.isBash
         ? error instanceof ShellError && forDialect(error.status, "bash") === FATAL
-        : RUNS_OTHERS.has(args[0]) || ENDS.has(args[0]);
+        : RUNS_OTHERS.has(args[0]) || FATAL_BUILTINS.has(args[0]);
       if (isFatal) throw error;
       return yield* wait(shell.reportError(error));
     }

@@ -3,15 +3,15 @@ import type { Dialect } from "./dialect.js";
 import type { Shell } from "./shell.js";
 
 /** Characters that busybox quotes: all but letters, digits and `+,-./:@]^_`. */
-const ODD = /[^\w+,\-./:@\]^]/;
+const BUSYBOX_NEEDS_QUOTES = /[^\w+,\-./:@\]^]/;
 /** Texts that bash quotes, as they would have a meaning in a script. */
-const ACTIVE = /[\s'"\\|&;()<>!{}*[\]?^$`]|(?:^|[=:])~|^#|^$/;
+const BASH_NEEDS_QUOTES = /[\s'"\\|&;()<>!{}*[\]?^$`]|(?:^|[=:])~|^#|^$/;
 
 const quoted = (text: string, quote: string): string => `'${text.replaceAll("'", `'${quote}'`)}'`;
 
 export function shown(text: string, dialect: Dialect): string {
-  if (dialect === "ash") return ODD.test(text) ? quoted(text, `"'"`) : text;
-  return dialect === "bash" && ACTIVE.test(text) ? quoted(text, "\\'") : text;
+  if (dialect === "ash") return BUSYBOX_NEEDS_QUOTES.test(text) ? quoted(text, `"'"`) : text;
+  return dialect === "bash" && BASH_NEEDS_QUOTES.test(text) ? quoted(text, "\\'") : text;
 }
 
 /** Prints one line. */

@@ -26,9 +26,9 @@ const MAX_EXPRESSION_SIZE = 20_000;
 const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBackReference);
 
 /** Whether the expression begins with `.*`, so that a failed match need not be retried at later positions. */
-const beginsWithAll = (node: RegexNode): boolean => {
-  if (node.kind === "all") return node.nodes.length > 0 && beginsWithAll(node.nodes[0]);
-  if (node.kind === "group") return beginsWithAll(node.node);
+const startsWithDotStar = (node: RegexNode): boolean => {
+  if (node.kind === "all") return node.nodes.length > 0 && startsWithDotStar(node.nodes[0]);
+  if (node.kind === "group") return startsWithDotStar(node.node);
   return (
     node.kind === "repeat" &&
     node.node.kind === "set" &&
@@ -61,7 +61,7 @@ export class Regex {
     this.groups = parser.groups;
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
-    const isAnchored = !this.hasBackReference && beginsWithAll(this.node);
+    const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
     this.reach = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
     this.expression = new RegExp(
       javascript(this.node),

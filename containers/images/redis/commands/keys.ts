@@ -11,15 +11,15 @@ import { typeOf } from "../keyspace.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 
 /**
- * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isMoment`, it is a timestamp instead
+ * `EXPIRE` and its variants. `unit` is the argument's unit in milliseconds. With `isAbsolute`, it is a timestamp instead
  * of a duration.
  */
 const expire =
-  (name: string, unit: number, isMoment = false): RedisHandler =>
+  (name: string, unit: number, isAbsolute = false): RedisHandler =>
   (call, key, time, ...words) => {
     const { db } = call;
     const options = optionsOf(words, { NX: 0, XX: 0, GT: 0, LT: 0 });
-    const until = parseInteger(time) * unit + (isMoment ? 0 : db.now());
+    const until = parseInteger(time) * unit + (isAbsolute ? 0 : db.now());
     if (!Number.isSafeInteger(until)) throw new RedisError(`ERR invalid expire time in '${name}' command`);
     const item = db.find(key);
     const old = item?.until;
@@ -37,11 +37,11 @@ const expire =
 
 /** `TTL` and similar commands. They return -2 if the key does not exist, and -1 if it does not expire. */
 const timeToLive =
-  (unit: number, isMoment = false): RedisHandler =>
+  (unit: number, isAbsolute = false): RedisHandler =>
   ({ db }, key) => {
     const item = db.find(key);
     if (!item) return -2;
-    return item.until === undefined ? -1 : Math.round((item.until - (isMoment ? 0 : db.now())) / unit);
+    return item.until === undefined ? -1 : Math.round((item.until - (isAbsolute ? 0 : db.now())) / unit);
   };
 
 function rename({ db }: RedisCall, key: string, other: string, isSafe: boolean): RedisReply {

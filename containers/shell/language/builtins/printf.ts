@@ -15,16 +15,16 @@ interface Printed {
   readonly status: number;
 }
 
-/** `say` prints error messages. */
+/** `printError` prints error messages. */
 export async function printf(
   process: Process,
   args: readonly string[],
-  say: (words: PerDialect<string>) => Promise<void>,
+  printError: (words: PerDialect<string>) => Promise<void>,
   dialect: Dialect,
 ): Promise<number> {
   const [format, ...values] = args.slice(args[1] === "--" ? 2 : 1);
   if (format === undefined) {
-    await say([
+    await printError([
       "usage: printf format [arg ...]",
       "usage: printf FORMAT [ARGUMENT...]",
       "usage: printf [-v var] format [arguments]",
@@ -33,7 +33,7 @@ export async function printf(
   }
   const { bytes, errors, status } = printed(format, values, dialect, process);
   if (bytes.length > 0) await process.stdout.write(bytes);
-  for (const error of errors) await say(error);
+  for (const error of errors) await printError(error);
   return status;
 }
 

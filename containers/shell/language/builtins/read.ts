@@ -127,12 +127,12 @@ export const read: ShellBuiltin = async (shell, args) => {
   const max = Number(options.value("N") ?? options.value("n") ?? Number.POSITIVE_INFINITY);
   let line: InputLine = { text: "", status: 0 };
   try {
-    for (let goesOn = true; goesOn; ) {
+    for (let isContinued = true; isContinued; ) {
       const next = await readUpTo(shell, source, { end: options.has("N") ? -1 : end, max, timer });
       line = { text: line.text + next.text, status: next.status };
       // a trailing backslash continues the line
-      goesOn = !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === 10;
-      if (goesOn) line = { ...line, text: line.text.slice(0, -1) };
+      isContinued = !options.has("r") && next.status === 0 && /(?:^|[^\\])(?:\\\\)*\\$/.test(line.text) && end === 10;
+      if (isContinued) line = { ...line, text: line.text.slice(0, -1) };
     }
   } finally {
     timer?.signal("KILL");

@@ -32,7 +32,7 @@ const KEYS: Readonly<Record<string, (line: LineEditor) => string>> = {
   "Alt+c": (line) => recase(line, (word) => word.toLowerCase().replace(/\p{L}/u, (letter) => letter.toUpperCase())),
 };
 /** Kill keys, whose text ^Y yanks back. Each returns how many characters to remove after or before the cursor. */
-const CUTS: Readonly<Record<string, (line: LineEditor) => number>> = {
+const KILL_KEYS: Readonly<Record<string, (line: LineEditor) => number>> = {
   "^K": () => Number.MAX_SAFE_INTEGER,
   "^U": () => -Number.MAX_SAFE_INTEGER,
   "^W": (line) => -line.word(false, true),
@@ -59,7 +59,7 @@ export interface CompletionUi {
 interface LineEditorOptions {
   readonly history?: CommandHistory;
   /** TAB: changes the line, and returns the text for the terminal. */
-  complete?(line: LineEditor, desk: CompletionUi): Promise<string>;
+  complete?(line: LineEditor, ui: CompletionUi): Promise<string>;
   /** ^X^E: changes the text in an editor. */
   compose?(text: string): Promise<string>;
   /** Whether to enable bracketed paste, in which newlines do not end the line. */
@@ -169,10 +169,10 @@ export class Editor {
     if (name === "Alt+." || name === "Alt+_") return this.lastArgument(typing);
     if (name === "^Y") return line.insert(this.cut);
     if (name === "tab") return this.complete(typing);
-    if (Object.hasOwn(CUTS, name)) {
-      const count = CUTS[name](line);
+    if (Object.hasOwn(KILL_KEYS, name)) {
+      const count = KILL_KEYS[name](line);
       const gone = line.near(count);
-      const isNext = Object.hasOwn(CUTS, typing.last);
+      const isNext = Object.hasOwn(KILL_KEYS, typing.last);
       this.cut = !isNext ? gone : count < 0 ? gone + this.cut : this.cut + gone;
       return line.replace(count);
     }

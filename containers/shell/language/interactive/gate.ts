@@ -60,14 +60,14 @@ export class TerminalGate {
   }
 
   /** `run` starts the underlying call, passes its completion to `finish`, and returns a function that cancels it. */
-  private call(isRead: boolean, run: (finish: (tell: () => void) => void) => () => void): () => void {
+  private call(isRead: boolean, run: (finish: (notify: () => void) => void) => () => void): () => void {
     const call: GateCall = {
       isRead,
       cancel: undefined,
       begin: () => {
-        call.cancel = run((tell) => {
+        call.cancel = run((notify) => {
           this.calls.delete(call);
-          tell();
+          notify();
         });
       },
     };

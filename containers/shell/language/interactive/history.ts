@@ -13,12 +13,12 @@ export class CommandHistory {
   /** The number of the first line. */
   first = 1;
 
-  /** Returns false if the line is ignored. `drops`: the value of HISTCONTROL. */
-  add(text: string, drops = "ignoredups", max = DEFAULT_HISTSIZE): boolean {
+  /** Returns false if the line is ignored. `histControl`: the value of HISTCONTROL. */
+  add(text: string, histControl = "ignoredups", max = DEFAULT_HISTSIZE): boolean {
     if (text.trim() === "") return false;
-    if (/ignoredups|ignoreboth/.test(drops) && text === this.lines.at(-1)) return false;
-    if (/ignorespace|ignoreboth/.test(drops) && text.startsWith(" ")) return false;
-    if (drops.includes("erasedups"))
+    if (/ignoredups|ignoreboth/.test(histControl) && text === this.lines.at(-1)) return false;
+    if (/ignorespace|ignoreboth/.test(histControl) && text.startsWith(" ")) return false;
+    if (histControl.includes("erasedups"))
       for (let i = this.lines.indexOf(text); i >= 0; i = this.lines.indexOf(text)) this.lines.splice(i, 1);
     this.lines.push(text);
     while (this.lines.length > max) {

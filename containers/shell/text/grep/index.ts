@@ -33,7 +33,7 @@ function* parts(search: GrepSearch, line: string): Generator<string> {
 }
 
 /** The line with its matches in their colour. */
-function painted(search: GrepSearch, line: string): string {
+function highlightMatches(search: GrepSearch, line: string): string {
   const { match: paint } = search.colours;
   // without a colour, nothing has to be searched for
   if (paint("x") === "x") return line;
@@ -137,7 +137,7 @@ class Grep {
             await this.out.add(prefix(number - i, "-") + earlier[earlier.length - i] + end);
           earlier.length = 0;
           context.free();
-          await this.out.add(prefix(number, ":") + (inverts ? line : painted(this.search, line)) + end);
+          await this.out.add(prefix(number, ":") + (inverts ? line : highlightMatches(this.search, line)) + end);
           this.hasPrinted = true;
           trailing = after;
           shown = number;

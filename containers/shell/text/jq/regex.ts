@@ -2,10 +2,10 @@ import { type JqJson, type JsonObject, objectOf, typeOf } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 
 /** Texts up to this length may be searched with any expression. */
-const SHORT = 24;
+const MAX_UNCHECKED_LENGTH = 24;
 
 /** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
-function isRisky(source: string): boolean {
+function hasNestedQuantifier(source: string): boolean {
   const open: boolean[] = [false];
   /** The last token was the end of a group with a repetition. */
   let lastGroup = false;
@@ -51,7 +51,7 @@ export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: bo
     throw new JqError(`${describeValue(pattern)} cannot be matched, as it is not a string`);
   if (flags !== null && typeof flags !== "string")
     throw new JqError(`${describeValue(flags)} is not a string (${typeOf(flags)})`);
-  if (text.length > SHORT && isRisky(pattern))
+  if (text.length > MAX_UNCHECKED_LENGTH && hasNestedQuantifier(pattern))
     throw new JqError(`${pattern} could take too long: it repeats a group that repeats something itself`);
   const regex = compile(pattern, flags ?? "");
   const isGlobal = (flags ?? "").includes("g");
