@@ -5,7 +5,7 @@ import { NODES } from "../api/kinds/resources.js";
 import { UserError } from "../client/user-error.js";
 import { type AuditFlags, openAuditLog } from "../cluster/audit/flags.js";
 import { createDeferred } from "../cluster/deferred.js";
-import { giveBackWhenIdle, restrainHeap } from "../cluster/gc-tuning.js";
+import { limitHeapGrowth, releaseMemoryWhenIdle } from "../cluster/gc-tuning.js";
 import { urlHost } from "../cluster/identity/certificate-names.js";
 import { kubeconfigDestinations } from "../cluster/identity/kubeconfig-file.js";
 import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
@@ -249,7 +249,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   const pageAt = { host: flags.pageHost, port: flags.pagePort };
   try {
     if (flags.page) await assertPortFree(pageAt);
-    restrainHeap();
+    limitHeapGrowth();
     cluster = await startCluster({
       state: flags.memory ? undefined : flags.state,
       fsync: flags.fsync,
@@ -325,7 +325,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   if (createControllerFilter(controllers ?? true)("persistentvolume"))
     watchForMissingDefaultClass(cluster.informers, "up", warn);
   launcher?.report(report);
-  giveBackWhenIdle();
+  releaseMemoryWhenIdle();
   probePipe();
   const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
   if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) tell("", "Stopping");

@@ -93,7 +93,7 @@ function createClusterAuthenticator(
       authenticate,
       bootstrapTokenAuthenticator(createObjectFinder(store), audiences, () => clock.now()),
     ],
-    onFailure: (why) => log.warn({ error: why }, "failed to authenticate a request"),
+    onFailure: (reason) => log.warn({ error: reason }, "failed to authenticate a request"),
   });
 }
 
@@ -214,7 +214,7 @@ export function createControlPlane(
     now: () => clock.now(),
     skipped: (uid, container) => pods?.kubelet.inside.skipped(uid, container) ?? [],
   };
-  const why = createWhy({
+  const reason = createWhy({
     context: checkContext,
     client,
     still: time !== undefined && !isSkipping(clock),
@@ -295,7 +295,7 @@ export function createControlPlane(
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,
-    why: (...args) => waitForComponents().then(() => why(...args)),
+    why: (...args) => waitForComponents().then(() => reason(...args)),
     checkContext,
     volumesDir: path.join(folder, "volumes"),
     pods,

@@ -17,15 +17,15 @@ export interface IdleSample {
   readonly live: number;
 }
 
-const LOOK_MS = 1000;
+const SAMPLE_INTERVAL_MS = 1000;
 /**
  * Measurements in a row that must show an idle process. V8 shrinks the young generation (16 MB) only if less than 1,000
  * bytes a millisecond were allocated since the last collection (Heap::ReduceNewSpaceSize).
  */
-const QUIET_LOOKS = 18;
-const QUIET = 0.03;
+const MIN_IDLE_SAMPLES = 18;
+const IDLE_UTILIZATION = 0.03;
 /** The least amount of memory that is worth a pause of a tenth of a second. */
-const WORTH_BYTES = 16 * 1024 * 1024;
+const MIN_RECLAIMABLE_BYTES = 16 * 1024 * 1024;
 /** The pause grows with the memory in use. Above this limit it would be too long. */
 const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 
@@ -33,50 +33,55 @@ const MAX_LIVE_BYTES = 250 * 1024 * 1024;
  * Decides after each measurement whether to give memory back: after a load, when the process is idle and enough can be
  * freed. Pure, apart from earlier measurements.
  */
-export function idleRule(): (look: IdleSample) => boolean {
-  let quiet = 0;
+export function idleRule(): (sample: IdleSample) => boolean {
+  let idleSamples = 0;
   /** The heap size at the last attempt, or the smallest since. */
   let settled = 0;
   return ({ busy, total, live }) => {
     settled = Math.min(settled, total);
-    quiet = busy < QUIET ? quiet + 1 : 0;
-    if (quiet < QUIET_LOOKS || live > MAX_LIVE_BYTES || total - Math.max(settled, live) < WORTH_BYTES) return false;
+    idleSamples = busy < IDLE_UTILIZATION ? idleSamples + 1 : 0;
+    if (
+      idleSamples < MIN_IDLE_SAMPLES ||
+      live > MAX_LIVE_BYTES ||
+      total - Math.max(settled, live) < MIN_RECLAIMABLE_BYTES
+    )
+      return false;
     // nothing more can be freed until the heap grows again
     settled = total;
-    quiet = 0;
+    idleSamples = 0;
     return true;
   };
 }
 
 /** Measures once a second until the process ends. For a process that is only a server. */
-export function giveBackWhenIdle(): void {
+export function releaseMemoryWhenIdle(): void {
   const decide = idleRule();
-  const live = followLive();
+  const live = trackLiveBytes();
   let last = performance.eventLoopUtilization();
   setInterval(() => {
     const now = performance.eventLoopUtilization();
     const { utilization } = performance.eventLoopUtilization(now, last);
     last = now;
-    if (decide({ busy: utilization, total: getHeapStatistics().total_heap_size, live: live() })) void giveBack();
-  }, LOOK_MS).unref();
+    if (decide({ busy: utilization, total: getHeapStatistics().total_heap_size, live: live() })) void releaseMemory();
+  }, SAMPLE_INTERVAL_MS).unref();
 }
 
 /** Detects full garbage collections: only these free an object that has survived earlier ones. */
-const collected = new FinalizationRegistry<() => void>((then) => then());
-const whenCollected = (then: () => void): void => collected.register({}, then);
+const collected = new FinalizationRegistry<() => void>((callback) => callback());
+const whenCollected = (callback: () => void): void => collected.register({}, callback);
 
 const used = (): number => getHeapStatistics().used_heap_size;
 
 /** Tells how much of the heap is in use after each full collection. */
-function afterCollections(told: (live: number) => void): void {
+function afterCollections(onCollected: (live: number) => void): void {
   whenCollected(() => {
-    told(used());
-    afterCollections(told);
+    onCollected(used());
+    afterCollections(onCollected);
   });
 }
 
 /** How much of the heap was in use after the last full collection. */
-function followLive(): () => number {
+function trackLiveBytes(): () => number {
   let live: number | undefined;
   afterCollections((bytes) => {
     live = bytes;
@@ -91,22 +96,22 @@ function followLive(): () => number {
 const LARGE_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
 /** With fewer percent, V8 would do little else than collect. */
-const LEAST_GROWTH = 15;
+const MIN_GROWTH_PERCENT = 15;
 
 /** By how many percent the heap may grow until the next full collection; 0: as V8 decides. */
 export const heapGrowth = (live: number): number =>
-  live > LARGE_BYTES ? Math.max(LEAST_GROWTH, Math.round((100 * GROWTH_BYTES) / live)) : 0;
+  live > LARGE_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
 
 /**
  * Keeps a large heap closer to what is in use. To be called before a cluster starts, because its state folder can be
  * large.
  */
-export function restrainHeap(): void {
-  let set = 0;
+export function limitHeapGrowth(): void {
+  let currentGrowth = 0;
   afterCollections((live) => {
     const growth = heapGrowth(live);
-    if (growth === set) return;
-    set = growth;
+    if (growth === currentGrowth) return;
+    currentGrowth = growth;
     setFlagsFromString(`--heap-growing-percent=${growth}`);
   });
 }
@@ -122,7 +127,7 @@ const MARKING_BYTES = 65 * 1024 * 1024;
  * and would also discard the object shapes and optimised code of requests (MarkCompactCollector::RetainMaps): the next
  * thousands of requests would take twice as long.
  */
-export function giveBack(): Promise<void> {
+export function releaseMemory(): Promise<void> {
   return new Promise((resolve) => {
     // otherwise mostly empty pages stay: a quarter of the heap after a load
     setFlagsFromString("--compact-on-every-full-gc");

@@ -50,7 +50,7 @@ function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions[
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
   // source: cmd/kubeadm/app/phases/certs/certlist.go KubeadmCertKubeletClient
-  const made = (): KeyAndCert =>
+  const issueIdentity = (): KeyAndCert =>
     issueClientCertificate(
       config.credentials.certificates.ca,
       { name: "kube-apiserver-kubelet-client", groups: [PRIVILEGED_GROUP] },
@@ -58,7 +58,7 @@ function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions[
     );
   return createRemoteKubeletRuntime(
     () => informers,
-    () => (identity ??= made()),
+    () => (identity ??= issueIdentity()),
   );
 }
 
@@ -67,11 +67,11 @@ const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 /** Listens at this port (0: any free port). Error: the operating system's. */
 export async function listen(
   plane: ControlPlane,
-  wanted: number,
+  requestedPort: number,
   ready: () => boolean,
   shutdown: ShutdownStack,
 ): Promise<number> {
-  let port = wanted;
+  let port = requestedPort;
   const { tls } = plane.config;
   // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a
   // tenth of the start. So the list is empty until the cluster is ready.

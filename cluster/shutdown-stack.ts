@@ -9,15 +9,15 @@ export interface ShutdownStack {
 export function createShutdownStack(): ShutdownStack {
   const steps: (() => unknown)[] = [];
   let unwinding: Promise<void> | undefined;
-  let isOver = false;
+  let isUnwound = false;
   const unwind = async (): Promise<void> => {
     for (let step = steps.pop(); step; step = steps.pop()) await step();
-    isOver = true;
+    isUnwound = true;
   };
   return {
     add(step) {
       steps.push(step);
-      if (isOver) void unwind();
+      if (isUnwound) void unwind();
     },
     unwind: () => (unwinding ??= unwind()),
   };

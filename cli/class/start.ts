@@ -2,7 +2,7 @@
 
 import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
-import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
+import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { readUserFile } from "../../cluster/options/text-file.js";
 import { addressOf, isLocal, ownAddresses } from "../../labs/class/address.js";
@@ -78,7 +78,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
     if (typeof sandbox === "string")
       warn(`the web UI has no terminal, so learners need kubectl on their own machines: ${sandbox}`);
     if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${hostsToChoose()}`);
-    giveBackWhenIdle();
+    releaseMemoryWhenIdle();
     await signalled;
     tell("", "Stopping");
   } finally {

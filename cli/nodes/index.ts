@@ -2,7 +2,7 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
-import { giveBackWhenIdle } from "../../cluster/gc-tuning.js";
+import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { type ClusterFlags, containersOption, DEFAULT_STATE, number } from "../flags.js";
@@ -136,7 +136,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   let told = share();
   progress.done(`${told} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
-  giveBackWhenIdle();
+  releaseMemoryWhenIdle();
   // the counts change as other processes join and leave
   let last = told;
   const looking = setInterval(() => {

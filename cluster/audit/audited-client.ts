@@ -19,10 +19,10 @@ type Annotate = NonNullable<WriteOptions["annotate"]>;
  * also finds the controllers. Watches are left out: informers in this process send no requests. The events have no
  * sourceIPs.
  */
-export const auditedClient = (inner: Client, audience: AuditBroadcaster, user: string, agent: string): Client =>
-  interceptClient(inner, createAuditInterceptor(audience), user, agent);
+export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user: string, agent: string): Client =>
+  interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
 
-function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
+function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientInterceptor {
   const audited = async <R>(
     { ref, user, agent }: ClientScope,
     { verb, namespace, name = "", subresource = "", body }: ClientCall,
@@ -38,7 +38,7 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
       verb !== "create" || subresource ? name : "",
       subresource,
     ];
-    const recording = audience.record({
+    const recording = broadcaster.record({
       auditID: randomUUID(),
       requestURI: `/${parts.filter(Boolean).join("/")}`,
       sourceIPs: [],
@@ -51,10 +51,10 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
     recording.authenticated(identity);
     if (body !== undefined) recording.logRequestObject((body as Partial<ApiObject>).metadata, () => goJson(body));
     try {
-      const answer = await run({ annotate: (...note) => recording.annotate(...note) });
-      if (answer !== undefined) recording.logResponseObject(undefined, () => goJson(answer));
+      const result = await run({ annotate: (...annotation) => recording.annotate(...annotation) });
+      if (result !== undefined) recording.logResponseObject(undefined, () => goJson(result));
       recording.started(verb === "create" ? 201 : 200);
-      return answer;
+      return result;
     } catch (error) {
       // the cluster has stopped, and over HTTP there would be no answer either
       if (error instanceof StorageError && error.code === "closed") throw error;
@@ -65,17 +65,17 @@ function createAuditInterceptor(audience: AuditBroadcaster): ClientInterceptor {
   };
   return {
     get isIdle() {
-      return audience.isEmpty;
+      return broadcaster.isEmpty;
     },
     async intercept(scope, call, run) {
       if (!call.written) return audited(scope, call, run);
-      const notes: Parameters<Annotate>[] = [];
-      const done = run({ annotate: (...note) => notes.push(note) });
+      const annotations: Parameters<Annotate>[] = [];
+      const done = run({ annotate: (...annotation) => annotations.push(annotation) });
       await done.catch(() => {});
       const body = call.written();
       if (body === undefined) return done;
       return audited(scope, { ...call, body }, ({ annotate } = {}) => {
-        for (const note of notes) annotate?.(...note);
+        for (const annotation of annotations) annotate?.(...annotation);
         return done;
       });
     },

@@ -29,7 +29,7 @@ export async function openAudit(
   now: () => number,
   log: Logger,
 ): Promise<AuditSink> {
-  const wanted = await loadPolicy(policy, (text) => log.warn({}, text));
+  const loadedPolicy = await loadPolicy(policy, (text) => log.warn({}, text));
   const listeners: Parameters<typeof createAuditSink>[2][number][] = [];
   if (onEvent)
     listeners.push((event) => {
@@ -46,7 +46,7 @@ export async function openAudit(
     const format = FORMATS[lines.format ?? "json"];
     listeners.push((event) => lines.write(format(event)));
   }
-  return createAuditSink(wanted, now, listeners);
+  return createAuditSink(loadedPolicy, now, listeners);
 }
 
 /** The annotation with the fork that an event comes from. Events of the cluster itself do not have it. */

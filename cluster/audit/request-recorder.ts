@@ -35,8 +35,8 @@ export interface RequestRecordingOptions {
 
 /** The settings of the option `requests`: `true` also records the test's own calls. */
 export const resolveRecordingOptions = (
-  given: RequestRecordingOptions | boolean = {},
-): RequestRecordingOptions | false => (given === true ? { calls: true } : given);
+  options: RequestRecordingOptions | boolean = {},
+): RequestRecordingOptions | false => (options === true ? { calls: true } : options);
 
 /** The type of `cluster.requests`. */
 export interface RecordedRequests {
@@ -81,7 +81,7 @@ export function recordRequests(
     recording = true;
   };
   if (settings !== false) record();
-  const ask = (selection: RequestSelection = {}): AuditEvent[] => {
+  const queryRequests = (selection: RequestSelection = {}): AuditEvent[] => {
     if (!recording)
       throw badRequest(
         "this cluster is not recording requests: to start, call clear() or POST /mockube/requests/recorded",
@@ -89,7 +89,7 @@ export function recordRequests(
     checkOptionNames(selection, SELECTION);
     return latest.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);
   };
-  return Object.defineProperties(ask as RequestRecorder, {
+  return Object.defineProperties(queryRequests as RequestRecorder, {
     clear: {
       value: () => {
         latest.clear();
@@ -107,8 +107,8 @@ export function createRequestFilter(
   kinds: KindCatalogue,
 ): (event: AuditRecord) => boolean {
   checkSelection(selection, kinds);
-  const fits = compileRequestSelection(selection, kinds);
-  return (event) => fits(requestAttributes(event));
+  const matches = compileRequestSelection(selection, kinds);
+  return (event) => matches(requestAttributes(event));
 }
 
 function requestAttributes({

@@ -10,23 +10,23 @@ const LOOPBACK = /^(?:::ffff:)?127\.|^::1$/;
 /** Forwards requests to the cluster's port, so that they are handled like all others. */
 export function createRequestHandler({ server, ca, token }: AdminConnection): App {
   let agent: https.Agent | undefined;
-  return (given, answer) => {
-    const [request, response] = [given as IncomingMessage, answer as ServerResponse];
+  return (rawRequest, rawResponse) => {
+    const [request, response] = [rawRequest as IncomingMessage, rawResponse as ServerResponse];
     // the server closes idle connections
     agent ??= new https.Agent({ ca, keepAlive: true });
-    const isHere = LOOPBACK.test(request.socket.remoteAddress ?? "");
-    const headers = { ...(isHere ? { authorization: `Bearer ${token}` } : {}), ...request.headers };
+    const isLoopback = LOOPBACK.test(request.socket.remoteAddress ?? "");
+    const headers = { ...(isLoopback ? { authorization: `Bearer ${token}` } : {}), ...request.headers };
     // the certificate is checked for the cluster's address, not for the name in the request
-    const onward = https.request(
+    const upstreamRequest = https.request(
       new URL(server),
       { agent, method: request.method, path: request.url, headers, servername: "" },
-      (reply) => {
-        response.writeHead(reply.statusCode ?? 500, reply.rawHeaders);
-        reply.on("error", () => response.destroy()).pipe(response);
+      (upstreamResponse) => {
+        response.writeHead(upstreamResponse.statusCode ?? 500, upstreamResponse.rawHeaders);
+        upstreamResponse.on("error", () => response.destroy()).pipe(response);
       },
     );
-    onward.on("error", () => response.destroy());
-    response.on("close", () => onward.destroy());
-    request.pipe(onward);
+    upstreamRequest.on("error", () => response.destroy());
+    response.on("close", () => upstreamRequest.destroy());
+    request.pipe(upstreamRequest);
   };
 }

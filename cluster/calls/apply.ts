@@ -31,75 +31,79 @@ const withSource = (source: string, error: ApiError): ApiError =>
 
 /** Throws kubectl's error for an unknown kind, and names the apiVersion that has it. */
 function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: ApiObject): Kind {
-  const found = kinds.all.find((one) => one.kind === kind && apiVersionOf(one) === apiVersion);
+  const found = kinds.all.find((candidate) => candidate.kind === kind && apiVersionOf(candidate) === apiVersion);
   if (found) return found;
-  const elsewhere = kinds.all.filter((one) => one.kind === kind).map(apiVersionOf);
-  const near = didYouMean(kind, new Set(kinds.all.map((one) => one.kind)));
+  const otherVersions = kinds.all.filter((candidate) => candidate.kind === kind).map(apiVersionOf);
+  const suggestion = didYouMean(kind, new Set(kinds.all.map((candidate) => candidate.kind)));
   const hint =
-    elsewhere.length > 0 ? ` It is in ${elsewhere.join(", ")}.` : near || " Apply its CustomResourceDefinition first.";
+    otherVersions.length > 0
+      ? ` It is in ${otherVersions.join(", ")}.`
+      : suggestion || " Apply its CustomResourceDefinition first.";
   throw badRequest(`no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}.${hint}`);
 }
 
 /** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
 function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject): string | undefined {
-  const handled = (why: string): string =>
-    `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${why}`;
+  const formatError = (reason: string): string =>
+    `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${reason}`;
   try {
     const strictErrors = [
       ...decodeValue(kind.schema, object).strictErrors,
       ...knownIn(kinds.release, kind.schema, object).strictErrors,
     ];
     return strictErrors.length > 0
-      ? handled(`strict decoding error: ${strictErrors.map((one) => withFieldSuggestion(kind.schema, one)).join(", ")}`)
+      ? formatError(
+          `strict decoding error: ${strictErrors.map((message) => withFieldSuggestion(kind.schema, message)).join(", ")}`,
+        )
       : undefined;
   } catch (error) {
-    if (error instanceof DecodeError) return handled(error.message);
+    if (error instanceof DecodeError) return formatError(error.message);
     throw error;
   }
 }
 
 /** Checks all objects before the first is applied. Objects of kinds that this call defines are checked later. */
-function validateManifests(parts: CallContext, found: readonly ManifestObject[]): void {
+function validateManifests(context: CallContext, found: readonly ManifestObject[]): void {
   const isDefined = ({ apiVersion = "", kind }: ApiObject): boolean =>
     found.some(
       ({ object }) =>
         isCrd(object) && object.spec?.names?.kind === kind && apiVersion.startsWith(`${object.spec.group}/`),
     );
-  const faults = found.flatMap(({ object, source }) => {
+  const errors = found.flatMap(({ object, source }) => {
     if (isDefined(object)) return [];
     try {
-      const fault = validateStrictly(parts, resolveObjectKind(parts, object), object);
-      return fault === undefined ? [] : [`${source}: ${fault}`];
+      const message = validateStrictly(context, resolveObjectKind(context, object), object);
+      return message === undefined ? [] : [`${source}: ${message}`];
     } catch (error) {
       if (error instanceof ApiError) return [`${source}: ${error.message}`];
       throw error;
     }
   });
-  if (faults.length > 0) throw badRequest(faults.join("\n"));
+  if (errors.length > 0) throw badRequest(errors.join("\n"));
 }
 
-async function applyOne(parts: CallContext, object: ApiObject, inNamespace: string): Promise<AnyObject> {
-  const kind = resolveObjectKind(parts, object);
-  const fault = validateStrictly(parts, kind, object);
-  if (fault !== undefined) throw badRequest(fault);
+async function applyOne(context: CallContext, object: ApiObject, inNamespace: string): Promise<AnyObject> {
+  const kind = resolveObjectKind(context, object);
+  const message = validateStrictly(context, kind, object);
+  if (message !== undefined) throw badRequest(message);
   const metadata = Object.fromEntries(
     Object.entries(object.metadata).filter(([field]) => !SERVER_SET_FIELDS.includes(field)),
   );
   const namespace = kind.namespaced ? object.metadata.namespace || inNamespace : "";
-  const wanted = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
-  const client = parts.client.resource(kind);
+  const desired = { ...object, metadata: namespace ? { ...metadata, namespace } : metadata };
+  const client = context.client.resource(kind);
   const { name } = object.metadata;
   // an object with generateName gets a new name each time
   return copyWithTypeMeta(
     kind,
     await (name
-      ? client.patch(namespace, name, "application/apply-patch+yaml", wanted, { force: true })
-      : client.create(namespace, wanted)),
+      ? client.patch(namespace, name, "application/apply-patch+yaml", desired, { force: true })
+      : client.create(namespace, desired)),
   );
 }
 
-export function createApplyCall(parts: CallContext): Apply {
-  const wait = createWaitCall(parts);
+export function createApplyCall(context: CallContext): Apply {
+  const wait = createWaitCall(context);
   return async <T extends object>(what: string | object, options: NamespacedOptions = {}): Promise<T[]> => {
     validateCallOptions("apply", options, NAMESPACE_RULES);
     const found = await loadManifests(what);
@@ -107,18 +111,18 @@ export function createApplyCall(parts: CallContext): Apply {
       throw badRequest(
         `no objects passed to apply${typeof what === "string" && !isManifestText(what) ? `: there are none in ${what}` : ""}`,
       );
-    validateManifests(parts, found);
+    validateManifests(context, found);
     const applied = new Map<ManifestObject, AnyObject>();
     for (const item of sortByInstallOrder(found)) {
       const { object, source } = item;
       try {
-        applied.set(item, await applyOne(parts, object, options.namespace || "default"));
+        applied.set(item, await applyOne(context, object, options.namespace || "default"));
       } catch (error) {
         throw error instanceof ApiError ? withSource(source, error) : error;
       }
       if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
       // a pod needs the service account that a controller makes for its namespace
-      if (object.kind === "Namespace") await parts.idle();
+      if (object.kind === "Namespace") await context.idle();
     }
     return found.map((item) => applied.get(item) as T);
   };

@@ -43,7 +43,7 @@ export type WaitCondition =
 const notYet = (because: string): WaitVerdict => ({ because });
 const findCondition = ({ status }: ConventionalObject, type: string): Partial<Condition> | undefined =>
   (Array.isArray(status?.conditions) ? (status.conditions as Partial<Condition>[]) : []).find(
-    (one) => one.type?.toLowerCase() === type.toLowerCase(),
+    (candidate) => candidate.type?.toLowerCase() === type.toLowerCase(),
   );
 const describeCondition = ({ type, status, reason, message }: Partial<Condition>): string =>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
@@ -64,22 +64,22 @@ const condition =
   };
 
 const phase =
-  (...wanted: readonly string[]): WaitCheck =>
+  (...phases: readonly string[]): WaitCheck =>
   ({ status }) =>
-    wanted.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
+    phases.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
 
 /** Fails as long as the status describes an earlier generation of the spec. */
 const observed =
-  <T extends ConventionalObject>(judge: WaitCheck<T>): WaitCheck<T> =>
+  <T extends ConventionalObject>(check: WaitCheck<T>): WaitCheck<T> =>
   (object) =>
     (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0)
       ? notYet("its controller has not seen the latest change yet")
-      : judge(object);
+      : check(object);
 
-const pods = (have: number | undefined, want: number, are: string): WaitVerdict =>
-  (have ?? 0) >= want || notYet(`${have ?? 0} of ${want} pods are ${are}`);
+const pods = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
+  (actual ?? 0) >= desired || notYet(`${actual ?? 0} of ${desired} pods are ${state}`);
 /** The first condition that fails, or true. */
-const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((one) => one !== true) ?? true;
+const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((verdict) => verdict !== true) ?? true;
 
 const deployment = observed<Deployment>((object) => {
   const { spec, status = {} } = object;
@@ -94,30 +94,32 @@ const deployment = observed<Deployment>((object) => {
 });
 
 const statefulSet = observed<StatefulSet>(({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
-  const want = spec.replicas ?? 1;
-  const ready = pods(status.readyReplicas, want, "ready");
+  const desired = spec.replicas ?? 1;
+  const ready = pods(status.readyReplicas, desired, "ready");
   if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
   const { partition = 0 } = spec.updateStrategy?.rollingUpdate ?? {};
-  if (partition > 0) return pods(status.updatedReplicas, want - partition, "updated");
-  return status.updateRevision === status.currentRevision || pods(status.updatedReplicas, want, "updated");
+  if (partition > 0) return pods(status.updatedReplicas, desired - partition, "updated");
+  return status.updateRevision === status.currentRevision || pods(status.updatedReplicas, desired, "updated");
 });
 
 const daemonSet = observed<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
-  const want = status.desiredNumberScheduled ?? 0;
-  const updated = spec.updateStrategy?.type === "OnDelete" || pods(status.updatedNumberScheduled, want, "updated");
-  return all(updated, pods(status.numberAvailable, want, "available"));
+  const desired = status.desiredNumberScheduled ?? 0;
+  const updated = spec.updateStrategy?.type === "OnDelete" || pods(status.updatedNumberScheduled, desired, "updated");
+  return all(updated, pods(status.numberAvailable, desired, "available"));
 });
 
-const replicas = (field: "readyReplicas" | "availableReplicas", are: string): WaitCheck =>
+const replicas = (field: "readyReplicas" | "availableReplicas", state: string): WaitCheck =>
   observed<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
-    pods(status?.[field], spec.replicas ?? 1, are),
+    pods(status?.[field], spec.replicas ?? 1, state),
   );
 
 const complete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
-  const holds = condition("Complete")(job);
-  return holds === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`);
+  const verdict = condition("Complete")(job);
+  return (
+    verdict === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`)
+  );
 };
 
 const jobFailed: WaitCheck = (job) =>
@@ -174,21 +176,26 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
   const { created, deleted } = GENERIC_CHECKS;
   // the controller of a custom kind decides which conditions there are
   if (!kind.schema.builtIn) return GENERIC_CHECKS;
-  const own = CHECKS_BY_KIND[kind.kind];
+  const kindChecks = CHECKS_BY_KIND[kind.kind];
   // an object without conditions, such as a ConfigMap, is ready when it exists
-  if (!own) return { ready: exists, created, deleted };
-  return { ...own, ...(kind.kind === "Deployment" ? { available: GENERIC_CHECKS.available } : {}), created, deleted };
+  if (!kindChecks) return { ready: exists, created, deleted };
+  return {
+    ...kindChecks,
+    ...(kind.kind === "Deployment" ? { available: GENERIC_CHECKS.available } : {}),
+    created,
+    deleted,
+  };
 }
 
 /** The check for a state. Errors list the states of the kind. */
-export function createWaitCheck(kind: Kind, word: string): WaitCheck {
-  const [head, type, status, ...rest] = word.split("=");
+export function createWaitCheck(kind: Kind, state: string): WaitCheck {
+  const [head, type, status, ...rest] = state.split("=");
   if (head.toLowerCase() === "condition" && type && rest.length === 0) return condition(type, status);
-  const words = checksForKind(kind);
-  const found = Object.hasOwn(words, word.toLowerCase()) ? words[word.toLowerCase()] : undefined;
+  const checks = checksForKind(kind);
+  const found = Object.hasOwn(checks, state.toLowerCase()) ? checks[state.toLowerCase()] : undefined;
   if (found) return found;
-  const known = [...Object.keys(words), "condition=TYPE"];
+  const known = [...Object.keys(checks), "condition=TYPE"];
   throw badRequest(
-    `cannot wait for a ${kind.kind} to be ${JSON.stringify(word)}. Use ${known.join(", ")}, or a predicate function.${didYouMean(word, known)}`,
+    `cannot wait for a ${kind.kind} to be ${JSON.stringify(state)}. Use ${known.join(", ")}, or a predicate function.${didYouMean(state, known)}`,
   );
 }

@@ -16,7 +16,7 @@ const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
 /** Ranks pods: ready ones before running ones, and these before the rest. */
 const podRank = ({ status }: Pod): number =>
-  status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True")
+  status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True")
     ? 2
     : status?.phase === "Running"
       ? 1
@@ -53,14 +53,14 @@ interface PodTarget {
 
 /** The named container, or the one that kubectl would choose. */
 export async function findContainer(
-  parts: CallContext,
+  context: CallContext,
   text: string | ObjectLike,
   namespace: string | undefined,
   container: string | undefined,
 ): Promise<PodTarget> {
-  const pod = await resolvePod(parts, text, namespace);
-  const { name = "", namespace: at = "", uid = "", annotations } = pod.metadata;
+  const pod = await resolvePod(context, text, namespace);
+  const { name = "", namespace: podNamespace = "", uid = "", annotations } = pod.metadata;
   const found = pod;
   const chosen = resolveContainer(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);
-  return { pod: found, target: { namespace: at, pod: name, uid, container: chosen } };
+  return { pod: found, target: { namespace: podNamespace, pod: name, uid, container: chosen } };
 }

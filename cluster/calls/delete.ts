@@ -39,29 +39,29 @@ const RULES: Readonly<Record<keyof DeleteCallOptions, OptionRule>> = {
 };
 
 export const createDeleteCall =
-  (parts: CallContext): DeleteCall =>
-  async (given, options = {}) => {
+  (context: CallContext): DeleteCall =>
+  async (reference, options = {}) => {
     validateCallOptions("delete", options, RULES);
-    const selection = resolveSelection(parts, given, options);
+    const selection = resolveSelection(context, reference, options);
     const { kind, namespace, name } = selection;
     const grace = options.gracePeriodSeconds ?? undefined;
-    const how = {
+    const deleteOptions = {
       gracePeriodSeconds: grace === undefined ? undefined : Number(grace),
       propagationPolicy: POLICIES[options.cascade ?? "background"],
     };
-    const objects = selectedObjects(parts, selection);
-    for (const one of name === undefined ? objects.map(({ metadata }) => metadata.name ?? "") : [name]) {
+    const objects = selectedObjects(context, selection);
+    for (const objectName of name === undefined ? objects.map(({ metadata }) => metadata.name ?? "") : [name]) {
       try {
-        await parts.client.resource(kind).delete(namespace, one, how);
+        await context.client.resource(kind).delete(namespace, objectName, deleteOptions);
       } catch (error) {
         // a selected object may have been deleted in the meantime
         if (isNotFound(error) && (options.ignoreNotFound || name === undefined)) continue;
-        rethrowWithHint(parts, { kind, namespace, name: one }, error);
+        rethrowWithHint(context, { kind, namespace, name: objectName }, error);
       }
     }
     if (options.wait === false) return;
     const exists = ({ metadata }: ApiObject): boolean =>
-      parts.informers.informer(kind).get(namespace, metadata.name ?? "")?.metadata.uid === metadata.uid;
+      context.informers.informer(kind).get(namespace, metadata.name ?? "")?.metadata.uid === metadata.uid;
     const progress = trackDeletion(objects.filter(exists));
-    await awaitGoal(parts, { selection, state: "deleted", progress }, options.timeoutMs);
+    await awaitGoal(context, { selection, state: "deleted", progress }, options.timeoutMs);
   };

@@ -17,11 +17,11 @@ export const createEventsCall =
   ({ kinds, client }: CallContext): Events =>
   async (text, options) => {
     validateCallOptions("events", options, NAMESPACE_RULES);
-    const about = text === undefined ? undefined : resolveTarget(kinds, text, options?.namespace);
+    const target = text === undefined ? undefined : resolveTarget(kinds, text, options?.namespace);
     // Events about cluster-scoped objects are in this namespace
-    const { items } = await client.resource<Event>(EVENTS).list(about?.namespace || options?.namespace || "default");
-    const meant = items.filter(
-      ({ involvedObject: { kind, name } }) => !about || (kind === about.kind.kind && name === about.name),
+    const { items } = await client.resource<Event>(EVENTS).list(target?.namespace || options?.namespace || "default");
+    const matching = items.filter(
+      ({ involvedObject: { kind, name } }) => !target || (kind === target.kind.kind && name === target.name),
     );
-    return cloneJson(meant.toSorted((a, b) => eventTimestamp(a) - eventTimestamp(b))) as ObjectForKind<"events">[];
+    return cloneJson(matching.toSorted((a, b) => eventTimestamp(a) - eventTimestamp(b))) as ObjectForKind<"events">[];
   };

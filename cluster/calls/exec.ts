@@ -40,19 +40,19 @@ const STDIN: OptionRule = {
   isValid: (value) => ["string", "object"].includes(typeof value),
 };
 
-export const createExecCall = (parts: CallContext): Exec =>
+export const createExecCall = (context: CallContext): Exec =>
   async function exec(text, command, options = {}) {
     validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
     if (!Array.isArray(command) || command.length === 0)
       throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
-    if (!parts.pods) throw badRequest("exec: no kubelet runs in this cluster");
-    const { pod, target } = await findContainer(parts, text, options.namespace, options.container);
+    if (!context.pods) throw badRequest("exec: no kubelet runs in this cluster");
+    const { pod, target } = await findContainer(context, text, options.namespace, options.container);
     if (!isRunning(pod, target.container))
       throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
     const overflow = createDeferred();
     const [stdout, stderr] = [collectOutput(MAX_OUTPUT, overflow.fulfill), collectOutput(MAX_OUTPUT, overflow.fulfill)];
     const stdin = options.stdin === undefined ? undefined : Readable.from([Buffer.from(options.stdin)]);
-    const session = await parts.pods.exec(
+    const session = await context.pods.exec(
       target,
       command,
       { stdin, stdout: stdout.stream, stderr: stderr.stream },

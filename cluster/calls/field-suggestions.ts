@@ -12,23 +12,23 @@ import type { TypeRef } from "../../api/kinds/schema/types.js";
 const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 
 function builtInFields(struct: string, parents: readonly string[]): Iterable<string> {
-  let at: TypeRef | undefined = { k: "struct", name: struct };
+  let current: TypeRef | undefined = { k: "struct", name: struct };
   for (const part of parents) {
-    if (at?.k === "struct") at = fieldsOf(at.name).get(part)?.type;
-    else at = at?.k === "list" || at?.k === "map" ? at.of : undefined;
+    if (current?.k === "struct") current = fieldsOf(current.name).get(part)?.type;
+    else current = current?.k === "list" || current?.k === "map" ? current.of : undefined;
   }
-  return at?.k === "struct" ? fieldsOf(at.name).keys() : [];
+  return current?.k === "struct" ? fieldsOf(current.name).keys() : [];
 }
 
 function customFields(structural: Structural | undefined, parents: readonly string[]): Iterable<string> {
-  let at = structural;
+  let current = structural;
   for (const part of parents) {
-    const { properties, additional, items } = at ?? {};
-    at = part.startsWith("[")
+    const { properties, additional, items } = current ?? {};
+    current = part.startsWith("[")
       ? items
       : (properties?.get(part) ?? (typeof additional === "object" ? additional : undefined));
   }
-  return at?.properties.keys() ?? [];
+  return current?.properties.keys() ?? [];
 }
 
 /**

@@ -131,7 +131,7 @@ export interface ClusterMethods {
 
 export function createClusterMethods(plane: ControlPlane): ClusterMethods {
   const { libraryClient, informers, clock, time, why, pods, server, context } = plane;
-  const parts: CallContext = {
+  const callContext: CallContext = {
     kinds: server.services.kinds,
     client: libraryClient,
     informers,
@@ -148,18 +148,18 @@ export function createClusterMethods(plane: ControlPlane): ClusterMethods {
   };
   return {
     ...whileRunning(plane, {
-      apply: createApplyCall(parts),
-      wait: createWaitCall(parts),
-      get: createGetCall(parts),
-      list: createListCall(parts),
-      patch: createPatchCall(parts),
-      scale: createScaleCall(parts),
-      delete: createDeleteCall(parts),
-      events: createEventsCall(parts),
-      diagnose: createDiagnoseCall(parts),
+      apply: createApplyCall(callContext),
+      wait: createWaitCall(callContext),
+      get: createGetCall(callContext),
+      list: createListCall(callContext),
+      patch: createPatchCall(callContext),
+      scale: createScaleCall(callContext),
+      delete: createDeleteCall(callContext),
+      events: createEventsCall(callContext),
+      diagnose: createDiagnoseCall(callContext),
     }),
-    ...abortedByStop(plane, { exec: createExecCall(parts) }),
-    logs: createLogsCall(parts),
+    ...abortedByStop(plane, { exec: createExecCall(callContext) }),
+    logs: createLogsCall(callContext),
   };
 }
 

@@ -28,7 +28,7 @@ export interface LogsCall {
   (object: string | ObjectLike, options?: LogOptions & { readonly follow?: false }): Promise<string>;
 }
 
-const LOGS: Readonly<Record<keyof LogOptions, OptionRule>> = {
+const LOG_OPTION_RULES: Readonly<Record<keyof LogOptions, OptionRule>> = {
   ...NAMESPACE_RULES,
   container: CONTAINER_RULE,
   tail: LINE_COUNT_RULE,
@@ -38,33 +38,33 @@ const LOGS: Readonly<Record<keyof LogOptions, OptionRule>> = {
 };
 
 async function openLog(
-  parts: CallContext,
+  context: CallContext,
   text: string | ObjectLike,
   { namespace, container, tail, previous = false, timestamps, follow }: LogOptions,
 ): Promise<LogStream> {
-  if (!parts.pods) throw badRequest("logs: no kubelet runs in this cluster");
-  const { pod, target } = await findContainer(parts, text, namespace, container);
-  const why = validateContainerLogStatus(pod, target.container, previous);
-  if (why) throw badRequest(why);
-  return parts.pods.logs(target, { container: target.container, tailLines: tail, previous, timestamps, follow });
+  if (!context.pods) throw badRequest("logs: no kubelet runs in this cluster");
+  const { pod, target } = await findContainer(context, text, namespace, container);
+  const errorMessage = validateContainerLogStatus(pod, target.container, previous);
+  if (errorMessage) throw badRequest(errorMessage);
+  return context.pods.logs(target, { container: target.container, tailLines: tail, previous, timestamps, follow });
 }
 
 async function readLogText(log: LogStream): Promise<string> {
   const decoder = new TextDecoder();
   let text = "";
-  for await (const piece of log) text += decoder.decode(piece, { stream: true });
+  for await (const chunk of log) text += decoder.decode(chunk, { stream: true });
   return text + decoder.decode();
 }
 
-async function* readLogLines(plane: Stoppable, opened: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
-  const log = await guardCall(plane, opened);
+async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): AsyncGenerator<string, undefined> {
+  const log = await guardCall(plane, open);
   const unsubscribe = plane.childForks.onClose(() => log.end());
   const decoder = new TextDecoder();
   let rest = "";
   try {
     assertRunning(plane);
-    for await (const piece of log) {
-      const lines = (rest + decoder.decode(piece, { stream: true })).split("\n");
+    for await (const chunk of log) {
+      const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
       rest = lines.pop() ?? "";
       yield* lines;
     }
@@ -80,11 +80,11 @@ async function* readLogLines(plane: Stoppable, opened: () => Promise<LogStream>)
   }
 }
 
-export const createLogsCall = (parts: CallContext): LogsCall =>
+export const createLogsCall = (context: CallContext): LogsCall =>
   ((text: string | ObjectLike, options: LogOptions = {}) => {
     const start = async (): Promise<LogStream> => {
-      validateCallOptions("logs", options, LOGS);
-      return openLog(parts, text, options);
+      validateCallOptions("logs", options, LOG_OPTION_RULES);
+      return openLog(context, text, options);
     };
-    return options?.follow ? readLogLines(parts, start) : guardCall(parts, () => start().then(readLogText));
+    return options?.follow ? readLogLines(context, start) : guardCall(context, () => start().then(readLogText));
   }) as LogsCall;

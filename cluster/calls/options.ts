@@ -27,5 +27,5 @@ export const SELECTOR_RULE: OptionRule = {
   isValid: (value) =>
     typeof value === "string" ||
     (isObject(value) &&
-      Object.values(value as object).every((one) => ["string", "number", "boolean"].includes(typeof one))),
+      Object.values(value as object).every((item) => ["string", "number", "boolean"].includes(typeof item))),
 };

@@ -50,31 +50,31 @@ const RULES: Readonly<Record<keyof PatchCallOptions, OptionRule>> = {
 };
 
 export const createPatchCall =
-  (parts: CallContext): PatchCall =>
-  async (given: string | ObjectLike, patch: object, options: PatchCallOptions = {}): Promise<AnyObject> => {
+  (context: CallContext): PatchCall =>
+  async (reference: string | ObjectLike, patch: object, options: PatchCallOptions = {}): Promise<AnyObject> => {
     validateCallOptions("patch", options, RULES);
     if (typeof patch !== "object" || patch === null)
       throw new TypeError(
         `patch takes an object, or an array of JSON Patch operations, not ${formatOptionValue(patch)}`,
       );
-    const target = resolveTarget(parts.kinds, given, options.namespace);
+    const target = resolveTarget(context.kinds, reference, options.namespace);
     const { kind, namespace, name } = target;
     const type = options.type ?? (Array.isArray(patch) ? "json" : kind.schema.builtIn ? "strategic" : "merge");
     const subresource = options.subresource ?? undefined;
-    const client = parts.client.resource(kind);
+    const client = context.client.resource(kind);
     const patched = await client
       .patch(namespace, name, MEDIA_TYPES[type], toPlainJson(patch), { subresource, fieldValidation: "Strict" })
-      .catch((error) => rethrowWithHint(parts, target, error));
+      .catch((error) => rethrowWithHint(context, target, error));
     return copyWithTypeMeta(kind, subresource === "scale" ? await client.get(namespace, name) : patched);
   };
 
-export const createScaleCall = (parts: CallContext): ScaleCall =>
-  (async (given: string | ObjectLike, replicas: number, options: NamespacedOptions = {}): Promise<object> => {
+export const createScaleCall = (context: CallContext): ScaleCall =>
+  (async (reference: string | ObjectLike, replicas: number, options: NamespacedOptions = {}): Promise<object> => {
     validateCallOptions("scale", options, NAMESPACE_RULES);
     if (!Number.isInteger(replicas) || replicas < 0)
       throw new TypeError(`scale takes a number of replicas, not ${formatOptionValue(replicas)}`);
-    const target = resolveTarget(parts.kinds, given, options.namespace);
+    const target = resolveTarget(context.kinds, reference, options.namespace);
     if (!target.kind.scale) throw badRequest(`${formatTarget(target)} cannot be scaled: it has no scale subresource`);
-    const patch = createPatchCall(parts);
-    return patch(given as string, { spec: { replicas } }, { ...options, type: "merge", subresource: "scale" });
+    const patch = createPatchCall(context);
+    return patch(reference as string, { spec: { replicas } }, { ...options, type: "merge", subresource: "scale" });
   }) as ScaleCall;

@@ -85,8 +85,8 @@ export function createPublicClient(client: Client, plane: Stoppable): ClusterCli
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [
       name,
       async (...args: unknown[]) => {
-        const at = OBJECT_ARGUMENT[name];
-        if (at !== undefined) args[at] = { metadata: {}, ...(toPlainJson(args[at]) as object) };
+        const index = OBJECT_ARGUMENT[name];
+        if (index !== undefined) args[index] = { metadata: {}, ...(toPlainJson(args[index]) as object) };
         else if (name === "patch" && !ArrayBuffer.isView(args[3])) args[3] = toPlainJson(args[3]);
         return await guardCall(plane, () => method(...args));
       },

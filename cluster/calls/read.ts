@@ -37,19 +37,19 @@ export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
   cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
 
 export const createGetCall =
-  (parts: CallContext): Get =>
+  (context: CallContext): Get =>
   async (text: string | ObjectLike, options?: NamespacedOptions): Promise<AnyObject> => {
     validateCallOptions("get", options, NAMESPACE_RULES);
-    const target = resolveTarget(parts.kinds, text, options?.namespace);
+    const target = resolveTarget(context.kinds, text, options?.namespace);
     const { kind, namespace, name } = target;
     try {
-      return copyWithTypeMeta(kind, await parts.client.resource(kind).get(namespace, name));
+      return copyWithTypeMeta(kind, await context.client.resource(kind).get(namespace, name));
     } catch (error) {
-      return rethrowWithHint(parts, target, error);
+      return rethrowWithHint(context, target, error);
     }
   };
 
-const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = {
+const LIST_OPTION_RULES: Readonly<Record<keyof ListOptions, OptionRule>> = {
   ...NAMESPACE_RULES,
   allNamespaces: BOOLEAN_RULE,
   labels: SELECTOR_RULE,
@@ -58,12 +58,12 @@ const LIST: Readonly<Record<keyof ListOptions, OptionRule>> = {
 
 export const createListCall =
   ({ kinds, client }: CallContext): ListCall =>
-  async (word: string, options: ListOptions = {}): Promise<AnyObject[]> => {
-    validateCallOptions("list", options, LIST);
+  async (kindName: string, options: ListOptions = {}): Promise<AnyObject[]> => {
+    validateCallOptions("list", options, LIST_OPTION_RULES);
     const { namespace = "default", allNamespaces = false, labels, fields } = options;
-    const category = kinds.stored.filter(({ categories = [] }) => categories.includes(word.toLowerCase()));
+    const category = kinds.stored.filter(({ categories = [] }) => categories.includes(kindName.toLowerCase()));
     const found: AnyObject[] = [];
-    for (const kind of category.length > 0 ? category : [resolveKind(kinds, word)]) {
+    for (const kind of category.length > 0 ? category : [resolveKind(kinds, kindName)]) {
       const selection = { labelSelector: selectorText(labels), fieldSelector: selectorText(fields) };
       const { items } = await client.resource(kind).list(kind.namespaced && !allNamespaces ? namespace : "", selection);
       for (const item of items) found.push(copyWithTypeMeta(kind, item));

@@ -12,22 +12,23 @@ import type { Explanation, Reason } from "./why.js";
 function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
   const others = informers.informer(kind).list();
-  const elsewhere = others.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)?.metadata
-    .namespace;
-  if (elsewhere) return `There is one in namespace ${elsewhere}`;
-  const here = others
+  const otherNamespace = others.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)
+    ?.metadata.namespace;
+  if (otherNamespace) return `There is one in namespace ${otherNamespace}`;
+  const siblingNames = others
     .filter(({ metadata }) => (metadata.namespace ?? "") === namespace)
     .map(({ metadata }) => metadata.name);
-  if (here.length === 0) return `There is no ${kind.singular}${namespace ? ` in namespace ${namespace}` : ""} at all`;
-  return `Found: ${here.slice(0, 5).join(", ")}${here.length > 5 ? " …" : ""}`;
+  if (siblingNames.length === 0)
+    return `There is no ${kind.singular}${namespace ? ` in namespace ${namespace}` : ""} at all`;
+  return `Found: ${siblingNames.slice(0, 5).join(", ")}${siblingNames.length > 5 ? " …" : ""}`;
 }
 
 /** Throws the error of a call, with a hint if the object does not exist. */
-export function rethrowWithHint(parts: CallContext, target: ObjectTarget, error: unknown): never {
+export function rethrowWithHint(context: CallContext, target: ObjectTarget, error: unknown): never {
   // a missing subresource is a 404 too
-  if (!isNotFound(error) || parts.informers.informer(target.kind).get(target.namespace, target.name)) throw error;
+  if (!isNotFound(error) || context.informers.informer(target.kind).get(target.namespace, target.name)) throw error;
   const { status, headers } = error as ApiError;
-  throw new ApiError({ ...status, message: `${status.message}. ${notFoundHint(parts, target)}` }, headers);
+  throw new ApiError({ ...status, message: `${status.message}. ${notFoundHint(context, target)}` }, headers);
 }
 
 const LOG_TAIL_LINES = 5;
@@ -41,13 +42,13 @@ function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespac
 }
 
 /** The end of the log of the first container that keeps crashing. */
-async function crashLogTail(parts: CallContext, { reasons }: Explanation): Promise<string> {
-  const pods = parts.informers.informer(PODS);
+async function crashLogTail(context: CallContext, { reasons }: Explanation): Promise<string> {
+  const pods = context.informers.informer(PODS);
   for (const { namespace = "", name } of blockingPods(reasons)) {
     const { initContainerStatuses = [], containerStatuses = [] } = pods.get(namespace, name)?.status ?? {};
     for (const { name: container, state, lastState } of [...initContainerStatuses, ...containerStatuses]) {
       if (!(state?.terminated ?? lastState?.terminated)?.exitCode) continue;
-      const log = await createLogsCall(parts)(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(
+      const log = await createLogsCall(context)(`pod/${name}`, { namespace, container, tail: LOG_TAIL_LINES }).catch(
         () => "",
       );
       if (log)
@@ -61,26 +62,26 @@ async function crashLogTail(parts: CallContext, { reasons }: Explanation): Promi
   return "";
 }
 
-export const whyOf = ({ why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<Explanation> =>
+export const explainObject = ({ why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<Explanation> =>
   why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace });
 
 /** The explanation of `mockube why`, and the last log lines of a container that crashed. */
-export async function formatExplanation(parts: CallContext, explanation: Explanation): Promise<string> {
+export async function formatExplanation(context: CallContext, explanation: Explanation): Promise<string> {
   // the explanation suggests a command, and a test needs the method that does the same
   const text = explanation.text.replace(
     / \(--clock manual\): mockube clock advance (\d+)s$/m,
     ": await cluster.time.advance($1_000)",
   );
-  return text + (await crashLogTail(parts, explanation));
+  return text + (await crashLogTail(context, explanation));
 }
 
 /** What an object waits for, or where a missing one may be, to append to a sentence. */
-export async function explainTarget(parts: CallContext, target: ObjectTarget): Promise<string> {
+export async function explainTarget(context: CallContext, target: ObjectTarget): Promise<string> {
   try {
-    const explanation = await whyOf(parts, target);
-    return explanation.reasons.length === 0 ? "" : `\n${await formatExplanation(parts, explanation)}`;
+    const explanation = await explainObject(context, target);
+    return explanation.reasons.length === 0 ? "" : `\n${await formatExplanation(context, explanation)}`;
   } catch (error) {
     if (!isNotFound(error)) throw error;
-    return `. ${notFoundHint(parts, target)}`;
+    return `. ${notFoundHint(context, target)}`;
   }
 }

@@ -11,12 +11,12 @@ import type { NamespacedOptions, ObjectLike } from "./types.js";
 /** A label or field selector: `{ app: "web" }`, or text such as `"app in (web, api),!old"`. */
 export type SelectorInput = string | Readonly<Record<string, string>>;
 
-export const selectorText = (given: SelectorInput | undefined): string | undefined =>
-  typeof given === "object" && given !== null
-    ? Object.entries(given)
+export const selectorText = (input: SelectorInput | undefined): string | undefined =>
+  typeof input === "object" && input !== null
+    ? Object.entries(input)
         .map(([key, value]) => `${key}=${value}`)
         .join(",")
-    : given;
+    : input;
 
 export interface ObjectSelection {
   readonly kind: Kind;
@@ -40,17 +40,17 @@ function parseLabels(text: string): Selector {
 
 export function resolveSelection(
   { kinds }: CallContext,
-  given: string | ObjectLike,
+  input: string | ObjectLike,
   options: NamespacedOptions & { readonly labels?: SelectorInput },
 ): ObjectSelection {
   const text = selectorText(options.labels) ?? undefined;
   if (text === undefined) {
-    const target = resolveTarget(kinds, given, options.namespace);
+    const target = resolveTarget(kinds, input, options.namespace);
     return { ...target, description: formatTarget(target), selects: ({ metadata }) => metadata.name === target.name };
   }
-  if (typeof given !== "string" || given.includes("/"))
+  if (typeof input !== "string" || input.includes("/"))
     throw badRequest('a name cannot be combined with labels: pass a kind, such as "pods"');
-  const kind = resolveKind(kinds, given);
+  const kind = resolveKind(kinds, input);
   const namespace = kind.namespaced ? validateNamespaceSegment(options.namespace || "default") : "";
   const selector = parseLabels(text);
   return {

@@ -4,14 +4,14 @@ import { UserError } from "../../client/user-error.js";
  * Normalizes `TYPE NAME...` or `TYPE/NAME...` to a list of `TYPE/NAME`, with kubectl's error messages.
  * Source: cli-runtime pkg/resource builder.go ResourceTypeOrNameArgs, hasCombinedTypeArgs.
  */
-export function parseTargetArguments(words: readonly string[]): string[] {
-  const combined = words.filter((word) => word.includes("/")).length;
-  if (combined === words.length) return [...words];
+export function parseTargetArguments(args: readonly string[]): string[] {
+  const combined = args.filter((arg) => arg.includes("/")).length;
+  if (combined === args.length) return [...args];
   if (combined > 0)
     throw new UserError(
       "there is no need to specify a resource type as a separate argument when passing arguments in resource/name form (e.g. 'mockube why resource/<resource_name>' instead of 'mockube why resource resource/<resource_name>'",
     );
-  const [type, ...names] = words;
+  const [type, ...names] = args;
   if (names.length === 0) throw new UserError(`specify the object as TYPE/NAME, such as pod/web-0`);
   return names.map((name) => `${type}/${name}`);
 }

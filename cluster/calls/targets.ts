@@ -13,11 +13,11 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
  * The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. The error has
  * kubectl's words, and the most similar name.
  */
-export function resolveKind(kinds: KindCatalogue, word: string): Kind {
-  const kind = kindNamed(kinds.all, word);
+export function resolveKind(kinds: KindCatalogue, name: string): Kind {
+  const kind = kindNamed(kinds.all, name);
   if (!kind)
     throw badRequest(
-      `the server doesn't have a resource type ${JSON.stringify(word)}${didYouMean(word, resourceNames(kinds.all)).replace(/^ /, ". ")}`,
+      `the server doesn't have a resource type ${JSON.stringify(name)}${didYouMean(name, resourceNames(kinds.all)).replace(/^ /, ". ")}`,
     );
   return kind;
 }
@@ -42,10 +42,10 @@ const createTarget = (kind: Kind, namespace: string | undefined, name: string): 
 
 function targetFromObject(
   kinds: KindCatalogue,
-  { apiVersion, kind: named, metadata }: ObjectLike,
+  { apiVersion, kind: kindName, metadata }: ObjectLike,
   inNamespace?: string,
 ): ObjectTarget {
-  const kind = kinds.all.find((one) => one.kind === named && apiVersionOf(one) === apiVersion);
+  const kind = kinds.all.find((candidate) => candidate.kind === kindName && apiVersionOf(candidate) === apiVersion);
   if (!kind || !metadata?.name)
     throw badRequest("the object must have an apiVersion, a kind that the cluster serves, and a name");
   return createTarget(kind, metadata.namespace || inNamespace, metadata.name);
@@ -55,9 +55,9 @@ function targetFromObject(
  * Reads `TYPE/NAME`, or takes the name from an object. Errors in kubectl's words. Source: cli-runtime pkg/resource
  * builder splitResourceTypeName.
  */
-export function resolveTarget(kinds: KindCatalogue, given: string | ObjectLike, namespace?: string): ObjectTarget {
-  if (typeof given === "object" && given !== null) return targetFromObject(kinds, given, namespace);
-  const parts = typeof given === "string" ? given.split("/") : [];
+export function resolveTarget(kinds: KindCatalogue, reference: string | ObjectLike, namespace?: string): ObjectTarget {
+  if (typeof reference === "object" && reference !== null) return targetFromObject(kinds, reference, namespace);
+  const parts = typeof reference === "string" ? reference.split("/") : [];
   if (parts.length > 2) throw badRequest("arguments in resource/name form may not have more than one slash");
   const [type = "", name = ""] = parts;
   if (!type || !name) throw badRequest("arguments in resource/name form must have a single resource and name");

@@ -6,7 +6,7 @@
 import { CLAIMS, STORAGE_CLASSES } from "../../api/kinds/resources.js";
 import { isDefaultClass } from "../../api/kinds/storage/storageclass/default-class.js";
 import type { CallContext } from "./context.js";
-import { whyOf } from "./reasons.js";
+import { explainObject } from "./reasons.js";
 import type { ObjectTarget } from "./targets.js";
 import type { Reason } from "./why.js";
 
@@ -21,11 +21,11 @@ function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> 
  * The option that would give an object its volumes, if it waits for a claim without a class and there is no default
  * class.
  */
-export async function explainMissingClass(parts: CallContext, target: ObjectTarget): Promise<string | undefined> {
-  const { informers } = parts;
+export async function explainMissingClass(context: CallContext, target: ObjectTarget): Promise<string | undefined> {
+  const { informers } = context;
   const classes = informers.informer(STORAGE_CLASSES).list();
   if (classes.some(isDefaultClass)) return undefined;
-  const { reasons } = await whyOf(parts, target).catch(() => ({ reasons: [] }));
+  const { reasons } = await explainObject(context, target).catch(() => ({ reasons: [] }));
   const claims = informers.informer(CLAIMS);
   for (const claim of blockingClaims(reasons)) {
     const spec = claims.get(claim.namespace ?? "", claim.name)?.spec;

@@ -23,15 +23,15 @@ function findBlocker({
   selection,
   progress,
 }: WaitGoal): (CheckedObject & { readonly target: ObjectTarget }) | undefined {
-  const behind = progress.objects.filter(({ verdict }) => verdict !== true);
-  const found = behind.find(({ verdict }) => verdict !== true && verdict.never) ?? behind.at(0);
+  const unsatisfied = progress.objects.filter(({ verdict }) => verdict !== true);
+  const found = unsatisfied.find(({ verdict }) => verdict !== true && verdict.never) ?? unsatisfied.at(0);
   return found && { ...found, target: { ...selection, name: found.object.metadata.name ?? "" } };
 }
 
 /** Says why an object cannot reach the goal by itself. */
-export async function findPermanentBlocker(parts: CallContext, goal: WaitGoal): Promise<string | undefined> {
+export async function findPermanentBlocker(context: CallContext, goal: WaitGoal): Promise<string | undefined> {
   const target = findBlocker(goal)?.target ?? namedTarget(goal);
-  return target && explainMissingClass(parts, target);
+  return target && explainMissingClass(context, target);
 }
 
 const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): ObjectTarget | undefined =>
@@ -45,7 +45,7 @@ function summarize(goal: WaitGoal, failure: string, when: string, cause?: string
   if (blocker) {
     const { target, object, verdict } = blocker;
     const because = cause ?? (verdict === true ? "" : verdict.because);
-    const done = objects.filter((one) => one.verdict === true).length;
+    const done = objects.filter((checked) => checked.verdict === true).length;
     const isCounted = selection.name === undefined && state?.toLowerCase() !== "deleted";
     return [
       isCounted
@@ -66,11 +66,11 @@ export const describePendingWait = (goal: WaitGoal): string =>
   summarize(goal, goal.state ? `is not ${goal.state}` : "does not satisfy the predicate", "");
 
 /** `statefulset/db in namespace default is not ready after 4 s: …`. `waitedMs`: undefined if it gave up early. */
-export async function describeWaitFailure(parts: CallContext, goal: WaitGoal, waitedMs?: number): Promise<string> {
+export async function describeWaitFailure(context: CallContext, goal: WaitGoal, waitedMs?: number): Promise<string> {
   const seconds = `${(waitedMs ?? 0) / 1000} s`;
   const when = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;
   const failure = goal.state ? `is not ${goal.state}${when}` : `did not satisfy the predicate within ${seconds}`;
   const target = findBlocker(goal)?.target ?? namedTarget(goal);
-  const summary = summarize(goal, failure, when, await findPermanentBlocker(parts, goal));
-  return summary + (target ? await explainTarget(parts, target) : "");
+  const summary = summarize(goal, failure, when, await findPermanentBlocker(context, goal));
+  return summary + (target ? await explainTarget(context, target) : "");
 }

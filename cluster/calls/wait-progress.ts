@@ -21,8 +21,8 @@ export interface WaitProgress {
 
 export type AsyncWaitCheck = (object: ApiObject) => WaitVerdict | Promise<WaitVerdict>;
 
-export const isPromise = <T>(given: T | Promise<T>): given is Promise<T> =>
-  typeof (given as Promise<T> | undefined)?.then === "function";
+export const isPromise = <T>(value: T | Promise<T>): value is Promise<T> =>
+  typeof (value as Promise<T> | undefined)?.then === "function";
 
 const UNCHECKED: WaitVerdict = { because: "" };
 
@@ -33,12 +33,12 @@ export function trackState(
   count?: number,
 ): WaitProgress {
   /** By name. `turn` orders the checks, because an async one may finish after a later one. */
-  const checked = new Map<string, CheckedObject & { readonly turn: number }>();
+  const checked = new Map<string, CheckedObject & { readonly sequence: number }>();
   const unsatisfied = new Set<string>();
-  let turns = 0;
+  let lastSequence = 0;
   let hasFailed = false;
-  const record = (name: string, object: ApiObject, verdict: WaitVerdict, turn: number): void => {
-    checked.set(name, { object, verdict, turn });
+  const record = (name: string, object: ApiObject, verdict: WaitVerdict, sequence: number): void => {
+    checked.set(name, { object, verdict, sequence });
     if (verdict === true) unsatisfied.delete(name);
     else unsatisfied.add(name);
     hasFailed ||= verdict !== true && verdict.never === true;
@@ -51,12 +51,13 @@ export function trackState(
     observe(object) {
       if (!selects(object)) return forget(object);
       const { name = "" } = object.metadata;
-      const turn = ++turns;
+      const sequence = ++lastSequence;
       const verdict = check(object);
-      if (!isPromise(verdict)) return record(name, object, verdict, turn);
-      if (!checked.has(name)) record(name, object, UNCHECKED, turn);
+      if (!isPromise(verdict)) return record(name, object, verdict, sequence);
+      if (!checked.has(name)) record(name, object, UNCHECKED, sequence);
       return verdict.then((found) => {
-        if ((checked.get(name)?.turn ?? Number.POSITIVE_INFINITY) <= turn) record(name, object, found, turn);
+        if ((checked.get(name)?.sequence ?? Number.POSITIVE_INFINITY) <= sequence)
+          record(name, object, found, sequence);
       });
     },
     forget,
@@ -73,19 +74,19 @@ export function trackState(
 
 /** Waits until these objects are gone, or others have taken their names. */
 export function trackDeletion(objects: readonly ApiObject[]): WaitProgress {
-  const left = new Map(objects.map((object) => [object.metadata.name, object]));
+  const remaining = new Map(objects.map((object) => [object.metadata.name, object]));
   return {
     observe(object) {
       const { name, uid } = object.metadata;
-      if (left.get(name)?.metadata.uid === uid) left.set(name, object);
-      else left.delete(name);
+      if (remaining.get(name)?.metadata.uid === uid) remaining.set(name, object);
+      else remaining.delete(name);
     },
-    forget: ({ metadata }) => void left.delete(metadata.name),
+    forget: ({ metadata }) => void remaining.delete(metadata.name),
     get outcome() {
-      return left.size === 0 ? "reached" : undefined;
+      return remaining.size === 0 ? "reached" : undefined;
     },
     get objects() {
-      return [...left.values()].map((object) => ({ object, verdict: { because: "it still exists" } }));
+      return [...remaining.values()].map((object) => ({ object, verdict: { because: "it still exists" } }));
     },
   };
 }

@@ -80,21 +80,21 @@ const STATES_NEEDING_VOLUMES: readonly string[] = [
 const FAIL_FAST_DELAY_MS = 1000;
 
 const checkFromPredicate =
-  (holds: WaitPredicate<AnyObject>): AsyncWaitCheck =>
+  (predicate: WaitPredicate<AnyObject>): AsyncWaitCheck =>
   (object) => {
-    const verdict = (held: LooseBoolean): WaitVerdict => Boolean(held) || { because: "" };
-    const held = holds(cloneJson(object) as AnyObject);
-    return isPromise(held) ? held.then(verdict) : verdict(held);
+    const verdict = (result: LooseBoolean): WaitVerdict => Boolean(result) || { because: "" };
+    const result = predicate(cloneJson(object) as AnyObject);
+    return isPromise(result) ? result.then(verdict) : verdict(result);
   };
 
-export function createWaitCall(parts: CallContext): Wait {
+export function createWaitCall(context: CallContext): Wait {
   return (async (
-    given: string | ObjectLike,
+    reference: string | ObjectLike,
     until: string | WaitPredicate<AnyObject>,
     options: Partial<WaitSelectorOptions> = {},
   ): Promise<unknown> => {
     validateCallOptions("wait", options, RULES);
-    const selection = resolveSelection(parts, given, options);
+    const selection = resolveSelection(context, reference, options);
     const state = typeof until === "function" ? undefined : String(until);
     const isDeletion = state?.toLowerCase() === "deleted";
     const count = options.count === undefined || options.count === null ? undefined : Number(options.count);
@@ -102,9 +102,9 @@ export function createWaitCall(parts: CallContext): Wait {
       throw new TypeError('wait: count needs labels, and a state other than "deleted"');
     const check = typeof until === "function" ? checkFromPredicate(until) : createWaitCheck(selection.kind, `${until}`);
     const progress = isDeletion
-      ? trackDeletion(selectedObjects(parts, selection))
+      ? trackDeletion(selectedObjects(context, selection))
       : trackState(selection.selects, check, count);
-    const reached = await awaitGoal(parts, { selection, state, count, progress }, options.timeoutMs);
+    const reached = await awaitGoal(context, { selection, state, count, progress }, options.timeoutMs);
     if (isDeletion) return undefined;
     const objects = reached.map(({ object }) => cloneJson(object));
     if (selection.name !== undefined) return objects[0];
@@ -114,78 +114,80 @@ export function createWaitCall(parts: CallContext): Wait {
 
 /** Resolves to the objects that reached the goal. Rejects with a `WaitError`, or with what a predicate throws. */
 export async function awaitGoal(
-  parts: CallContext,
+  context: CallContext,
   goal: WaitGoal,
   timeoutMs?: number,
 ): Promise<readonly CheckedObject[]> {
-  assertRunning(parts);
+  assertRunning(context);
   const limitMs = timeoutMs ?? defaultWaitTimeoutMs(process.env);
   const failsFast = timeoutMs === undefined && STATES_NEEDING_VOLUMES.includes(goal.state?.toLowerCase() ?? "");
   const describe = (): string => describePendingWait(goal);
-  parts.pendingWaits.add(describe);
-  const outcome = await watchUntil(parts, goal, limitMs, failsFast).finally(() => parts.pendingWaits.delete(describe));
+  context.pendingWaits.add(describe);
+  const outcome = await watchUntil(context, goal, limitMs, failsFast).finally(() =>
+    context.pendingWaits.delete(describe),
+  );
   if (typeof outcome === "object") return outcome;
-  assertRunning(parts);
+  assertRunning(context);
   const waitedMs = outcome === "timeout" ? limitMs : undefined;
-  throw new WaitError(await describeWaitFailure(parts, goal, waitedMs));
+  throw new WaitError(await describeWaitFailure(context, goal, waitedMs));
 }
 
 /** Checks the objects whenever they change. */
 function watchUntil(
-  parts: CallContext,
+  context: CallContext,
   goal: WaitGoal,
   timeoutMs: number,
   failsFast: boolean,
 ): Promise<readonly CheckedObject[] | "failed" | "timeout"> {
   const { selection, progress } = goal;
   return new Promise((resolve, reject) => {
-    let isOver = false;
-    let unhandle = (): void => {};
+    let isFinished = false;
+    let removeHandler = (): void => {};
     const finish = (end: () => void): void => {
-      if (isOver) return;
-      isOver = true;
-      clearTimeout(limit);
-      clearTimeout(hope);
-      unhandle();
+      if (isFinished) return;
+      isFinished = true;
+      clearTimeout(timeoutTimer);
+      clearTimeout(failFastTimer);
+      removeHandler();
       unsubscribe();
       end();
     };
-    const unsubscribe = parts.childForks.onClose(() => finish(() => resolve("failed")));
+    const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
     // the test's function may throw
     const fail = (error: unknown): void => finish(() => reject(error));
     const conclude = (): void => {
       const { outcome } = progress;
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));
     };
-    let judging: Promise<void> | undefined;
+    let pendingCheck: Promise<void> | undefined;
     const observe = (object: ApiObject): void => {
-      if (isOver) return;
+      if (isFinished) return;
       try {
-        judging = progress.observe(object)?.then(conclude, fail) ?? judging;
+        pendingCheck = progress.observe(object)?.then(conclude, fail) ?? pendingCheck;
       } catch (error) {
         fail(error);
       }
     };
     // the timers do not keep the process alive
-    const limit = setTimeout(() => finish(() => resolve("timeout")), timeoutMs).unref();
+    const timeoutTimer = setTimeout(() => finish(() => resolve("timeout")), timeoutMs).unref();
     const giveUp = async (): Promise<void> => {
-      if (await findPermanentBlocker(parts, goal)) finish(() => resolve("failed"));
+      if (await findPermanentBlocker(context, goal)) finish(() => resolve("failed"));
     };
-    const hope = failsFast ? setTimeout(() => giveUp().catch(fail), FAIL_FAST_DELAY_MS).unref() : undefined;
-    for (const object of selectedObjects(parts, selection)) observe(object);
+    const failFastTimer = failsFast ? setTimeout(() => giveUp().catch(fail), FAIL_FAST_DELAY_MS).unref() : undefined;
+    for (const object of selectedObjects(context, selection)) observe(object);
     conclude();
-    if (isOver) return;
-    const handler = (note: (object: ApiObject) => void) => (object: ApiObject) => {
-      if (isOver || (object.metadata.namespace ?? "") !== selection.namespace) return;
-      note(object);
+    if (isFinished) return;
+    const handler = (record: (object: ApiObject) => void) => (object: ApiObject) => {
+      if (isFinished || (object.metadata.namespace ?? "") !== selection.namespace) return;
+      record(object);
       conclude();
     };
-    unhandle = parts.informers
+    removeHandler = context.informers
       .informer(selection.kind)
       .handle({ add: handler(observe), update: handler(observe), delete: handler(progress.forget) }, CHANGES_ONLY);
-    advanceManualClock(parts, async () => {
-      await judging;
-      return isOver;
+    advanceManualClock(context, async () => {
+      await pendingCheck;
+      return isFinished;
     }).catch(fail);
   });
 }
@@ -194,11 +196,11 @@ function watchUntil(
  * Moves a manual clock to the next timer, again and again. In between it waits in real time, so that a test's own
  * operator can act.
  */
-async function advanceManualClock({ clock, time }: CallContext, isOver: () => Promise<boolean>): Promise<void> {
+async function advanceManualClock({ clock, time }: CallContext, isFinished: () => Promise<boolean>): Promise<void> {
   if (!time) return;
   const manual = clock as ManualClock;
   const until = manual.now() + MAX_ADVANCE_MS;
   await time.advance(0);
-  for (let next = manual.wanted(); !(await isOver()) && next !== undefined && next <= until; next = manual.wanted())
+  for (let next = manual.wanted(); !(await isFinished()) && next !== undefined && next <= until; next = manual.wanted())
     await time.advance(Math.max(0, next - manual.now()));
 }

@@ -90,22 +90,22 @@ const OPTIONS: Readonly<Record<keyof WhyOptions, OptionRule>> = {
   language: { ...text, expected: "a language, such as ko" },
 };
 
-const time = (ms: number): string => new Date(ms).toISOString();
+const formatTime = (ms: number): string => new Date(ms).toISOString();
 
-function toReason(link: DecisionChain, now: number, tell: PhraseTeller): Reason {
+function toReason(link: DecisionChain, now: number, translate: PhraseTeller): Reason {
   const { by, about, state, because, rule, waitsFor = [], unblocks, since, next } = link;
   return {
     by,
     about,
-    state: tell(state),
-    because: tell(because),
-    ...(rule === undefined ? {} : { rule: formatPhraseValue(rule, tell) }),
+    state: translate(state),
+    because: translate(because),
+    ...(rule === undefined ? {} : { rule: formatPhraseValue(rule, translate) }),
     waitsFor,
-    ...(unblocks === undefined ? {} : { unblocks: tell(unblocks) }),
-    ...(since === undefined ? {} : { since: time(since) }),
-    ...(next ? { next: { what: tell(next.what), at: time(next.at) } } : {}),
-    sentence: oneLine(sentence(link, now, tell)),
-    below: link.below.map((one) => toReason(one, now, tell)),
+    ...(unblocks === undefined ? {} : { unblocks: translate(unblocks) }),
+    ...(since === undefined ? {} : { since: formatTime(since) }),
+    ...(next ? { next: { what: translate(next.what), at: formatTime(next.at) } } : {}),
+    sentence: oneLine(sentence(link, now, translate)),
+    below: link.below.map((child) => toReason(child, now, translate)),
   };
 }
 
@@ -163,35 +163,38 @@ interface WhyDeps {
 
 export function createWhy({ context, client, still = false, refused }: WhyDeps): Why {
   const { kinds, journal, now } = context;
-  return async (named, options = {}) => {
+  return async (reference, options = {}) => {
     validateCallOptions("why", options, OPTIONS, true);
     const { namespace = "default", language } = options;
-    const tell = await loadTranslator(language);
-    const { kind, name, namespace: at } = resolveTarget(kinds, named, namespace);
-    const object: NamedObject = { kind: kind.kind, ...(at ? { namespace: at } : {}), name };
-    const known = explain(object, (one) => journal.about(one));
-    const isAsked = refused && known.length === 0 && kind.kind === "Service" && kind.group === "";
-    const links = isAsked ? (await refused(object)).map((decision) => ({ ...decision, below: [] })) : known;
+    const translate = await loadTranslator(language);
+    const { kind, name, namespace: targetNamespace } = resolveTarget(kinds, reference, namespace);
+    const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
+    const known = explain(object, (child) => journal.about(child));
+    const shouldProbePorts = refused && known.length === 0 && kind.kind === "Service" && kind.group === "";
+    const links = shouldProbePorts ? (await refused(object)).map((decision) => ({ ...decision, below: [] })) : known;
     // an object that does not exist yet may be known to the controller that will create it
     const found = await client
       .resource(kind)
-      .get(at, name)
+      .get(targetNamespace, name)
       .catch((error: unknown) => {
         if (isNotFound(error) && links.length > 0) return undefined;
         throw error;
       });
-    const moment = now();
+    const currentTime = now();
     const checked = found && hasRules(kind) ? { ref: object, object: found } : undefined;
     const raw = checked
-      ? [...inspect(context, checked, tell), ...(await findFailingLivenessProbes(context, client, at, checked))]
+      ? [
+          ...inspect(context, checked, translate),
+          ...(await findFailingLivenessProbes(context, client, targetNamespace, checked)),
+        ]
       : [];
-    const findings = raw.map((finding) => translateFinding(finding, tell));
+    const findings = raw.map((finding) => translateFinding(finding, translate));
     const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
     const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !raw[i].repeatsReasons);
-    const rest =
+    const idleLines =
       found && !problems.some(({ severity }) => severity === "error")
         ? [
-            tell(
+            translate(
               EXPLAINED_KINDS.has(kind.kind)
                 ? describeIdleObject(object, found)
                 : say`${subject(object)} waits for nothing that is known here`,
@@ -199,26 +202,26 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
           ]
         : [];
     // findings are details of the sentence above them, if there is one
-    const indent = links.length > 0 || rest.length > 0 ? "  " : "";
+    const indent = links.length > 0 || idleLines.length > 0 ? "  " : "";
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
       object: { apiVersion: apiVersionOf(kind), ...object, exists: found !== undefined },
-      reasons: links.map((link) => toReason(link, moment, tell)),
+      reasons: links.map((link) => toReason(link, currentTime, translate)),
       ...(notes.length > 0 ? { skipped: notes } : {}),
       ...(findings.length > 0 ? { findings } : {}),
       ...(still ? { timeStandsStill: true } : {}),
       text: (links.length > 0
         ? [
-            ...links.flatMap((link) => paragraph(link, moment, tell)),
-            ...(still ? [`  ${tell(explainStoppedClock(links, moment))}`] : []),
+            ...links.flatMap((link) => paragraph(link, currentTime, translate)),
+            ...(still ? [`  ${translate(explainStoppedClock(links, currentTime))}`] : []),
           ]
-        : rest
+        : idleLines
       )
         // other clients chose these messages and names
         .map(oneLine)
         .concat(
-          problems.flatMap((finding) => formatFinding(finding, tell)).map((line) => indent + line),
+          problems.flatMap((finding) => formatFinding(finding, translate)).map((line) => indent + line),
           notes,
         )
         .join("\n"),

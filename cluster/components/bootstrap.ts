@@ -60,28 +60,28 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
       await resources.create(namespace, object);
     }
   };
-  const ships = <T extends { readonly metadata: { readonly name?: string } }>(
+  const withoutOverridden = <T extends { readonly metadata: { readonly name?: string } }>(
     kind: string,
     objects: readonly T[],
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
   // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a
   // first start again
-  const shipped = options.first
+  const defaultObjects = options.first
     ? [
-        ...ships("StorageClass", storageClassesFor(options.environment)).map((c) =>
+        ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((c) =>
           ensure("storage.k8s.io", "storageclasses", "", c),
         ),
-        ...ships("CSIDriver", csiDriversFor(options.environment)).map((d) =>
+        ...withoutOverridden("CSIDriver", csiDriversFor(options.environment)).map((d) =>
           ensure("storage.k8s.io", "csidrivers", "", d),
         ),
-        ...ships("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
+        ...withoutOverridden("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
           ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
         ),
-        ...ships("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
+        ...withoutOverridden("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
       ]
     : [];
   // made before the first Service, which takes its address from it
-  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...shipped]);
+  await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...defaultObjects]);
   const namespace = (name: string): Promise<void> => ensure("", "namespaces", "", { metadata: { name } });
   if (options.first && options.environment !== "none") {
     await namespace("kube-system");
@@ -160,7 +160,7 @@ export async function reconcileApiEndpoints(
   client: Client,
   { apiPort }: Pick<BootstrapOptions, "apiPort">,
 ): Promise<void> {
-  const put = async <T extends ApiObject>(resource: TypedResource<T>, object: NoInfer<T>): Promise<void> => {
+  const upsert = async <T extends ApiObject>(resource: TypedResource<T>, object: NoInfer<T>): Promise<void> => {
     const resources = client.resource(resource);
     try {
       await resources.modify("default", object.metadata.name as string, (current) => ({
@@ -174,7 +174,7 @@ export async function reconcileApiEndpoints(
     }
   };
   const port = { name: "https", port: apiPort, protocol: "TCP" };
-  await put(ENDPOINTS, {
+  await upsert(ENDPOINTS, {
     metadata: {
       name: "kubernetes",
       namespace: "default",
@@ -182,7 +182,7 @@ export async function reconcileApiEndpoints(
     },
     subsets: [{ addresses: [{ ip: API_ADDRESS }], ports: [port] }],
   });
-  await put(ENDPOINT_SLICES, {
+  await upsert(ENDPOINT_SLICES, {
     metadata: { name: "kubernetes", namespace: "default", labels: { "kubernetes.io/service-name": "kubernetes" } },
     addressType: "IPv4",
     endpoints: [{ addresses: [API_ADDRESS], conditions: { ready: true } }],

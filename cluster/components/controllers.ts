@@ -77,13 +77,13 @@ export const apiServerControllers = (
 
 /** Resources that can be listed and deleted. Those that are not stored, such as reviews, are left out. */
 export function servedResources(kinds: KindCatalogue): ServedResources {
-  let from: readonly Kind[] = [];
+  let cachedKinds: readonly Kind[] = [];
   let resources: readonly ServedResource[] = [];
   return {
     list() {
-      if (from === kinds.stored) return resources;
-      from = kinds.stored;
-      resources = from
+      if (cachedKinds === kinds.stored) return resources;
+      cachedKinds = kinds.stored;
+      resources = cachedKinds
         .filter((k) => (k.verbs ?? ALL_VERBS).includes("delete"))
         .map(({ group, version, resource, kind, namespaced }) => ({ group, version, resource, kind, namespaced }));
       return resources;
@@ -91,20 +91,20 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
     serves: (apiVersion, kind) =>
       kinds.findKind(groupOf(apiVersion), apiVersion.slice(apiVersion.indexOf("/") + 1), kind) !== undefined,
     onChange(listener) {
-      let due = false;
-      const tell = (): void => {
-        if (!due) return;
-        due = false;
+      let isScheduled = false;
+      const notify = (): void => {
+        if (!isScheduled) return;
+        isScheduled = false;
         listener();
       };
       // definitions often come in groups, so one look per turn is enough
-      const unfollow = kinds.follow(() => {
-        if (!due) queueMicrotask(tell);
-        due = true;
+      const unsubscribe = kinds.follow(() => {
+        if (!isScheduled) queueMicrotask(notify);
+        isScheduled = true;
       });
       return () => {
-        due = false;
-        unfollow();
+        isScheduled = false;
+        unsubscribe();
       };
     },
   };
@@ -115,7 +115,7 @@ const withCsiNodes = (kubelet: Controller, environment: Environment): Controller
   name: kubelet.name,
   start(ctx) {
     const running = [kubelet.start(ctx), startCSINodes(ctx, environment)];
-    return stoppable(...running.map((one) => () => one.stop()));
+    return stoppable(...running.map((controller) => () => controller.stop()));
   },
 });
 

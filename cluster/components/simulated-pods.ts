@@ -87,7 +87,7 @@ export interface SimulatedPods {
   /** The server of a node's kubelet, for connections from outside of this process. */
   server(node: string): KubeletServer;
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
-  bind(hear: (message: Uint8Array) => void): Datagrams;
+  bind(onMessage: (message: Uint8Array) => void): Datagrams;
   /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
   standIn(find: FindStandIn): () => void;
   /** Drops what is cached about the folders of volumes, pods and nodes, because they were replaced. */
@@ -104,10 +104,10 @@ const PEER = { address: "127.0.0.1", port: 0 };
  * Changes a DNS answer to what a pod would get on a real cluster. If the Corefile forwards nothing, mockube's DNS
  * refuses names outside the cluster. A real cluster forwards such queries, and an unknown name gives NXDOMAIN.
  */
-export function toForwardedAnswer(answer: Uint8Array): Uint8Array {
-  if ((answer[3] & 15) !== RCODE.REFUSED) return answer;
+export function toForwardedAnswer(response: Uint8Array): Uint8Array {
+  if ((response[3] & 15) !== RCODE.REFUSED) return response;
   // copied, because the server may send the same bytes again
-  const changed = Uint8Array.from(answer);
+  const changed = Uint8Array.from(response);
   changed[3] = (changed[3] & ~15) | RCODE.NXDOMAIN;
   return changed;
 }
@@ -160,8 +160,8 @@ export function createSimulatedPods({
     early: (address) => kubelet.inside.podAt(address),
     names: nameServer,
     async ask(message) {
-      const answer = await dns()?.exchange(Buffer.from(message), "tcp", PEER);
-      return answer && toForwardedAnswer(answer);
+      const response = await dns()?.exchange(Buffer.from(message), "tcp", PEER);
+      return response && toForwardedAnswer(response);
     },
   });
   const containers = createContainers({
@@ -182,12 +182,13 @@ export function createSimulatedPods({
     isElsewhere,
   );
   // most programs wait for a client, and get their tokens with it
-  const begins = ({ image = "", command, args }: Container): boolean =>
+  const runsImmediately = ({ image = "", command, args }: Container): boolean =>
     containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
   const isPrepared =
-    hasTokens && ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(begins) || hasTokens(pod, wake));
+    hasTokens &&
+    ((pod: Pod, wake: () => void): boolean => !pod.spec.containers.some(runsImmediately) || hasTokens(pod, wake));
   const renewsTokens = hasTokens !== undefined;
-  const place = {
+  const environment = {
     isPrepared,
     renewsTokens,
     folders: protectSharedFolders(createFolders(folder, containers.hostPath), isElsewhere),
@@ -205,7 +206,7 @@ export function createSimulatedPods({
     ...options,
     clusterIPs,
     terminations,
-    inside: { containers, logs, place, standInFor },
+    inside: { containers, logs, place: environment, standInFor },
   });
   const serving = createServing({
     inside: {
@@ -227,16 +228,16 @@ export function createSimulatedPods({
       clock,
       usage,
       terminations,
-      dns: place.dns,
+      dns: environment.dns,
       log: serving.logs,
       logFile: logs.file,
       disk: {
-        emptyDir: (pod, name) => containers.used(emptyDirFolder(place, pod, name)),
+        emptyDir: (pod, name) => containers.used(emptyDirFolder(environment, pod, name)),
         layer: kubelet.inside.written,
         log: logs.size,
       },
       usedBy(volume, node) {
-        const found = place.folders.ofVolume(volume, node);
+        const found = environment.folders.ofVolume(volume, node);
         return found && containers.used(found.disk);
       },
     },
@@ -249,7 +250,7 @@ export function createSimulatedPods({
     kubelet,
     serving: running,
     server: kubelets.of,
-    bind: (hear) => containers.bind(API_ADDRESS, hear),
+    bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
     standIn,
     forgetDisks: () => containers.forgetDisks(),
     flushLogs: logs.flush,

@@ -85,7 +85,7 @@ export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentSta
     environment,
     kubelet: pods?.kubelet,
     others: (namespace) => server.aggregator.empty(namespace),
-    askServer: (question) => server.aggregator.read(question),
+    askServer: (request) => server.aggregator.read(request),
     shortestStayMs: isManual(context.clock) ? 0 : config.options.shortestStopMs,
     injectFaults: faults.drivers,
   });

@@ -29,24 +29,24 @@ export const faultInjectingClient = (
     agent,
   );
 
-async function runWithFaults<R>(faults: RequestFaults, about: FaultTarget, run: () => Promise<R>): Promise<R> {
-  const chosen = faults.choose(about);
+async function runWithFaults<R>(faults: RequestFaults, target: FaultTarget, run: () => Promise<R>): Promise<R> {
+  const chosen = faults.choose(target);
   if (!chosen) return run();
   const { fault } = chosen.effect;
   const done = fault.committed ? { answer: await run() } : undefined;
   const { delay } = fault;
   if (delay !== undefined) await new Promise((resolve) => setTimeout(resolve, parseDelay(delay)).unref());
-  const error = injectedError(fault, about);
+  const error = injectedError(fault, target);
   if (error) throw error;
   return done ? done.answer : run();
 }
 
 /** client-go's message for an error that is not a Status. Source: apimachinery errors.NewGenericServerResponse. */
-const TOO_MANY = "the server has received too many requests and has asked us to try again later";
+const TOO_MANY_REQUESTS_MESSAGE = "the server has received too many requests and has asked us to try again later";
 
-function injectedError(fault: RequestFault, about: FaultTarget): Error | undefined {
+function injectedError(fault: RequestFault, target: FaultTarget): Error | undefined {
   if (fault.reset) return new Error("connection reset by peer");
   if (fault.error === undefined) return undefined;
-  const refusal = createFaultError(fault, about);
-  return refusal instanceof ApiError ? refusal : customError(refusal.code, "TooManyRequests", TOO_MANY);
+  const error = createFaultError(fault, target);
+  return error instanceof ApiError ? error : customError(error.code, "TooManyRequests", TOO_MANY_REQUESTS_MESSAGE);
 }

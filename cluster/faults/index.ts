@@ -106,9 +106,9 @@ export function createFaults(
   const names = new Faults<string, NameFault>(random);
   const claims = new Faults<ClaimReference, string>(random);
   const added = new Map<string, { readonly fault: Fault; readonly options: FaultSummary["options"] }>();
-  let last = 0;
+  let lastId = 0;
 
-  const keep = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
+  const register = (options: FaultSummary["options"], id: string, count: HitCount, remove: () => unknown): Fault => {
     const fault: Fault = {
       id,
       get hits() {
@@ -123,36 +123,36 @@ export function createFaults(
     return fault;
   };
 
-  const add = (given: FaultOptions | NodeFault): Fault | Promise<Fault> => {
-    const options = withoutUnits(given);
-    const id = `fault-${++last}`;
+  const add = (rawOptions: FaultOptions | NodeFault): Fault | Promise<Fault> => {
+    const options = withoutUnits(rawOptions);
+    const id = `fault-${++lastId}`;
     if (options.node !== undefined) {
       checkOptionNames(options, ["node"]);
       if (typeof options.node !== "string") throw invalidFault("node must be the name of a node");
       const { node } = options;
       return setStopped(client(), node, true).then(() =>
-        keep(options, id, { hits: 1 }, () => setStopped(client(), node, false)),
+        register(options, id, { hits: 1 }, () => setStopped(client(), node, false)),
       );
     }
     if (options.dns !== undefined) {
       const rule = nameRule(options, NAME_FAULTS);
-      return keep(options, id, names.add(id, rule), () => names.remove(id));
+      return register(options, id, names.add(id, rule), () => names.remove(id));
     }
     if (options.claim !== undefined) {
       const rule = claimRule(options);
-      return keep(options, id, claims.add(id, rule), () => claims.remove(id));
+      return register(options, id, claims.add(id, rule), () => claims.remove(id));
     }
     checkFault(options, kinds);
-    return keep(options, id, requests.add(id, options, revision()), () => requests.remove(id));
+    return register(options, id, requests.add(id, options, revision()), () => requests.remove(id));
   };
 
   return {
     add: add as AddFault,
     list: () => [...added.values()].map(({ fault: { id, hits }, options }) => ({ id, hits, options })),
     async end(id) {
-      const one = added.get(id);
-      await one?.fault.end();
-      return one !== undefined;
+      const entry = added.get(id);
+      await entry?.fault.end();
+      return entry !== undefined;
     },
     requests,
     names: {

@@ -48,13 +48,17 @@ export function urlHost(host: string): string {
  * The names and addresses by which clients may reach a server that listens at `host`, including the names in `more`.
  * `machine`: returns those of the machine.
  */
-export function serverNames(host: string, more: readonly string[] = [], machine = localHostNames): ServerNames {
-  const all = [host, ...more.map(normalizeHost)].filter((one) => !isUnspecifiedAddress(one));
-  if (isUnspecifiedAddress(host)) all.push(...machine(), ...CONTAINER_HOST_NAMES);
-  const isAddress = (one: string): boolean => isIP(one) !== 0;
-  const addresses = all.filter(isAddress).map((one) => one.split("%")[0]);
+export function serverNames(
+  host: string,
+  extraNames: readonly string[] = [],
+  getHostNames = localHostNames,
+): ServerNames {
+  const all = [host, ...extraNames.map(normalizeHost)].filter((entry) => !isUnspecifiedAddress(entry));
+  if (isUnspecifiedAddress(host)) all.push(...getHostNames(), ...CONTAINER_HOST_NAMES);
+  const isAddress = (entry: string): boolean => isIP(entry) !== 0;
+  const addresses = all.filter(isAddress).map((entry) => entry.split("%")[0]);
   return {
-    names: [...new Set([...NAMES, ...all.filter((one) => !isAddress(one))])],
+    names: [...new Set([...NAMES, ...all.filter((entry) => !isAddress(entry))])],
     addresses: [...new Set([...ADDRESSES, ...addresses])],
   };
 }
@@ -67,9 +71,9 @@ function localHostNames(): string[] {
   const addresses = Object.values(os.networkInterfaces()).flatMap((list = []) =>
     list.filter(({ internal }) => !internal).map(({ address }) => address),
   );
-  return [os.hostname(), ...addresses.filter((address) => !address.startsWith("fe80:"))].flatMap((one) => {
+  return [os.hostname(), ...addresses.filter((address) => !address.startsWith("fe80:"))].flatMap((entry) => {
     try {
-      return [normalizeHost(one)];
+      return [normalizeHost(entry)];
     } catch {
       // the machine's name may not be a valid host name
       return [];

@@ -31,8 +31,8 @@ export function createClientCaProvider(
   // always valid, because it is renewed in time and the cluster's clock can show any date
   const ours = {
     pem,
-    certificates: certificates.map((one) => ({
-      ...one,
+    certificates: certificates.map((certificate) => ({
+      ...certificate,
       notBefore: Number.NEGATIVE_INFINITY,
       notAfter: Number.POSITIVE_INFINITY,
     })),
@@ -46,15 +46,15 @@ export function createClientCaProvider(
       throw new Error(`${file} contains no client CA certificates: ${(error as Error).message}`);
     }
   };
-  let mark = fileFingerprint(file);
+  let fingerprint = fileFingerprint(file);
   let current = read();
-  let looked = now();
+  let lastCheckedAt = now();
   return () => {
-    if (Math.abs(now() - looked) < POLL_INTERVAL_MS) return current;
-    looked = now();
-    const found = fileFingerprint(file);
-    if (found === mark) return current;
-    mark = found;
+    if (Math.abs(now() - lastCheckedAt) < POLL_INTERVAL_MS) return current;
+    lastCheckedAt = now();
+    const newFingerprint = fileFingerprint(file);
+    if (newFingerprint === fingerprint) return current;
+    fingerprint = newFingerprint;
     try {
       current = read();
     } catch (error) {
@@ -92,14 +92,14 @@ export async function publishClientCas(client: Client, pem: string, own: string,
     const blocks = [before, pem].flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
     return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
   };
-  const front = own === "" ? {} : requestHeaders(own);
+  const requestHeaderData = own === "" ? {} : requestHeaders(own);
   const change = (map: ConfigMap): ConfigMap | undefined => {
-    const wanted: Readonly<Record<string, string>> = {
+    const desired: Readonly<Record<string, string>> = {
       "client-ca-file": combined(map.data?.["client-ca-file"]),
-      ...front,
+      ...requestHeaderData,
     };
-    const isSame = Object.entries(wanted).every(([name, text]) => map.data?.[name] === text);
-    return isSame ? undefined : { ...map, data: { ...map.data, ...wanted } };
+    const isSame = Object.entries(desired).every(([name, text]) => map.data?.[name] === text);
+    return isSame ? undefined : { ...map, data: { ...map.data, ...desired } };
   };
   try {
     await maps.modify("kube-system", AUTHENTICATION_CONFIG_MAP, change);
@@ -107,7 +107,7 @@ export async function publishClientCas(client: Client, pem: string, own: string,
     if (!isNotFound(error)) throw error;
     await maps.create("kube-system", {
       metadata: { name: AUTHENTICATION_CONFIG_MAP, namespace: "kube-system" },
-      data: { "client-ca-file": combined(), ...front },
+      data: { "client-ca-file": combined(), ...requestHeaderData },
     });
   }
 }

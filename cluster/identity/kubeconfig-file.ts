@@ -43,7 +43,7 @@ export function lazyKubeconfigFile(text: string): () => string {
  * The current context, as kubectl and mockube write it. If another program wrote it differently, the cluster's own file
  * is used.
  */
-const CURRENT = /^current-context: ["']?([^\s"']+)/m;
+const CURRENT_CONTEXT = /^current-context: ["']?([^\s"']+)/m;
 
 /**
  * Whether the file's current context is still the one for this server. Users may choose another context, and other
@@ -54,8 +54,8 @@ function pointsToServer(server: string, file: string, { context }: ContextChange
   if (file.includes(path.delimiter)) return false;
   try {
     const text = readFileSync(file, "utf8");
-    const [, ...behind] = text.split(server);
-    return CURRENT.exec(text)?.[1] === context && behind.some((rest) => !/^\d/.test(rest));
+    const [, ...suffixes] = text.split(server);
+    return CURRENT_CONTEXT.exec(text)?.[1] === context && suffixes.some((rest) => !/^\d/.test(rest));
   } catch {
     return false;
   }

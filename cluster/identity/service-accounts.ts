@@ -70,13 +70,13 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
   const issuers: TokenSettings["issuers"] = [first, ...others];
   checkIssuers(issuers);
   if (jwksUri !== undefined) checkJwksUri(jwksUri);
-  const given = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
-  const known = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
-  let made = given;
-  const signing = () => (made ??= signingKey(own));
+  const providedKey = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
+  const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
+  let cachedKey = providedKey;
+  const signing = () => (cachedKey ??= signingKey(own));
   // the cluster's own key is not in the caller's files
-  let all: readonly PublicKey[] | undefined = given && known.length > 0 ? known : undefined;
-  const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...known]) };
+  let all: readonly PublicKey[] | undefined = providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
+  const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...verificationKeys]) };
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };
 }
 

@@ -38,19 +38,21 @@ export async function explainClosedPorts(
     .informer<EndpointSlice>(ENDPOINT_SLICES)
     .list(namespace)
     .filter(({ metadata }) => metadata.labels?.[SERVICE_NAME] === name);
-  const asked = new Map<number, Map<string, string>>();
+  const endpointsByPort = new Map<number, Map<string, string>>();
   for (const { endpoints, ports } of slices)
     for (const { port, protocol = "TCP" } of ports ?? [])
       for (const { addresses, conditions, targetRef } of endpoints ?? []) {
         const address = addresses?.[0] ?? "";
         if (port === undefined || protocol !== "TCP" || conditions?.ready === false) continue;
-        const places = asked.get(port) ?? new Map<string, string>();
-        if (places.size < MAX_PROBED_ENDPOINTS) places.set(address, targetRef?.name ?? address);
-        asked.set(port, places);
+        const podsByAddress = endpointsByPort.get(port) ?? new Map<string, string>();
+        if (podsByAddress.size < MAX_PROBED_ENDPOINTS) podsByAddress.set(address, targetRef?.name ?? address);
+        endpointsByPort.set(port, podsByAddress);
       }
-  const found = [...asked].map(async ([port, places]): Promise<ControllerDecision[]> => {
+  const found = [...endpointsByPort].map(async ([port, podsByAddress]): Promise<ControllerDecision[]> => {
     const refusals = await Promise.all(
-      [...places].map(async ([address, pod]) => ((await isConnectionRefused(connect, address, port)) ? [pod] : [])),
+      [...podsByAddress].map(async ([address, pod]) =>
+        (await isConnectionRefused(connect, address, port)) ? [pod] : [],
+      ),
     );
     const pods = refusals.flat();
     if (pods.length === 0) return [];

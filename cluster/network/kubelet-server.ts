@@ -35,9 +35,14 @@ export interface KubeletServer {
 
 /** Adds the methods that Node expects of a socket when another protocol takes it over. */
 export function asSocket(connection: Duplex): Duplex {
-  const same = (): Duplex => connection;
+  const returnSelf = (): Duplex => connection;
   const destroySoon = (): void => void connection.end(() => connection.destroy());
-  return Object.assign(connection, { setTimeout: same, setNoDelay: same, setKeepAlive: same, destroySoon });
+  return Object.assign(connection, {
+    setTimeout: returnSelf,
+    setNoDelay: returnSelf,
+    setKeepAlive: returnSelf,
+    destroySoon,
+  });
 }
 
 /** `host`: returns what is known about the node; undefined if the node has been deleted. */
@@ -77,16 +82,15 @@ export function createKubeletServer(
   };
 
   const serve = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const known = host();
-    if (!known) return void request.socket.destroy();
+    const kubeletHost = host();
+    if (!kubeletHost) return void request.socket.destroy();
     const reply = createStreamReply(response);
     const { words, query } = parsePath(request);
-    const refused = await checkAccess(request, words[0] ?? "", known.node.metadata.name ?? "");
-    if (refused)
-      return void reply.code(refused[0]).header("content-type", "text/plain; charset=utf-8").send(refused[1]);
-    if (!isStreamEndpoint(words[0] ?? "")) return answerNode(known, request, response);
+    const denial = await checkAccess(request, words[0] ?? "", kubeletHost.node.metadata.name ?? "");
+    if (denial) return void reply.code(denial[0]).header("content-type", "text/plain; charset=utf-8").send(denial[1]);
+    if (!isStreamEndpoint(words[0] ?? "")) return answerNode(kubeletHost, request, response);
     const pod = (namespace: string, name: string): Pod | undefined =>
-      known.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+      kubeletHost.pods.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
     await serveStreamEndpoint({ pods, clock: systemClock, open, request: { raw: request }, reply, pod }, words, query);
   };
 

@@ -20,7 +20,7 @@ interface PublishOptions {
   readonly informers: Informers;
   readonly connect: StreamingRuntime["connect"];
   /** Opens a UDP port in the cluster's network, for a client outside of it. */
-  bind(hear: (message: Uint8Array) => void): Datagrams;
+  bind(onMessage: (message: Uint8Array) => void): Datagrams;
   /** Called for each port that cannot be opened. */
   warn(line: string): void;
 }
@@ -31,11 +31,11 @@ function pipeBothWays(socket: Socket, inner: Duplex): void {
     [socket, inner],
     [inner, socket],
   ] as const;
-  for (const [one, other] of ends) {
-    one.on("error", () => other.destroy());
+  for (const [source, destination] of ends) {
+    source.on("error", () => destination.destroy());
     // the last data may still be on its way
-    one.on("close", () => one.readableEnded || other.destroy());
-    one.pipe(other);
+    source.on("close", () => source.readableEnded || destination.destroy());
+    source.pipe(destination);
   }
 }
 
@@ -67,16 +67,16 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
 
   /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
   const dialNodePort = async (port: number): Promise<Duplex> => {
-    let problem: unknown = new Error("there is no node");
+    let lastError: unknown = new Error("there is no node");
     for (const node of nodes.list())
       try {
         return await connect(internalAddress(node) ?? "", port);
       } catch (error) {
-        problem = error;
+        lastError = error;
       }
-    throw problem;
+    throw lastError;
   };
-  const enter = async (socket: Socket, port: number): Promise<void> => {
+  const onConnection = async (socket: Socket, port: number): Promise<void> => {
     try {
       const inner = await dialNodePort(port);
       if (socket.destroyed) inner.destroy();
@@ -92,28 +92,28 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   const udpTarget = (service: Service | undefined, nodePort: number): readonly [address: string, port: number] => {
     const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};
     if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
-    return [clusterIP, ports.find((one) => one.nodePort === nodePort && one.protocol === "UDP")?.port ?? 0];
+    return [clusterIP, ports.find((port) => port.nodePort === nodePort && port.protocol === "UDP")?.port ?? 0];
   };
   const flow = (
     { metadata: { namespace = "", name = "" } }: Service,
     nodePort: number,
-    answer: (message: Uint8Array) => void,
+    reply: (message: Uint8Array) => void,
   ): DatagramFlow => {
-    const inner = bind(answer);
-    const place = udpTarget(services.get(namespace, name), nodePort);
-    return { send: (message) => inner.send(message, ...place), close: () => inner.close() };
+    const inner = bind(reply);
+    const target = udpTarget(services.get(namespace, name), nodePort);
+    return { send: (message) => inner.send(message, ...target), close: () => inner.close() };
   };
   const add = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
     if (open.has(key)) return;
     const { namespace, name } = service.metadata;
     const failed = ({ code, message }: NodeJS.ErrnoException): undefined => {
-      const why = code === "EADDRINUSE" ? "it is in use by another program" : message;
-      warn(`the node port ${nodePort} of service ${namespace}/${name} is not open on ${LOOPBACK}: ${why}`);
+      const reason = code === "EADDRINUSE" ? "it is in use by another program" : message;
+      warn(`the node port ${nodePort} of service ${namespace}/${name} is not open on ${LOOPBACK}: ${reason}`);
     };
     const opening =
       protocol === "UDP"
-        ? listenUdp(LOOPBACK, nodePort, (answer) => flow(service, nodePort, answer))
-        : listenTcp(LOOPBACK, nodePort, (socket) => enter(socket, nodePort));
+        ? listenUdp(LOOPBACK, nodePort, (reply) => flow(service, nodePort, reply))
+        : listenTcp(LOOPBACK, nodePort, (socket) => onConnection(socket, nodePort));
     open.set(key, opening.catch(failed));
   };
   const remove = (key: string): void => {
@@ -121,11 +121,11 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     open.delete(key);
   };
   const change = (service: Service | undefined, old: Service | undefined): void => {
-    const wanted = nodePortsByKey(service);
-    for (const key of nodePortsByKey(old).keys()) if (!wanted.has(key)) remove(key);
-    for (const [key, port] of wanted) add(service as Service, key, port);
+    const desired = nodePortsByKey(service);
+    for (const key of nodePortsByKey(old).keys()) if (!desired.has(key)) remove(key);
+    for (const [key, port] of desired) add(service as Service, key, port);
   };
-  const unhandle = services.handle({
+  const removeHandler = services.handle({
     add: (service) => change(service, undefined),
     update: (service, old) => change(service, old),
     delete: (service) => change(undefined, service),
@@ -133,7 +133,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
   return {
     settled: async () => void (await Promise.all(open.values())),
     stop() {
-      unhandle();
+      removeHandler();
       for (const key of [...open.keys()]) remove(key);
     },
   };

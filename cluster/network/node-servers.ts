@@ -38,7 +38,7 @@ export function createNodeServers(
   { usedBy, ...around }: NodeHost,
 ): NodeServers {
   const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
-  const roomOn =
+  const volumeUsageOn =
     (node: string): KubeletHost["room"] =>
     (namespace, claim) => {
       const name = informers().informer<PersistentVolumeClaim>(CLAIMS).get(namespace, claim)?.spec?.volumeName ?? "";
@@ -56,21 +56,23 @@ export function createNodeServers(
     return (
       node && {
         ...around,
-        room: roomOn(name),
+        room: volumeUsageOn(name),
         node,
         pods: [...pods(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),
       }
     );
   };
   const serverOf = (name: string): KubeletServer => {
-    const known = servers.get(name) ?? createKubeletServer(() => hostOf(name), options);
-    servers.set(name, known);
-    return known;
+    const server = servers.get(name) ?? createKubeletServer(() => hostOf(name), options);
+    servers.set(name, server);
+    return server;
   };
   return {
     at(address, port) {
       if (port !== KUBELET_PORT) return undefined;
-      const node = nodes().find(({ status }) => status?.addresses?.some((one) => one.address === address));
+      const node = nodes().find(({ status }) =>
+        status?.addresses?.some((nodeAddress) => nodeAddress.address === address),
+      );
       if (!node || isStopped(node)) return undefined;
       return (connection) => {
         const server = serverOf(node.metadata.name ?? "");

@@ -4,14 +4,14 @@ import type { ContainersOptions } from "../../containers/runtime.js";
 import { CorefileError } from "../../dns/corefile/directive.js";
 import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
-import { serveNames } from "./pod-network.js";
+import { serveDnsOverTcp } from "./pod-network.js";
 
 /** `responder`: the cluster's DNS; undefined if it is off. */
 export function createPodDnsFactory(
   responder: () => Pick<DnsResponder, "inPod"> | undefined,
 ): NonNullable<ContainersOptions["serveNames"]> {
   /** Returns the message for a mistake in the Corefile. */
-  const make = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
+  const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
       return await responder()?.inPod(options);
     } catch (error) {
@@ -20,7 +20,10 @@ export function createPodDnsFactory(
     }
   };
   return async ({ print, ...options }) => {
-    const server = await make({ ...options, print: (level, line) => print(`[${level.toUpperCase()}] ${line}`) });
+    const server = await createServer({
+      ...options,
+      print: (level, line) => print(`[${level.toUpperCase()}] ${line}`),
+    });
     if (!server || typeof server === "string") return server;
     const { exchange, pages } = server;
     return {
@@ -28,7 +31,7 @@ export function createPodDnsFactory(
       answer: async (message, from) =>
         exchange(Buffer.from(message), from.address.includes(":") ? "udp6" : "udp4", from),
       accept: (connection) =>
-        serveNames(connection, async (message) =>
+        serveDnsOverTcp(connection, async (message) =>
           exchange(Buffer.from(message), "tcp", { address: "127.0.0.1", port: 0 }),
         ),
     };

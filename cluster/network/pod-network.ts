@@ -40,7 +40,7 @@ interface ClusterNetwork {
 }
 
 /** DNS over TCP: the length precedes each message. Source: RFC 1035, 4.2.2. */
-export function serveNames(connection: Duplex, ask: NetworkOptions["ask"]): void {
+export function serveDnsOverTcp(connection: Duplex, ask: NetworkOptions["ask"]): void {
   let rest = Buffer.alloc(0);
   connection.on("error", () => connection.destroy());
   connection.on("end", () => connection.end());
@@ -50,11 +50,11 @@ export function serveNames(connection: Duplex, ask: NetworkOptions["ask"]): void
       const end = 2 + rest.readUInt16BE();
       const message = rest.subarray(2, end);
       rest = rest.subarray(end);
-      const answer = await ask(message);
-      if (!answer || connection.writableEnded) continue;
+      const response = await ask(message);
+      if (!response || connection.writableEnded) continue;
       const length = Buffer.alloc(2);
-      length.writeUInt16BE(answer.length);
-      connection.write(Buffer.concat([length, answer]));
+      length.writeUInt16BE(response.length);
+      connection.write(Buffer.concat([length, response]));
     }
   });
 }
@@ -63,7 +63,7 @@ const isDnsAddress = (address: string, port: number): boolean =>
   address === NAME_SERVER.address && port === NAME_SERVER.port;
 
 export function createNetwork({ informers, names, ask, api, early, ...rest }: NetworkOptions): ClusterNetwork {
-  let parts:
+  let components:
     | {
         readonly proxy: ServiceProxy;
         readonly policies: Policies;
@@ -71,38 +71,39 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
       }
     | undefined;
   /** Made with the first connection, because many clusters never need them. */
-  const made = () => {
-    if (parts) return parts;
+  const getComponents = () => {
+    if (components) return components;
     const addresses: Addresses = createAddresses(informers(), early);
     const shared = { ...rest, informers: informers(), addresses };
-    parts = {
+    components = {
       proxy: createProxy(shared),
       policies: createPolicies(shared),
       servers: serveProxyPorts(createProxyPorts(shared)),
     };
-    return parts;
+    return components;
   };
   return {
     options: {
-      ask: async (message, from) => (made().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined),
+      ask: async (message, from) =>
+        getComponents().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
       route(to, from, protocol) {
-        const route = made().proxy(to, from, protocol);
+        const route = getComponents().proxy(to, from, protocol);
         // CoreDNS has no pods in mockube, or real ones on a real node
-        const isNames = to.address === names && to.port === NAME_SERVER.port;
-        const isAnswered =
-          isNames && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
-        return isNames && !isAnswered ? { places: [NAME_SERVER] } : route;
+        const isClusterDns = to.address === names && to.port === NAME_SERVER.port;
+        const hasSimulatedEndpoint =
+          isClusterDns && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
+        return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),
-      lets: (...asked) => made().policies.lets(...asked),
+      lets: (...args) => getComponents().policies.lets(...args),
       host(address, port, from) {
-        if (isDnsAddress(address, port)) return (connection) => serveNames(connection, ask);
-        const door = api();
-        if (door && port === door.port && (door.addresses?.() ?? [API_ADDRESS]).includes(address))
-          return (connection) => door.enter(connection);
-        return isProxyPort(port) ? made().servers(address, port, from) : undefined;
+        if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, ask);
+        const apiListener = api();
+        if (apiListener && port === apiListener.port && (apiListener.addresses?.() ?? [API_ADDRESS]).includes(address))
+          return (connection) => apiListener.enter(connection);
+        return isProxyPort(port) ? getComponents().servers(address, port, from) : undefined;
       },
     },
-    stop: () => parts?.policies.stop(),
+    stop: () => components?.policies.stop(),
   };
 }

@@ -8,17 +8,17 @@ import { asSocket } from "./kubelet-server.js";
 export function serveProxyPorts(
   ports: ProxyPorts,
 ): (address: string, port: number, from: string) => ((connection: Duplex) => void) | undefined {
-  const answerers = new WeakMap<object, ProxyAnswerer>();
+  const handlers = new WeakMap<object, ProxyAnswerer>();
   const server = createServer((request, response) => {
-    const answer = answerers.get(request.socket)?.((request.url ?? "/").replace(/\?.*/s, ""));
-    if (!answer) return void request.socket.destroy();
-    response.writeHead(answer.status, answer.headers).end(answer.body);
+    const result = handlers.get(request.socket)?.((request.url ?? "/").replace(/\?.*/s, ""));
+    if (!result) return void request.socket.destroy();
+    response.writeHead(result.status, result.headers).end(result.body);
   });
   return (address, port, from) => {
-    const answerer = ports(address, port, from);
-    if (!answerer) return undefined;
+    const handler = ports(address, port, from);
+    if (!handler) return undefined;
     return (connection) => {
-      answerers.set(connection, answerer);
+      handlers.set(connection, handler);
       connection.on("error", () => connection.destroy());
       server.emit("connection", asSocket(connection));
     };

@@ -22,13 +22,13 @@ export function listenTcp(
   port: number,
   onConnection: (socket: Socket) => unknown,
 ): Promise<ListeningPort> {
-  const inside = new Set<Socket>();
+  const sockets = new Set<Socket>();
   // the settings of Node's own HTTP servers, with keep-alive probes to detect peers that have vanished
   const server = createServer(
     { allowHalfOpen: true, noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEP_ALIVE_DELAY_MS },
     (socket) => {
-      inside.add(socket);
-      socket.on("close", () => inside.delete(socket));
+      sockets.add(socket);
+      socket.on("close", () => sockets.delete(socket));
       // a client may disconnect before a server has taken over the connection
       socket.on("error", () => socket.destroy());
       onConnection(socket);
@@ -42,7 +42,7 @@ export function listenTcp(
         port: (server.address() as AddressInfo).port,
         close() {
           server.close();
-          for (const socket of inside) socket.destroy();
+          for (const socket of sockets) socket.destroy();
         },
       });
     });

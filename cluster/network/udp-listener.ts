@@ -27,36 +27,36 @@ interface ClientFlow extends DatagramFlow {
 export function listenUdp(
   host: string,
   port: number,
-  begin: (answer: (message: Uint8Array) => void) => DatagramFlow,
+  createFlow: (reply: (message: Uint8Array) => void) => DatagramFlow,
 ): Promise<ListeningPort> {
   const flows = new Map<string, ClientFlow>();
   const socket = createSocket("udp4");
-  const forget = (client: string): void => {
-    const known = flows.get(client);
-    if (!known) return;
+  const closeFlow = (client: string): void => {
+    const clientFlow = flows.get(client);
+    if (!clientFlow) return;
     flows.delete(client);
-    clearTimeout(known.timer);
-    known.close();
+    clearTimeout(clientFlow.timer);
+    clientFlow.close();
   };
-  const openFlow = (client: string, address: string, from: number): ClientFlow => {
-    if (flows.size === MAX_FLOWS) forget(flows.keys().next().value as string);
-    const timer = setTimeout(() => forget(client), IDLE_MS).unref();
-    const flow = begin((message) => {
+  const openFlow = (client: string, address: string, clientPort: number): ClientFlow => {
+    if (flows.size === MAX_FLOWS) closeFlow(flows.keys().next().value as string);
+    const timer = setTimeout(() => closeFlow(client), IDLE_MS).unref();
+    const flow = createFlow((message) => {
       // the client may have been forgotten meanwhile
       if (flows.get(client)?.timer !== timer) return;
       timer.refresh();
-      socket.send(message, from, address);
+      socket.send(message, clientPort, address);
     });
     return { send: (message) => flow.send(message), close: () => flow.close(), timer };
   };
-  socket.on("message", (message, { address, port: from }) => {
-    const client = `${address} ${from}`;
-    const known = flows.get(client) ?? openFlow(client, address, from);
+  socket.on("message", (message, { address, port: clientPort }) => {
+    const client = `${address} ${clientPort}`;
+    const clientFlow = flows.get(client) ?? openFlow(client, address, clientPort);
     // moved to the end, so that the most recent clients are last
     flows.delete(client);
-    flows.set(client, known);
-    known.timer.refresh();
-    known.send(message);
+    flows.set(client, clientFlow);
+    clientFlow.timer.refresh();
+    clientFlow.send(message);
   });
   return new Promise((resolve, reject) => {
     socket.once("error", reject);
@@ -67,7 +67,7 @@ export function listenUdp(
       resolve({
         port: socket.address().port,
         close() {
-          for (const client of [...flows.keys()]) forget(client);
+          for (const client of [...flows.keys()]) closeFlow(client);
           socket.close();
         },
       });

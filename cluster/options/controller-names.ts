@@ -5,12 +5,12 @@
 
 interface ControllerDescriptor {
   /** The name of the part of mockube that does its work. */
-  readonly part: string;
+  readonly component: string;
   /** Other names that are accepted. */
-  readonly short: readonly string[];
+  readonly aliases: readonly string[];
 }
 
-const descriptor = (part: string, ...short: string[]): ControllerDescriptor => ({ part, short });
+const descriptor = (component: string, ...aliases: string[]): ControllerDescriptor => ({ component, aliases });
 
 const KNOWN_CONTROLLERS: Readonly<Record<string, ControllerDescriptor>> = {
   "certificatesigningrequest-approving-controller": descriptor("certificate-controller", "csrapproving"),
@@ -62,25 +62,27 @@ const KNOWN_CONTROLLERS: Readonly<Record<string, ControllerDescriptor>> = {
 };
 
 const CANONICAL_NAMES = new Map(
-  Object.entries(KNOWN_CONTROLLERS).flatMap(([name, { short }]) => [name, ...short].map((one) => [one, name] as const)),
+  Object.entries(KNOWN_CONTROLLERS).flatMap(([name, { aliases }]) =>
+    [name, ...aliases].map((alias) => [alias, name] as const),
+  ),
 );
 
 /**
  * Whether a part runs, by its name. `external-addresses` only describes what other components would do, so it runs with
  * any choice.
  */
-export type ControllerFilter = (part: string) => boolean;
+export type ControllerFilter = (component: string) => boolean;
 
 /**
  * Which parts run: all, none, or those of a list. The list is read as the controller manager does: `*` (or `all`) means
  * all, and `-NAME` leaves one out. Throws for an unknown name.
  */
-export function createControllerFilter(wanted: boolean | readonly string[]): ControllerFilter {
-  if (typeof wanted === "boolean") return () => wanted;
-  const on = new Set<string>();
-  const off = new Set<string>();
+export function createControllerFilter(selection: boolean | readonly string[]): ControllerFilter {
+  if (typeof selection === "boolean") return () => selection;
+  const enabled = new Set<string>();
+  const disabled = new Set<string>();
   let all = false;
-  for (const text of wanted) {
+  for (const text of selection) {
     if (text === "*" || text === "all") {
       all = true;
       continue;
@@ -90,11 +92,11 @@ export function createControllerFilter(wanted: boolean | readonly string[]): Con
       throw new Error(
         `"${text.replace(/^-/, "")}" is not in the list of known controllers: all, gc, namespace, ${Object.keys(KNOWN_CONTROLLERS).join(", ")}`,
       );
-    (text.startsWith("-") ? off : on).add(name);
+    (text.startsWith("-") ? disabled : enabled).add(name);
   }
   // a name in the list wins over `-NAME`. Source: IsControllerEnabled
-  const runs = Object.keys(KNOWN_CONTROLLERS).filter((name) => on.has(name) || (all && !off.has(name)));
-  const parts = new Set(runs.map((name) => KNOWN_CONTROLLERS[name].part));
-  if (parts.size > 0) parts.add("external-addresses");
-  return (part) => parts.has(part);
+  const runs = Object.keys(KNOWN_CONTROLLERS).filter((name) => enabled.has(name) || (all && !disabled.has(name)));
+  const components = new Set(runs.map((name) => KNOWN_CONTROLLERS[name].component));
+  if (components.size > 0) components.add("external-addresses");
+  return (component) => components.has(component);
 }

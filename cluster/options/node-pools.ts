@@ -18,8 +18,8 @@ const MAX_POOL_NAME_BYTES = 58;
 
 type PoolFields = Readonly<Record<string, unknown>>;
 
-const isTextMap = (value: unknown): boolean =>
-  isObject(value) && Object.values(value as object).every((one) => typeof one === "string");
+const isStringMap = (value: unknown): boolean =>
+  isObject(value) && Object.values(value as object).every((item) => typeof item === "string");
 
 const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
   name: { expected: "the name of the pool", isValid: isNonEmptyString },
@@ -31,7 +31,7 @@ const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
   capacity: { expected: "an object of resources: { cpu: 4, memory: 16Gi }", isValid: isObject },
   labels: {
     expected: "an object of labels, with string values; quote booleans and numbers",
-    isValid: isTextMap,
+    isValid: isStringMap,
   },
   taints: {
     expected: "a list of taints: { key, value, effect }",
@@ -44,7 +44,7 @@ const FIELDS: Readonly<Record<keyof NodePool, OptionRule>> = {
 };
 const TAINT = ["key", "value", "effect", "timeAdded"];
 const isTaint = (value: unknown): boolean =>
-  isTextMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
+  isStringMap(value) && Object.keys(value as object).every((name) => TAINT.includes(name));
 
 /** How eksctl, kOps, Cluster API and clouds name these fields. */
 const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
@@ -69,63 +69,65 @@ const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
 const RESOURCES = ["cpu", "memory", "ephemeral-storage", "pods"];
 
 /** What is wrong with the resources of a machine. `at`: what a message puts before the name of a resource. */
-export function* validateCapacity(capacity: PoolFields, at: string): Iterable<string> {
+export function* validateCapacity(capacity: PoolFields, prefix: string): Iterable<string> {
   for (const [name, amount] of Object.entries(capacity)) {
-    const place = at + name;
+    const fieldPath = prefix + name;
     if (!RESOURCES.includes(name) && !isHugePageName(name) && !isExtendedResource(name))
-      yield `${place}: nodes have ${RESOURCES.join(", ")}, hugepages-… and resources with a domain, such as nvidia.com/gpu.${didYouMean(name, RESOURCES)}`;
+      yield `${fieldPath}: nodes have ${RESOURCES.join(", ")}, hugepages-… and resources with a domain, such as nvidia.com/gpu.${didYouMean(name, RESOURCES)}`;
     else if (!["string", "number"].includes(typeof amount) || !isQuantity(String(amount)))
-      yield `${place} must be a quantity such as 4, 500m or 16Gi, not ${formatOptionValue(amount)}`;
+      yield `${fieldPath} must be a quantity such as 4, 500m or 16Gi, not ${formatOptionValue(amount)}`;
     else if (["memory", "ephemeral-storage"].includes(name) && compareQuantity(String(amount), "1Mi") < 0)
-      yield `${place}: ${formatOptionValue(amount)} is less than a megabyte. Add a unit, as in 16Gi`;
+      yield `${fieldPath}: ${formatOptionValue(amount)} is less than a megabyte. Add a unit, as in 16Gi`;
   }
 }
 
 /** Messages of the API server about the fields of a Node, with the places of the pool. */
-function* validatePoolNode(pool: NodePool, at: string): Iterable<string> {
-  const made = nodeOf("node", "zone", pool);
-  const places = { "metadata.taints": "taints", "status.capacity": "capacity" };
-  const found = [...validateLabels(pool.labels, "labels"), ...validateNode(made)];
-  for (const { field, message } of found) {
-    const [theirs, ours] = Object.entries(places).find(([start]) => field.startsWith(start)) ?? ["", ""];
-    yield `${at}.${ours}${field.slice(theirs.length)}: ${message}`;
+function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
+  const node = nodeOf("node", "zone", pool);
+  const poolFields = { "metadata.taints": "taints", "status.capacity": "capacity" };
+  const errors = [...validateLabels(pool.labels, "labels"), ...validateNode(node)];
+  for (const { field, message } of errors) {
+    const [nodeField, poolField] = Object.entries(poolFields).find(([start]) => field.startsWith(start)) ?? ["", ""];
+    yield `${prefix}.${poolField}${field.slice(nodeField.length)}: ${message}`;
   }
   for (const [i, zone] of (pool.zones ?? []).entries())
-    for (const { message } of validateLabels({ zone }, "")) yield `${at}.zones[${i}]: ${message}`;
-  for (const { message } of validateLabels({ type: pool.machineType ?? "" }, "")) yield `${at}.machineType: ${message}`;
+    for (const { message } of validateLabels({ zone }, "")) yield `${prefix}.zones[${i}]: ${message}`;
+  for (const { message } of validateLabels({ type: pool.machineType ?? "" }, ""))
+    yield `${prefix}.machineType: ${message}`;
 }
 
-function* validateNodePool(pool: unknown, at: string): Iterable<string> {
+function* validateNodePool(pool: unknown, prefix: string): Iterable<string> {
   if (!isObject(pool))
-    return yield `${at} must be an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
+    return yield `${prefix} must be an object: { ${Object.keys(FIELDS).join(", ")} }, not ${formatOptionValue(pool)}`;
   const fields = pool as PoolFields;
-  let sound = true;
+  let isValid = true;
   for (const [name, value] of Object.entries(fields)) {
     const rule = Object.hasOwn(FIELDS, name) ? FIELDS[name as keyof NodePool] : undefined;
     if (rule?.isValid(value)) continue;
-    sound = false;
-    if (rule) yield `${at}.${name} must be ${rule.expected}, not ${formatOptionValue(value)}`;
-    else if (Object.hasOwn(FIELD_SUGGESTIONS, name)) yield `${at}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
+    isValid = false;
+    if (rule) yield `${prefix}.${name} must be ${rule.expected}, not ${formatOptionValue(value)}`;
+    else if (Object.hasOwn(FIELD_SUGGESTIONS, name))
+      yield `${prefix}.${name}: write this as ${FIELD_SUGGESTIONS[name]}`;
     else
-      yield `${at} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
+      yield `${prefix} has no field ${JSON.stringify(name)}. It has ${Object.keys(FIELDS).join(", ")}.${didYouMean(name, Object.keys(FIELDS))}`;
   }
-  if (fields.name === undefined) return yield `${at} has no name`;
-  if (!sound) return;
+  if (fields.name === undefined) return yield `${prefix} has no name`;
+  if (!isValid) return;
   const { name, capacity = {} } = pool as NodePool;
-  for (const text of isDNS1123Label(name)) yield `${at}.name: ${formatOptionValue(name)}: ${text}`;
-  if (byteLength(name) > MAX_POOL_NAME_BYTES) yield `${at}.name: must be no more than ${MAX_POOL_NAME_BYTES} bytes`;
-  const amounts = [...validateCapacity(capacity, `${at}.capacity.`)];
-  yield* amounts.length > 0 ? amounts : validatePoolNode(pool as NodePool, at);
+  for (const text of isDNS1123Label(name)) yield `${prefix}.name: ${formatOptionValue(name)}: ${text}`;
+  if (byteLength(name) > MAX_POOL_NAME_BYTES) yield `${prefix}.name: must be no more than ${MAX_POOL_NAME_BYTES} bytes`;
+  const capacityErrors = [...validateCapacity(capacity, `${prefix}.capacity.`)];
+  yield* capacityErrors.length > 0 ? capacityErrors : validatePoolNode(pool as NodePool, prefix);
 }
 
 /** What is wrong with the pools, each with its place: `nodePools[1].capacity.cpu`. */
 export function validateNodePools(pools: unknown): string[] {
   if (!Array.isArray(pools)) return [`nodePools must be a list of pools, not ${formatOptionValue(pools)}`];
-  const found = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
-  if (found.length > 0) return found;
+  const errors = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
+  if (errors.length > 0) return errors;
   const names = (pools as NodePool[]).map(({ name }) => name);
-  const again = names.findIndex((name, i) => names.indexOf(name) < i);
-  if (again >= 0) return [`nodePools[${again}].name: duplicate pool name ${names[again]}`];
+  const duplicateIndex = names.findIndex((name, i) => names.indexOf(name) < i);
+  if (duplicateIndex >= 0) return [`nodePools[${duplicateIndex}].name: duplicate pool name ${names[duplicateIndex]}`];
   const count = countNodes(pools);
   return count > MAX_NODES ? [`nodePools: ${count} nodes exceed the limit of ${MAX_NODES}`] : [];
 }
@@ -137,8 +139,8 @@ export async function readNodePools(file: string): Promise<readonly NodePool[]> 
   const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;
   if (nodePools === undefined) throw new Error(`${file}: expected a top-level list \`nodePools\``);
-  const foreign = Object.keys(others).map((name) => `${file}: unknown top-level field ${JSON.stringify(name)}`);
-  const problems = [...foreign, ...validateNodePools(nodePools).map((one) => `${file}: ${one}`)];
+  const unknownFields = Object.keys(others).map((name) => `${file}: unknown top-level field ${JSON.stringify(name)}`);
+  const problems = [...unknownFields, ...validateNodePools(nodePools).map((problem) => `${file}: ${problem}`)];
   if (problems.length > 0) throw new LinesError(problems.slice(0, 10));
   return nodePools as readonly NodePool[];
 }

@@ -18,9 +18,9 @@ export interface OptionRule {
 }
 type OptionRules = Readonly<Record<string, OptionRule>>;
 
-export const joinWithOr = (words: readonly string[]): string =>
-  words.length > 1 ? `${words.slice(0, -1).join(", ")} or ${words.at(-1)}` : words[0];
-export const quoted = (words: readonly string[]): string[] => words.map((word) => JSON.stringify(word));
+export const joinWithOr = (choices: readonly string[]): string =>
+  choices.length > 1 ? `${choices.slice(0, -1).join(", ")} or ${choices.at(-1)}` : choices[0];
+export const quoted = (choices: readonly string[]): string[] => choices.map((choice) => JSON.stringify(choice));
 
 export const isObject: OptionPredicate = (value) =>
   typeof value === "object" && value !== null && !Array.isArray(value);
@@ -36,9 +36,9 @@ export const hasMethods =
     ["object", "function"].includes(typeof value) &&
     names.every((name) => typeof (value as Record<string, unknown>)[name] === "function");
 
-export const oneOf = (words: readonly string[], isTolerated?: OptionPredicate): OptionRule => ({
-  expected: joinWithOr(quoted(words)),
-  isValid: (value) => words.includes(value as string),
+export const oneOf = (choices: readonly string[], isTolerated?: OptionPredicate): OptionRule => ({
+  expected: joinWithOr(quoted(choices)),
+  isValid: (value) => choices.includes(value as string),
   isTolerated,
 });
 export const text: OptionRule = { expected: "a string", isValid: (value) => typeof value === "string" };
@@ -87,23 +87,23 @@ function nestedOptionHint(name: string, names: readonly string[]): string {
 
 /** All mistakes, each with what is allowed. `owner`: the call that has the options. */
 export function* findOptionProblems(
-  given: object,
+  options: object,
   rules: OptionRules,
   owner: string,
-  above = "",
+  prefix = "",
 ): Iterable<OptionProblem> {
   const names = Object.keys(rules);
-  for (const [name, value] of Object.entries(given)) {
+  for (const [name, value] of Object.entries(options)) {
     if (isUnset(name, value)) continue;
-    const path = above + name;
+    const path = prefix + name;
     if (!Object.hasOwn(rules, name)) {
-      const meant = nestedOptionHint(name, names) || didYouMean(name, names);
-      const all = meant && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
+      const suggestion = nestedOptionHint(name, names) || didYouMean(name, names);
+      const all = suggestion && names.length > MAX_LISTED_OPTIONS ? "" : ` It has ${names.join(", ")}.`;
       yield {
         path,
-        isForeign: meant === "",
+        isForeign: suggestion === "",
         isTolerated: false,
-        text: `${owner} has no option ${JSON.stringify(path)}.${all}${meant}`,
+        text: `${owner} has no option ${JSON.stringify(path)}.${all}${suggestion}`,
       };
       continue;
     }
@@ -119,23 +119,27 @@ export function* findOptionProblems(
 }
 
 /** Throws if a call without options gets an object. Other arguments, such as the index from `map`, are ignored. */
-export function assertNoOptions(call: string, [given]: readonly unknown[]): void {
-  if (isObject(given) && Object.getPrototypeOf(given) === Object.prototype && Object.keys(given as object).length > 0)
-    throw new TypeError(`${call} takes no options, but got ${Object.keys(given as object).join(", ")}`);
+export function assertNoOptions(call: string, [options]: readonly unknown[]): void {
+  if (
+    isObject(options) &&
+    Object.getPrototypeOf(options) === Object.prototype &&
+    Object.keys(options as object).length > 0
+  )
+    throw new TypeError(`${call} takes no options, but got ${Object.keys(options as object).join(", ")}`);
 }
 
 /**
- * Checks the options of a call. Throws a TypeError about the first mistake. `isOld`: the first release had this call,
+ * Checks the options of a call. Throws a TypeError about the first mistake. `warnOnUnknown`: the first release had this call,
  * and ignored unknown options.
  */
-export function validateCallOptions(call: string, given: unknown, rules: OptionRules, isOld = false): void {
-  if (given === undefined) return;
-  if (!isObject(given))
+export function validateCallOptions(call: string, options: unknown, rules: OptionRules, warnOnUnknown = false): void {
+  if (options === undefined) return;
+  if (!isObject(options))
     throw new TypeError(
-      `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(given)}`,
+      `${call}: options must be an object: { ${Object.keys(rules).join(", ")} }, not ${formatOptionValue(options)}`,
     );
-  for (const { text, isForeign } of findOptionProblems(given as object, rules, call)) {
-    if (!isForeign || !isOld) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
+  for (const { text, isForeign } of findOptionProblems(options as object, rules, call)) {
+    if (!isForeign || !warnOnUnknown) throw new TypeError(isForeign === undefined ? `${call}: ${text}` : text);
     process.emitWarning(text);
   }
 }

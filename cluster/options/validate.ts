@@ -62,7 +62,9 @@ const DNS: Readonly<Record<keyof DnsSettings, OptionRule>> = {
     expected: `ports by mode: ${joinWithOr(PODS_MODES)}`,
     isValid: (value) =>
       isObject(value) &&
-      Object.entries(value as object).every(([mode, at]) => PODS_MODES.includes(mode as "insecure") && isPort(at)),
+      Object.entries(value as object).every(
+        ([mode, modePort]) => PODS_MODES.includes(mode as "insecure") && isPort(modePort),
+      ),
     isTolerated: isFalsy,
   },
   grpc: within({ port, plaintext: { ...flag, isTolerated: anyValue } }),
@@ -161,7 +163,7 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
     isValid: (value) =>
       isObject(value) &&
       Object.values(value as object).every(
-        (one) => typeof one === "function" || (isObject(one) && hasMethods("fetch")(one)),
+        (program) => typeof program === "function" || (isObject(program) && hasMethods("fetch")(program)),
       ),
   },
   maxPods: { expected: "a whole number", isValid: isNonNegativeInteger },
@@ -240,11 +242,11 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
   }
   for (const name of unimplementedPlugins(options.admission?.enable ?? []))
     process.emitWarning(`admission.enable: mockube has no plugin ${name}, so it does nothing`);
-  const none = Object.entries(options).filter(([name, value]) => {
+  const unset = Object.entries(options).filter(([name, value]) => {
     const { treatAsUnset = false, isValid = anyValue } = OPTIONS[name as keyof ClusterOptions] ?? {};
     return value !== undefined && (isUnset(name, value) || (treatAsUnset && !isValid(value)));
   });
-  return none.length === 0 ? options : { ...options, ...Object.fromEntries(none.map(([name]) => [name, undefined])) };
+  return unset.length === 0 ? options : { ...options, ...Object.fromEntries(unset.map(([name]) => [name, undefined])) };
 }
 
 /**

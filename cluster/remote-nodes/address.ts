@@ -12,6 +12,6 @@ export function reachableAddress(
   local: string,
 ): string {
   if (servers.some((server) => interfaces.some(({ address }) => address === server))) return local;
-  const beside = interfaces.find(({ cidr }) => cidr !== null && servers.some((server) => isWithin(cidr, server)));
-  return beside?.address ?? local;
+  const sameSubnet = interfaces.find(({ cidr }) => cidr !== null && servers.some((server) => isWithin(cidr, server)));
+  return sameSubnet?.address ?? local;
 }

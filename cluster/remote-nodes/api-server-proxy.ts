@@ -18,7 +18,9 @@ export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
     ? undefined
     : {
         port,
-        addresses: (slice?.endpoints ?? []).flatMap(({ addresses }) => (addresses ?? []).flatMap((one) => one ?? [])),
+        addresses: (slice?.endpoints ?? []).flatMap(({ addresses }) =>
+          (addresses ?? []).flatMap((address) => address ?? []),
+        ),
       };
 }
 

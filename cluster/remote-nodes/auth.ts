@@ -49,16 +49,16 @@ interface KubeletAuth extends Pick<KubeletServerOptions, "authenticator" | "auth
 
 /** Asks the API server whose token it is. */
 function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuthenticator {
-  const known = new TtlCache<UserInfo | undefined>(now);
-  const ask = async (token: string): Promise<UserInfo | undefined> => {
-    const asked = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } };
-    const { status } = await client.resource<TokenReview>(TOKEN_REVIEWS).create("", asked);
+  const cache = new TtlCache<UserInfo | undefined>(now);
+  const sendReview = async (token: string): Promise<UserInfo | undefined> => {
+    const body = { apiVersion: "authentication.k8s.io/v1", kind: "TokenReview", metadata: {}, spec: { token } };
+    const { status } = await client.resource<TokenReview>(TOKEN_REVIEWS).create("", body);
     if (!status?.authenticated) return undefined;
     const { username = "", uid, groups = [], extra } = status.user ?? {};
     return { name: username, uid, groups, extra };
   };
   return async (token, audiences) => {
-    const user = await known.getOrLoad(token, () => ask(token), TOKEN_TTL_MS);
+    const user = await cache.getOrLoad(token, () => sendReview(token), TOKEN_TTL_MS);
     if (!user) throw new InvalidCredentialsError("the API server rejected the token");
     return { user, audiences };
   };
@@ -66,18 +66,18 @@ function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuth
 
 /** Asks the API server what a user may do. */
 function webhookAuthorizer(client: Client, now: () => number): KubeletServerOptions["authorizer"] {
-  const known = new TtlCache<{ readonly allowed: boolean }>(now);
+  const cache = new TtlCache<{ readonly allowed: boolean }>(now);
   return {
     authorize({ user, ...resourceAttributes }: ResourceAttributes) {
       const extra =
         user.extra && Object.fromEntries(Object.entries(user.extra).map(([key, values]) => [key, [...values]]));
       const spec = { user: user.name, uid: user.uid, groups: [...user.groups], extra, resourceAttributes };
-      const ask = async (): Promise<{ readonly allowed: boolean }> => {
-        const asked = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec };
-        const { status } = await client.resource<SubjectAccessReview>(ACCESS_REVIEWS).create("", asked);
+      const sendReview = async (): Promise<{ readonly allowed: boolean }> => {
+        const body = { apiVersion: "authorization.k8s.io/v1", kind: "SubjectAccessReview", metadata: {}, spec };
+        const { status } = await client.resource<SubjectAccessReview>(ACCESS_REVIEWS).create("", body);
         return { allowed: status?.allowed === true };
       };
-      return known.getOrLoad(JSON.stringify(spec), ask, ({ allowed }) =>
+      return cache.getOrLoad(JSON.stringify(spec), sendReview, ({ allowed }) =>
         allowed ? AUTHORIZED_TTL_MS : UNAUTHORIZED_TTL_MS,
       );
     },
@@ -92,32 +92,32 @@ async function fetchClientCas(client: Client): Promise<string> {
 
 export async function createKubeletAuth(client: Client, clock: Clock, log: Logger): Promise<KubeletAuth> {
   const now = (): number => clock.now();
-  let text = "";
+  let currentPem = "";
   let clients = NO_CLIENT_CAS;
-  const read = async (): Promise<void> => {
-    let found: string | undefined;
+  const refresh = async (): Promise<void> => {
+    let pem: string | undefined;
     try {
-      found = await fetchClientCas(client);
-      if (found === text) return;
-      clients = found === "" ? NO_CLIENT_CAS : readAuthorities(found);
-      text = found;
+      pem = await fetchClientCas(client);
+      if (pem === currentPem) return;
+      clients = pem === "" ? NO_CLIENT_CAS : readAuthorities(pem);
+      currentPem = pem;
     } catch (error) {
       // network errors are reported once for all requests, as an outage
-      const level = found === undefined && !hasServerStatus(error) ? "debug" : "warn";
+      const level = pem === undefined && !hasServerStatus(error) ? "debug" : "warn";
       log[level]({ error: describeError(error) }, "cannot update the client CAs");
     }
   };
-  await read();
+  await refresh();
   let timer: Timer;
-  const again = (): void => {
-    timer = clock.setTimeout(() => void read().then(again), CLIENT_CA_REFRESH_MS, "periodic");
+  const scheduleRefresh = (): void => {
+    timer = clock.setTimeout(() => void refresh().then(scheduleRefresh), CLIENT_CA_REFRESH_MS, "periodic");
   };
-  again();
+  scheduleRefresh();
   const authenticator: Authenticator = createAuthenticator({
     audiences: DEFAULT_AUDIENCES,
     requests: [clientCertificateAuthenticator(() => clients, now)],
     tokens: [webhookTokenAuthenticator(client, now)],
-    onFailure: (why) => log.warn({ error: why }, "a kubelet failed to authenticate a client"),
+    onFailure: (reason) => log.warn({ error: reason }, "a kubelet failed to authenticate a client"),
   });
   return {
     authenticator,

@@ -63,7 +63,7 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "c
 
 export interface JoinedNodes {
   /** How many Node objects this process has made. */
-  readonly made: number;
+  readonly created: number;
   /** How many simulated nodes the cluster has, and how many of them this process runs now. */
   count(): { readonly all: number; readonly own: number };
   readonly address: string;
@@ -88,57 +88,57 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
   const shutdown = createShutdownStack();
   try {
     const clock = options.clock ?? steadyClock();
-    const outages = monitorOutages(options.log ?? silentLog, clock, () => all.reconnect());
+    const outages = monitorOutages(options.log ?? silentLog, clock, () => clusterInformers.reconnect());
     shutdown.add(outages.stop);
     const { log } = outages;
     const server = createTransport(access);
     shutdown.add(() => server.close());
     const isOnSimulated = ({ spec }: Pod): boolean => {
-      const node = all.informer<Node>(NODES).get("", spec.nodeName ?? "");
+      const node = clusterInformers.informer<Node>(NODES).get("", spec.nodeName ?? "");
       return node !== undefined && isSimulated(node);
     };
-    const all = createRemoteInformers(server, {
+    const clusterInformers = createRemoteInformers(server, {
       selections: informerSelections(isOnSimulated),
       report(error, { resource }) {
         outages.observe(error);
         log.warn({ resource, error: error.message }, "cannot list or watch a resource");
       },
     });
-    shutdown.add(() => all.stop());
-    const client = createRemoteClient(server, { informers: all });
+    shutdown.add(() => clusterInformers.stop());
+    const client = createRemoteClient(server, { informers: clusterInformers });
 
     progress("Reading the cluster");
-    await all.ready([NODES]);
-    await all.ready(WATCHED_RESOURCES);
-    const clusterIPs = serviceNetwork(all.informer<core.Service>(SERVICES).get("default", "kubernetes"));
+    await clusterInformers.ready([NODES]);
+    await clusterInformers.ready(WATCHED_RESOURCES);
+    const clusterIPs = serviceNetwork(clusterInformers.informer<core.Service>(SERVICES).get("default", "kubernetes"));
     progress("Making the nodes");
     if (storageClass !== "") await ensureStorageClass(client, storageClass);
-    const made = await registerNodes(simulatedNodes(options.pools, options.taints), {
+    const created = await registerNodes(simulatedNodes(options.pools, options.taints), {
       client,
-      informers: all,
+      informers: clusterInformers,
       clusterIPs,
       pause: (ms) => sleep(ms),
     });
 
-    const own = createOwnNodes(all);
-    const { informers } = own;
-    const here = os.networkInterfaces();
+    const ownNodes = createOwnNodes(clusterInformers);
+    const { informers } = ownNodes;
+    const interfaces = os.networkInterfaces();
     const address =
       options.address ??
       reachableAddress(
-        apiEndpoints(all)?.addresses ?? [],
-        Object.values(here).flatMap((one) => one ?? []),
+        apiEndpoints(clusterInformers)?.addresses ?? [],
+        Object.values(interfaces).flatMap((addresses) => addresses ?? []),
         await localAddress(server),
       );
-    const kubelets = await createKubeletAuth(client, clock, log);
-    shutdown.add(() => kubelets.stop());
-    const ports = kubeletPorts(address, kubelets.clients, (node) => pods.server(node));
-    const everyPod = all.informer<Pod>(PODS);
-    everyPod.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
-    const podWith = (uid: string): Pod | undefined => everyPod.byIndex(BY_UID, uid)[0];
+    const kubeletAuth = await createKubeletAuth(client, clock, log);
+    shutdown.add(() => kubeletAuth.stop());
+    const ports = kubeletPorts(address, kubeletAuth.clients, (node) => pods.server(node));
+    const allPods = clusterInformers.informer<Pod>(PODS);
+    allPods.addIndex(BY_UID, ({ metadata }) => [metadata.uid ?? ""]);
+    const podByUid = (uid: string): Pod | undefined => allPods.byIndex(BY_UID, uid)[0];
     const isRunning = ({ metadata }: Pod): boolean => {
-      const pod = podWith(metadata.uid ?? "");
-      return pod !== undefined && !isPodTerminal(pod) && own.has(pod.spec.nodeName ?? "");
+      const pod = podByUid(metadata.uid ?? "");
+      return pod !== undefined && !isPodTerminal(pod) && ownNodes.has(pod.spec.nodeName ?? "");
     };
     const tokens = remoteTokens({ client, clock, log, isRunning });
     shutdown.add(tokens.stop);
@@ -146,7 +146,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const usage = createUsage(pace, () => informers);
     await mkdir(folder, { recursive: true });
     const dns = await startDns({
-      informers: all,
+      informers: clusterInformers,
       clock,
       host: address,
       port: false,
@@ -157,12 +157,12 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     shutdown.add(() => dns.stop());
     const pods = createSimulatedPods({
       ...{ clock, activity, journal, folder, clusterIPs, usage, pace, images },
-      nameServer: all.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
+      nameServer: clusterInformers.informer<core.Service>(SERVICES).get("kube-system", "kube-dns")?.spec?.clusterIP,
       informers: () => informers,
       random: Math.random,
       dns: () => dns,
-      api: () => createApiServerProxy(all, access.url),
-      access: { ...kubelets, secure: ports.secure },
+      api: () => createApiServerProxy(clusterInformers, access.url),
+      access: { ...kubeletAuth, secure: ports.secure },
       token: tokens.issue,
       hasTokens: tokens.has,
       programs: options.programs,
@@ -170,11 +170,12 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       shortestStopMs: options.shortestStopMs ?? 0,
       reach: ports.of,
       async waitForComponents(uid) {
-        const pod = podWith(uid);
+        const pod = podByUid(uid);
         if (pod) await tokens.prepare(pod);
       },
       waitForQuiet: async () => {},
-      isElsewhere: (of, name) => (of === "pod" ? podWith(name) : all.informer<Node>(NODES).get("", name)) !== undefined,
+      isElsewhere: (of, name) =>
+        (of === "pod" ? podByUid(name) : clusterInformers.informer<Node>(NODES).get("", name)) !== undefined,
     });
     shutdown.add(() => pods.stop());
     const context = createControllerContext({
@@ -185,42 +186,45 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       random: Math.random,
       activity,
       journal,
-      longestRetryMs: LONGEST_RETRY_MS,
+      longestRetryMs: MAX_RETRY_DELAY_MS,
     });
     const drivers = driversOf({ volumesDir: path.join(folder, "volumes") });
     const running = [pods.kubelet, createNodeProvisioner(drivers)].map((controller) => controller.start(context));
 
     progress("Taking nodes");
-    const taken = new Set<string>();
+    const acquired = new Set<string>();
     const sharing = shareByLeases({
-      informers: all,
+      informers: clusterInformers,
       // connections of its own: other writes can be many
       leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
       ...{ clock, log, random: Math.random, identity: newIdentity(), isShared: isSimulated },
       own: {
         async add(node) {
-          taken.add(node);
+          acquired.add(node);
           await ports.open(node);
-          if (taken.has(node)) own.add(node);
+          if (acquired.has(node)) ownNodes.add(node);
           else ports.close(node);
         },
         delete(node) {
-          taken.delete(node);
-          own.delete(node);
+          acquired.delete(node);
+          ownNodes.delete(node);
           ports.close(node);
         },
       },
     });
     shutdown.add(async () => {
-      for (const one of running.reverse()) one.stop();
+      for (const controller of running.reverse()) controller.stop();
       await sharing.stop();
     });
     await sharing.begun;
     return {
-      made,
+      created,
       address,
       folder,
-      count: () => ({ all: all.informer<Node>(NODES).list().filter(isSimulated).length, own: taken.size }),
+      count: () => ({
+        all: clusterInformers.informer<Node>(NODES).list().filter(isSimulated).length,
+        own: acquired.size,
+      }),
       stop: () => shutdown.unwind(),
     };
   } catch (error) {
@@ -234,7 +238,7 @@ const BY_UID = "nodes/uid";
  * A status that could not be written in a long outage follows soon after it. Source:
  * pkg/kubelet/status/status_manager.go syncPeriod.
  */
-const LONGEST_RETRY_MS = 10_000;
+const MAX_RETRY_DELAY_MS = 10_000;
 
 /** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
 const serviceNetwork = (service: core.Service | undefined): string =>

@@ -25,14 +25,14 @@ export function kubeletPorts(
   clients: () => ClientCaBundle,
   server: (node: string) => KubeletServer,
 ): KubeletPorts {
-  const { server: own, ca } = generateCertificates([], [address], Date.now());
-  const entrance = createTlsTerminator({ key: own.key, cert: `${own.cert}\n${ca.cert}`, clients });
+  const { server: certificate, ca } = generateCertificates([], [address], Date.now());
+  const tlsTerminator = createTlsTerminator({ key: certificate.key, cert: `${certificate.cert}\n${ca.cert}`, clients });
   const open = new Map<string, Promise<ListeningPort>>();
   const ports = new Map<string, number>();
   return {
     async open(node) {
-      const known = open.get(node);
-      if (known) return void (await known);
+      const existing = open.get(node);
+      if (existing) return void (await existing);
       const opening = listenTcp(address, 0, (socket) => server(node).enter(socket));
       open.set(node, opening);
       try {
@@ -52,6 +52,8 @@ export function kubeletPorts(
     },
     of: (node) => ({ address, port: ports.get(node) ?? 0 }),
     secure: (connection, inner) =>
-      connection instanceof Socket ? entrance.accept(connection, inner) : entrance.acceptInProcess(connection, inner),
+      connection instanceof Socket
+        ? tlsTerminator.accept(connection, inner)
+        : tlsTerminator.acceptInProcess(connection, inner),
   };
 }

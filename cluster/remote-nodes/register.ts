@@ -15,21 +15,21 @@ const POLL_INTERVAL_MS = 100;
  * so that no two nodes get one network. Pure.
  */
 export function allocateMissingPodCIDRs(
-  wanted: readonly string[],
+  nodeNames: readonly string[],
   present: ReadonlyMap<string, Node>,
   subnets: Subnets,
 ): Map<string, string> {
   const used = new Set(
     [...present.values()].flatMap(({ spec }) => (spec?.podCIDR ? [subnets.numberOf(spec.podCIDR)] : [])),
   );
-  const networks = new Map<string, string>();
-  wanted.forEach((name, i) => {
+  const podCIDRs = new Map<string, string>();
+  nodeNames.forEach((name, i) => {
     if (present.get(name)?.spec?.podCIDR) return;
     let number = i;
-    while (used.has(number)) number += wanted.length;
-    if (number < subnets.count) networks.set(name, `${subnets.prefixOf(number)}.0/24`);
+    while (used.has(number)) number += nodeNames.length;
+    if (number < subnets.count) podCIDRs.set(name, `${subnets.prefixOf(number)}.0/24`);
   });
-  return networks;
+  return podCIDRs;
 }
 
 interface NodeRegistrationDeps {
@@ -43,9 +43,9 @@ interface NodeRegistrationDeps {
 /** Waits while the controller manager chooses networks: until all nodes have one, or no more get one. */
 async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
   for (
-    let [before, now] = [Number.POSITIVE_INFINITY, missing()];
-    now > 0 && now < before;
-    [before, now] = [now, missing()]
+    let [before, remaining] = [Number.POSITIVE_INFINITY, missing()];
+    remaining > 0 && remaining < before;
+    [before, remaining] = [remaining, missing()]
   )
     await pause(ALLOCATION_MS);
 }
@@ -58,34 +58,36 @@ export async function registerNodes(
   nodes: readonly Node[],
   { client, informers, clusterIPs, pause }: NodeRegistrationDeps,
 ): Promise<number> {
-  const known = informers.informer<Node>(NODES);
+  const informer = informers.informer<Node>(NODES);
   const resource = client.resource<Node>(NODES);
   const names = nodes.map(({ metadata }) => metadata.name ?? "");
-  const networks = (): Map<string, string> =>
+  const podCIDRs = (): Map<string, string> =>
     allocateMissingPodCIDRs(
       names,
-      new Map(known.list().map((node) => [node.metadata.name ?? "", node])),
+      new Map(informer.list().map((node) => [node.metadata.name ?? "", node])),
       createSubnets(clusterIPs),
     );
   const create = async (node: Node): Promise<void> =>
     void (await resource.create("", node).catch(ignoreErrors(isAlreadyExists)));
-  const within = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
+  const withPodCIDR = ({ spec, ...node }: Node, podCIDR: string | undefined): Node => ({
     ...node,
     spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },
   });
 
-  const [first, ...others] = nodes.filter(({ metadata }) => !known.get("", metadata.name ?? ""));
+  const [first, ...others] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
   if (first) {
     await create(first);
     // this one shows whether the controller manager chooses the networks
-    const isServed = (): boolean => known.get("", first.metadata.name ?? "")?.spec?.podCIDR !== undefined;
-    for (let ms = 0; ms < ALLOCATION_MS && !isServed(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
-    const ours = isServed() ? undefined : networks();
-    await forEachConcurrently(others, (node) => create(within(node, ours?.get(node.metadata.name ?? ""))));
-    if (!ours) await waitForPodCIDRs(() => networks().size, pause);
+    const isAllocated = (): boolean => informer.get("", first.metadata.name ?? "")?.spec?.podCIDR !== undefined;
+    for (let ms = 0; ms < ALLOCATION_MS && !isAllocated(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
+    const ownAllocations = isAllocated() ? undefined : podCIDRs();
+    await forEachConcurrently(others, (node) =>
+      create(withPodCIDR(node, ownAllocations?.get(node.metadata.name ?? ""))),
+    );
+    if (!ownAllocations) await waitForPodCIDRs(() => podCIDRs().size, pause);
   }
-  await forEachConcurrently([...networks()], async ([name, podCIDR]) => {
-    await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : within(node, podCIDR)));
+  await forEachConcurrently([...podCIDRs()], async ([name, podCIDR]) => {
+    await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : withPodCIDR(node, podCIDR)));
   });
   return first ? 1 + others.length : 0;
 }

@@ -12,7 +12,7 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
   const classes = client.resource<StorageClass>(CLASSES);
   const { items } = await classes.list("");
   if (items.some(({ metadata }) => metadata.name === name)) return;
-  const made: StorageClass = {
+  const storageClass: StorageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS]: "true" } } : {}) },
@@ -21,5 +21,5 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
     // the node of the first pod has the volume
     volumeBindingMode: "WaitForFirstConsumer",
   };
-  await classes.create("", made).catch(ignoreErrors(isAlreadyExists));
+  await classes.create("", storageClass).catch(ignoreErrors(isAlreadyExists));
 }

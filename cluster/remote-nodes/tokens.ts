@@ -122,8 +122,10 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
   const tokensOf = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
-      .flatMap(({ serviceAccountToken: wanted }) =>
-        wanted ? cached(pod, wanted.audience || undefined, wanted.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS) : [],
+      .flatMap(({ serviceAccountToken: projection }) =>
+        projection
+          ? cached(pod, projection.audience || undefined, projection.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS)
+          : [],
       );
 
   return {

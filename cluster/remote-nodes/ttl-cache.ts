@@ -1,26 +1,26 @@
 /** Answers that are valid for a while. Callers that ask at the same time share one question. */
 export class TtlCache<T> {
-  private readonly entries = new Map<string, { readonly answer: Promise<T>; until: number }>();
+  private readonly entries = new Map<string, { readonly value: Promise<T>; expiresAt: number }>();
   /** The oldest answers go first: what clients send must not fill the memory. */
   static readonly MAX_ENTRIES = 1000;
 
   constructor(private readonly now: () => number) {}
 
-  getOrLoad(key: string, load: () => Promise<T>, ms: number | ((answer: T) => number)): Promise<T> {
-    const known = this.entries.get(key);
-    if (known && this.now() < known.until) return known.answer;
+  getOrLoad(key: string, load: () => Promise<T>, ttlMs: number | ((value: T) => number)): Promise<T> {
+    const cached = this.entries.get(key);
+    if (cached && this.now() < cached.expiresAt) return cached.value;
     this.entries.delete(key);
-    const made = { answer: load(), until: Number.POSITIVE_INFINITY };
-    this.entries.set(key, made);
-    made.answer.then(
-      (answer) => {
-        made.until = this.now() + (typeof ms === "number" ? ms : ms(answer));
+    const entry = { answer: load(), until: Number.POSITIVE_INFINITY };
+    this.entries.set(key, entry);
+    entry.answer.then(
+      (value) => {
+        entry.until = this.now() + (typeof ttlMs === "number" ? ttlMs : ttlMs(value));
       },
       () => {
-        if (this.entries.get(key) === made) this.entries.delete(key);
+        if (this.entries.get(key) === entry) this.entries.delete(key);
       },
     );
     if (this.entries.size > TtlCache.MAX_ENTRIES) this.entries.delete(this.entries.keys().next().value as string);
-    return made.answer;
+    return entry.answer;
   }
 }

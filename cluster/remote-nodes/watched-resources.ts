@@ -27,8 +27,8 @@ export const WATCHED_RESOURCES: readonly ResourceRef[] = [
 ];
 
 /** `counts`: whether a pod is on a simulated node. Secrets and ConfigMaps of other namespaces stay where they are. */
-export const informerSelections = (counts: (pod: Pod) => boolean): readonly InformerSelection[] => {
-  const beside = { ref: PODS, counts: (pod: object) => counts(pod as Pod) };
+export const informerSelections = (isOnSimulatedNode: (pod: Pod) => boolean): readonly InformerSelection[] => {
+  const beside = { ref: PODS, counts: (pod: object) => isOnSimulatedNode(pod as Pod) };
   return [
     { ref: NODES, isLean: true },
     { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },

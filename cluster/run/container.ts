@@ -19,11 +19,13 @@ function toRunMount({ path, subPath, source }: Mount): RunMount {
 function namedPorts(container: Container): number[] {
   const { ports = [], startupProbe, readinessProbe, livenessProbe, lifecycle } = container;
   const probes = [startupProbe, readinessProbe, livenessProbe];
-  const asked = [...probes, lifecycle?.postStart, lifecycle?.preStop].map(
+  const handlerPorts = [...probes, lifecycle?.postStart, lifecycle?.preStop].map(
     (handler) => handler && portOf(container, handler),
   );
-  const listed = ports.flatMap(({ containerPort, protocol = "TCP" }) => (protocol === "TCP" ? [containerPort] : []));
-  return [...new Set([...listed, ...asked, ...probes.map((probe) => probe?.grpc?.port)])].filter(
+  const declaredPorts = ports.flatMap(({ containerPort, protocol = "TCP" }) =>
+    protocol === "TCP" ? [containerPort] : [],
+  );
+  return [...new Set([...declaredPorts, ...handlerPorts, ...probes.map((probe) => probe?.grpc?.port)])].filter(
     (port) => port !== undefined,
   );
 }

@@ -23,13 +23,13 @@ const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 /** The container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName. */
 function findOrDefaultContainer(
   { metadata, spec }: DeploymentSpec["template"],
-  wanted: string | null,
+  requested: string | null,
   workload: string,
 ): string {
   const names = spec?.containers.map(({ name }) => name) ?? [];
-  if (wanted && !names.includes(wanted))
-    throw badRequest(`container ${wanted} not found in ${workload}, which has: ${names.join(", ")}`);
-  return wanted || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER]) ?? names[0]);
+  if (requested && !names.includes(requested))
+    throw badRequest(`container ${requested} not found in ${workload}, which has: ${names.join(", ")}`);
+  return requested || (names.find((name) => name === metadata?.annotations?.[DEFAULT_CONTAINER]) ?? names[0]);
 }
 
 export function runRoutes({ pods, informers, client }: ControlPlane, get: ClusterMethods["get"]): ControlRoutes {
@@ -52,29 +52,29 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
   return {
     async "POST run"(query) {
       if (!pods) throw badRequest("this cluster has no kubelets, so no pod can run");
-      const word = requiredParameter(query, "workload");
-      const workload = await get(word, { namespace: query.get("namespace") || undefined });
+      const reference = requiredParameter(query, "workload");
+      const workload = await get(reference, { namespace: query.get("namespace") || undefined });
       if (!WORKLOADS.includes(workload.kind) || workload.apiVersion !== "apps/v1")
         throw badRequest(
-          `${word} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`,
+          `${reference} is a ${workload.kind}: name a Deployment, a StatefulSet, a DaemonSet or a ReplicaSet`,
         );
       const { namespace = "", name } = workload.metadata;
       const { selector, template } = workload.spec as DeploymentSpec;
-      const container = findOrDefaultContainer(template, query.get("container"), word);
+      const container = findOrDefaultContainer(template, query.get("container"), reference);
       const id = [namespace, workload.kind, name, container].join("/");
       if (sessions.has(id))
         throw customError(
           409,
           "Conflict",
-          `another mockube run is already attached to container ${quote(container)} of ${word}`,
+          `another mockube run is already attached to container ${quote(container)} of ${reference}`,
         );
-      const isMeant = ({ metadata }: Pod): boolean =>
+      const isSelected = ({ metadata }: Pod): boolean =>
         metadata.namespace === namespace && matchesLabelSelector(selector, metadata.labels);
 
       return new ConnectionHijack((connection) => {
         if (sessions.has(id)) return void connection.destroy();
         const stop = pods.standIn((pod, spec) =>
-          spec.name === container && isMeant(pod) ? session.standIn(pod, spec) : undefined,
+          spec.name === container && isSelected(pod) ? session.standIn(pod, spec) : undefined,
         );
         const ports = query.get("network") === "pod" ? watchClusterPorts(informers) : undefined;
         const onEnd = (): void => {
@@ -85,7 +85,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
         const session = new RunSession(connection, { id, targetPorts, onEnd, clusterPorts: ports?.list });
         sessions.set(id, session);
         // the workload replaces its simulated pods
-        for (const pod of informers.informer<Pod>(PODS).list(namespace).filter(isMeant))
+        for (const pod of informers.informer<Pod>(PODS).list(namespace).filter(isSelected))
           client
             .resource(PODS)
             .delete(namespace, pod.metadata.name ?? "")
@@ -94,9 +94,9 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
     },
 
     "POST run/accept"(query) {
-      const take = requireSession(query).accepted(Number(requiredParameter(query, "connection")));
-      if (!take) throw badRequest("no client is waiting for this connection");
-      return new ConnectionHijack(take);
+      const acceptTunnel = requireSession(query).accepted(Number(requiredParameter(query, "connection")));
+      if (!acceptTunnel) throw badRequest("no client is waiting for this connection");
+      return new ConnectionHijack(acceptTunnel);
     },
 
     async "POST run/connect"(query) {

@@ -31,7 +31,7 @@ export interface RunContainer {
   readonly ports: readonly number[];
 }
 
-export interface WantedPort {
+export interface RequestedPort {
   readonly port: number;
   /** The container or a Service names it. */
   readonly isNamed: boolean;
@@ -46,7 +46,7 @@ export type ToProcess =
   | { readonly type: "files"; readonly mount: number; readonly files: readonly RunFile[] }
   | { readonly type: "signal"; readonly start: number; readonly signal: "SIGTERM" | "SIGKILL" }
   /** A client wants a port of the pod. The answer is a request for `run/accept`, or `refused`. */
-  | ({ readonly type: "connect"; readonly id: number } & WantedPort)
+  | ({ readonly type: "connect"; readonly id: number } & RequestedPort)
   /** The ports of all Services and their endpoints. */
   | { readonly type: "ports"; readonly ports: readonly number[] }
   /** A DNS message in base64; absent where no answer has come. */
@@ -79,10 +79,10 @@ export function exchangeMessages<In, Out>(
 }
 
 /** Passes on the bytes and the end of each connection to the other. */
-export function splice(one: Duplex, other: Duplex): void {
+export function splice(first: Duplex, second: Duplex): void {
   for (const [from, to] of [
-    [one, other],
-    [other, one],
+    [first, second],
+    [second, first],
   ]) {
     from.allowHalfOpen = true;
     from.on("error", () => from.destroy());
@@ -90,5 +90,5 @@ export function splice(one: Duplex, other: Duplex): void {
     from.on("close", () => (from.readableEnded ? to.end(() => to.destroy()) : to.destroy()));
     from.pipe(to);
   }
-  if (one.destroyed || other.destroyed) for (const each of [one, other]) each.destroy();
+  if (first.destroyed || second.destroyed) for (const connection of [first, second]) connection.destroy();
 }

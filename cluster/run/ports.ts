@@ -19,26 +19,26 @@ type Ports = readonly { readonly port?: number }[] | null | undefined;
 /** Follows the changes, because the ports are asked for with each DNS question of the process. */
 export function watchClusterPorts(informers: Informers): ClusterPorts {
   /** The ports of each object by its UID, and how often each port is among them. */
-  const named = new Map<string, readonly number[]>();
-  const uses = new Map<number, number>();
+  const portsByUid = new Map<string, readonly number[]>();
+  const refCounts = new Map<number, number>();
   let sorted: readonly number[] | undefined;
 
   function count(port: number, change: 1 | -1): void {
-    const now = (uses.get(port) ?? 0) + change;
-    if (now === 0 || !uses.has(port)) sorted = undefined;
-    if (now === 0) uses.delete(port);
-    else uses.set(port, now);
+    const refCount = (refCounts.get(port) ?? 0) + change;
+    if (refCount === 0 || !refCounts.has(port)) sorted = undefined;
+    if (refCount === 0) refCounts.delete(port);
+    else refCounts.set(port, refCount);
   }
 
-  function set({ metadata: { uid = "" } }: ApiObject, given: Ports): void {
-    const ports = (given ?? []).flatMap(({ port }) => port ?? []);
+  function set({ metadata: { uid = "" } }: ApiObject, entries: Ports): void {
+    const ports = (entries ?? []).flatMap(({ port }) => port ?? []);
     for (const port of ports) count(port, 1);
-    for (const port of named.get(uid) ?? []) count(port, -1);
-    if (ports.length > 0) named.set(uid, ports);
-    else named.delete(uid);
+    for (const port of portsByUid.get(uid) ?? []) count(port, -1);
+    if (ports.length > 0) portsByUid.set(uid, ports);
+    else portsByUid.delete(uid);
   }
 
-  function follow<T extends ApiObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
+  function watch<T extends ApiObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
     const changed = (object: T): void => set(object, portsOf(object));
     return informers
       .informer<T>(resource)
@@ -46,12 +46,12 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
   }
 
   const stops = [
-    follow<Service>(SERVICES, ({ spec }) => spec?.ports),
-    follow<EndpointSlice>(ENDPOINT_SLICES, ({ ports }) => ports),
+    watch<Service>(SERVICES, ({ spec }) => spec?.ports),
+    watch<EndpointSlice>(ENDPOINT_SLICES, ({ ports }) => ports),
   ];
   return {
     list() {
-      sorted ??= [...uses.keys()].sort((a, b) => a - b);
+      sorted ??= [...refCounts.keys()].sort((a, b) => a - b);
       return sorted;
     },
     stop() {

@@ -62,9 +62,9 @@ export class RunSession {
   private readonly pendingConnections = new Map<number, (tunnel: Duplex | undefined) => void>();
   private readonly timer = setInterval(() => this.poll(), POLL_INTERVAL_MS).unref();
   private owner: ProcessOwner | undefined;
-  private last = 0;
+  private lastId = 0;
   private sentPorts: readonly number[] | undefined;
-  private isOver = false;
+  private isEnded = false;
 
   constructor(
     connection: Duplex,
@@ -83,7 +83,7 @@ export class RunSession {
   /** The program of a container. */
   standIn(pod: Pod, container: Container): StandIn {
     return (config) => async (process) => {
-      if (this.isOver) return 0;
+      if (this.isEnded) return 0;
       let end = (_: number): void => {};
       const ended = new Promise<number>((resolve) => {
         end = resolve;
@@ -119,9 +119,9 @@ export class RunSession {
 
   private chooseOwner(): void {
     const newest = [...this.members].sort((a, b) => createdAt(a) - createdAt(b)).at(-1);
-    if (this.owner || this.isOver || !newest) return;
+    if (this.owner || this.isEnded || !newest) return;
     const description = toRunContainer(newest.pod, newest.container, newest.config);
-    this.owner = { member: newest, start: ++this.last, description, sent: mountedFiles(newest.config) };
+    this.owner = { member: newest, start: ++this.lastId, description, sent: mountedFiles(newest.config) };
     this.sendPorts();
     this.send({ type: "start", start: this.owner.start, container: description });
   }
@@ -152,7 +152,7 @@ export class RunSession {
   ): Promise<((connection: Duplex) => void) | undefined> {
     const { owner } = this;
     if (!owner || (owner.isReplaced && templateHash(member) !== templateHash(owner.member))) return undefined;
-    const id = ++this.last;
+    const id = ++this.lastId;
     this.send({
       type: "connect",
       id,
@@ -186,11 +186,11 @@ export class RunSession {
     this.chooseOwner();
   }
 
-  private async answer(id: number, question: Buffer): Promise<void> {
-    const answer = await this.network?.ask(question).catch(() => undefined);
+  private async answer(id: number, query: Buffer): Promise<void> {
+    const response = await this.network?.ask(query).catch(() => undefined);
     // the process connects as soon as it knows the address
     this.sendPorts();
-    this.send({ type: "answer", id, message: answer && Buffer.from(answer).toString("base64") });
+    this.send({ type: "answer", id, message: response && Buffer.from(response).toString("base64") });
   }
 
   private sendPorts(): void {
@@ -211,8 +211,8 @@ export class RunSession {
 
   /** All containers end, and the kubelet starts them again as simulated ones. `code`: that of the process. */
   private end(code: number): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.isEnded) return;
+    this.isEnded = true;
     clearInterval(this.timer);
     this.options.onEnd();
     for (const refuse of this.pendingConnections.values()) refuse(undefined);

@@ -47,9 +47,9 @@ export async function loadCredentials(
   now: number,
 ): Promise<LoadedCredentials> {
   const file = folder === undefined ? undefined : path.join(folder, FILE);
-  const kept = file === undefined ? undefined : await readCredentialsFile(file);
-  const credentials = kept ? renewCertificates(kept, server, now) : generateCredentials(server, now);
-  const isSaved = credentials === kept?.credentials && !kept.isOld;
+  const stored = file === undefined ? undefined : await readCredentialsFile(file);
+  const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
+  const isSaved = credentials === stored?.credentials && !stored.isOld;
   const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // the caller of `saved` gets the error; until then it must not end the process as an unhandled rejection
   saved.catch(() => {});
@@ -95,15 +95,15 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
   // empty, or zeros: a power cut came before the content was on the disk, so there is nothing to restore
   if (/^[\s\0]*$/.test(text)) return undefined;
   try {
-    const kept = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;
-    const { certificates, token, serviceAccountKey = generateSigningKey() } = kept;
+    const stored = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;
+    const { certificates, token, serviceAccountKey = generateSigningKey() } = stored;
     const { ca, server } = certificates;
     if ([token, ca.key, server.key, serviceAccountKey].some((field) => typeof field !== "string"))
       throw new Error("a field is missing");
     const credentials = { certificates, token, serviceAccountKey };
     return {
       credentials,
-      isOld: kept.serviceAccountKey === undefined,
+      isOld: stored.serviceAccountKey === undefined,
       ca: new X509Certificate(ca.cert),
       server: new X509Certificate(server.cert),
     };
@@ -117,15 +117,15 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
 /** The same credentials, with new certificates where the old ones do not fit any more. */
 function renewCertificates(
   { credentials, ca, server }: CredentialsFile,
-  wanted: ServerNames,
+  required: ServerNames,
   now: number,
 ): Credentials {
   const { certificates } = credentials;
   const authority = isValid(ca, now) ? certificates.ca : renewAuthority(certificates.ca, now);
-  if (authority === certificates.ca && isValid(server, now) && coversNames(server, wanted)) return credentials;
+  if (authority === certificates.ca && isValid(server, now) && coversNames(server, required)) return credentials;
   return {
     ...credentials,
-    certificates: { ca: authority, server: issueServerCertificate(authority, wanted.names, wanted.addresses, now) },
+    certificates: { ca: authority, server: issueServerCertificate(authority, required.names, required.addresses, now) },
   };
 }
 
@@ -133,9 +133,9 @@ const isValid = ({ validFrom, validTo }: X509Certificate, now: number): boolean 
   Date.parse(validFrom) <= now && Date.parse(validTo) > now + RENEW_BEFORE_MS;
 
 function coversNames(certificate: X509Certificate, { names, addresses }: ServerNames): boolean {
-  const there = new Set(certificate.subjectAltName?.split(", "));
+  const altNames = new Set(certificate.subjectAltName?.split(", "));
   return (
-    names.every((name) => there.has(`DNS:${name}`)) &&
+    names.every((name) => altNames.has(`DNS:${name}`)) &&
     addresses.every((address) => certificate.checkIP(address) !== undefined)
   );
 }

@@ -8,18 +8,18 @@ import { UserError } from "../../client/user-error.js";
  * the system's for a path that is not a folder or not writable.
  */
 export async function makeFolder(folder: string): Promise<readonly string[]> {
-  const found = await stat(folder).catch((error: NodeJS.ErrnoException) => {
+  const stats = await stat(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return undefined;
     throw error;
   });
-  if (found?.isDirectory()) return [];
-  if (found) throw new UserError(`${folder} is not a folder`);
-  const above = path.dirname(folder) === folder ? [] : await makeFolder(path.dirname(folder));
+  if (stats?.isDirectory()) return [];
+  if (stats) throw new UserError(`${folder} is not a folder`);
+  const createdParents = path.dirname(folder) === folder ? [] : await makeFolder(path.dirname(folder));
   await mkdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") throw new UserError(`cannot write ${folder}: the system does not allow creating it`);
     if (error.code !== "EEXIST") throw error;
   });
-  return [folder, ...above];
+  return [folder, ...createdParents];
 }
 
 /** Removes those of the folders that are empty. */

@@ -12,14 +12,14 @@ const versionFilePath = (folder: string): string => path.join(folder, "kubernete
  * The version that a cluster starts with. Throws if that would be older than the one in its folder: objects may have
  * fields that it does not know.
  */
-export function resolveKubernetesVersion(folder: string | undefined, wanted: string | undefined): KubernetesVersion {
-  const { version } = releaseOf(wanted);
+export function resolveKubernetesVersion(folder: string | undefined, requested: string | undefined): KubernetesVersion {
+  const { version } = releaseOf(requested);
   if (folder === undefined || !existsSync(path.join(folder, "store.db"))) return version;
-  const kept = readVersionFile(folder);
-  if (wanted === undefined) return kept;
-  if (KUBERNETES_VERSIONS.indexOf(version) >= KUBERNETES_VERSIONS.indexOf(kept)) return version;
+  const stored = readVersionFile(folder);
+  if (requested === undefined) return stored;
+  if (KUBERNETES_VERSIONS.indexOf(version) >= KUBERNETES_VERSIONS.indexOf(stored)) return version;
   throw new Error(
-    `the cluster in ${folder} is Kubernetes ${kept} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
+    `the cluster in ${folder} is Kubernetes ${stored} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
   );
 }
 

@@ -47,12 +47,12 @@ const FINAL_STEPPING_MS = 120_000;
  */
 export function nextLeapTarget(
   now: number,
-  changed: number,
-  wanted = Number.POSITIVE_INFINITY,
+  lastChangeAt: number,
+  nextAwaitedTimer = Number.POSITIVE_INFINITY,
   until = Number.POSITIVE_INFINITY,
 ): number | undefined {
-  const to = Math.min(wanted, until - FINAL_STEPPING_MS);
-  return now - changed >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
+  const to = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
+  return now - lastChangeAt >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
 }
 
 interface ManualTimeOptions {
@@ -67,29 +67,29 @@ export function manualTime(
   activity: Pick<ActivityTracker, "idle">,
   { onMoved = async () => {}, follow }: ManualTimeOptions = {},
 ): ManualTime {
-  const inTurn = createLimiter();
-  /** Moves the clock from timer to timer up to `until`, while `goOn` returns true. It leaps when nothing changes. */
-  const run = async (until: number, goOn: () => boolean): Promise<void> => {
-    let changed = follow ? clock.now() : Number.POSITIVE_INFINITY;
-    const following = follow?.(() => {
-      changed = clock.now();
+  const serialize = createLimiter();
+  /** Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. It leaps when nothing changes. */
+  const run = async (until: number, shouldContinue: () => boolean): Promise<void> => {
+    let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;
+    const watcher = follow?.(() => {
+      lastChangeAt = clock.now();
     });
     try {
       await activity.idle();
-      for (let next = clock.next(); goOn() && next !== undefined && next <= until; next = clock.next()) {
-        const to = nextLeapTarget(clock.now(), changed, clock.wanted(), until);
+      for (let next = clock.next(); shouldContinue() && next !== undefined && next <= until; next = clock.next()) {
+        const to = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
         if (to === undefined) clock.advance(next - clock.now());
         else await clock.leap(to, () => activity.idle());
         await activity.idle();
       }
     } finally {
-      following?.stop();
+      watcher?.stop();
     }
   };
   return {
     now: () => clock.now(),
     advance: (ms) =>
-      inTurn(async () => {
+      serialize(async () => {
         checkMs("advance", ms);
         const until = clock.now() + ms;
         await run(until, () => true);
@@ -98,7 +98,7 @@ export function manualTime(
         await onMoved(clock.now());
       }),
     settle: (withinMs = SETTLE_WITHIN_MS) =>
-      inTurn(async () => {
+      serialize(async () => {
         checkMs("settle", withinMs);
         const from = clock.now();
         await run(from + withinMs, () => clock.pending);

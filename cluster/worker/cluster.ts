@@ -39,7 +39,7 @@ function toCloneable(what: unknown): unknown {
 export function createThreadClusterProxy(
   thread: WorkerThread,
   description: ClusterDescription,
-  forget = (): void => {},
+  onStopped = (): void => {},
   kubeconfigPath?: string,
 ): ThreadCluster {
   const { id, isTimed, ...plain } = description;
@@ -57,32 +57,32 @@ export function createThreadClusterProxy(
     function call(...args: unknown[]): unknown {
       return thread.call(captureCallSite(call), id, operation, ...args);
     };
-  const now = <T>(operation: string, ...args: unknown[]): T =>
-    thread.callSync(captureCallSite(now), id, operation, ...args);
-  const ask = <T>(operation: string, ...args: unknown[]): Promise<T> =>
-    thread.call(captureCallSite(ask), id, operation, ...args);
+  const callSync = <T>(operation: string, ...args: unknown[]): T =>
+    thread.callSync(captureCallSite(callSync), id, operation, ...args);
+  const callAsync = <T>(operation: string, ...args: unknown[]): Promise<T> =>
+    thread.call(captureCallSite(callAsync), id, operation, ...args);
 
   let stopping: Promise<void> | undefined;
   async function* follow(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
-    const log = await ask<number>("follow", object, options);
+    const log = await callAsync<number>("follow", object, options);
     try {
       for (;;) {
-        const { done, value } = await ask<IteratorResult<string>>("line", log);
+        const { done, value } = await callAsync<IteratorResult<string>>("line", log);
         if (done) return;
         yield value;
       }
     } finally {
-      if (!stopping) await ask("unfollow", log);
+      if (!stopping) await callAsync("unfollow", log);
     }
   }
   const createFaultProxy = (fault: string): Fault => {
     const end = async (): Promise<void> => {
-      if (!stopping) await ask("endFault", fault);
+      if (!stopping) await callAsync("endFault", fault);
     };
     return {
       id: fault,
       get hits() {
-        return now<number>("hits", fault);
+        return callSync<number>("hits", fault);
       },
       end,
       [Symbol.asyncDispose]: end,
@@ -92,7 +92,7 @@ export function createThreadClusterProxy(
     return thread.callSync(captureCallSite(requests), id, "requests", selection);
   }
   const time: ManualTime = {
-    now: () => now("time"),
+    now: () => callSync("time"),
     advance: remoteMethod("advance"),
     settle: remoteMethod("settleTime"),
   };
@@ -101,10 +101,10 @@ export function createThreadClusterProxy(
   const forks = new Set<Promise<ThreadCluster>>();
   const end = async (): Promise<void> => {
     // includes forks that are still starting; the caller has already got the error of one that failed
-    await Promise.all([...forks].map((fork) => fork.then((one) => one.stop()).catch(() => {})));
+    await Promise.all([...forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
     // if the thread has ended, its cluster has stopped
-    if (!thread.hasEnded) await ask("stop");
-    forget();
+    if (!thread.hasEnded) await callAsync("stop");
+    onStopped();
     await thread.release();
   };
   const stop = (): Promise<void> => (stopping ??= end());
@@ -115,13 +115,13 @@ export function createThreadClusterProxy(
       return file();
     },
     get dnsPort() {
-      return now<Cluster>("names").dnsPort;
+      return callSync<Cluster>("names").dnsPort;
     },
     get dnsExtra() {
-      return now<Cluster>("names").dnsExtra;
+      return callSync<Cluster>("names").dnsExtra;
     },
     get grpcPort() {
-      return now<Cluster>("names").grpcPort;
+      return callSync<Cluster>("names").grpcPort;
     },
     app: createRequestHandler({ server: plain.url, ca: plain.ca, token: plain.token }),
     time: (isTimed ? time : undefined) as ManualTime,
@@ -138,13 +138,13 @@ export function createThreadClusterProxy(
     delete: remoteMethod("delete"),
     diagnose: remoteMethod("diagnose"),
     logs: ((object, options) =>
-      options?.follow ? follow(object, options) : ask("logs", object, options)) as Cluster["logs"],
+      options?.follow ? follow(object, options) : callAsync("logs", object, options)) as Cluster["logs"],
     exec: remoteMethod("exec"),
     events: remoteMethod("events"),
     why: remoteMethod("why"),
     user: function user(options) {
-      const told = thread.callSync<User>(captureCallSite(user), id, "user", options);
-      return createUserHandle(told, told.kubeconfig);
+      const credential = thread.callSync<User>(captureCallSite(user), id, "user", options);
+      return createUserHandle(credential, credential.kubeconfig);
     },
     fault: function fault(options: FaultOptions | NodeFault) {
       const caller = captureCallSite(fault);
@@ -153,29 +153,29 @@ export function createThreadClusterProxy(
         : thread.call<string>(caller, id, "nodeFault", options).then(createFaultProxy);
     } as Cluster["fault"],
     requests: Object.defineProperties(requests as RecordedRequests, {
-      clear: { value: () => now("clearRequests") },
-      dropped: { get: () => now("droppedRequests") },
+      clear: { value: () => callSync("clearRequests") },
+      dropped: { get: () => callSync("droppedRequests") },
     }),
     settle: remoteMethod("settle"),
     async fork(...args: unknown[]) {
       assertNoOptions("fork", args);
       if (stopping) throw clusterStoppedError();
-      const fork = ask<ClusterDescription>("fork").then((made) =>
-        createThreadClusterProxy(thread, made, () => forks.delete(fork)),
+      const fork = callAsync<ClusterDescription>("fork").then((forkDescription) =>
+        createThreadClusterProxy(thread, forkDescription, () => forks.delete(fork)),
       );
       forks.add(fork);
       return fork;
     },
     async snapshot() {
-      const { id: number, revision } = await ask<{ id: number; revision: number }>("snapshot");
+      const { id: snapshotId, revision } = await callAsync<{ id: number; revision: number }>("snapshot");
       const snapshot: Snapshot = { revision };
-      snapshots.set(snapshot, number);
+      snapshots.set(snapshot, snapshotId);
       return snapshot;
     },
     async restore(snapshot) {
-      const number = snapshots.get(snapshot);
-      if (number === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
-      await ask("restore", number);
+      const snapshotId = snapshots.get(snapshot);
+      if (snapshotId === undefined) throw new TypeError("restore expects a snapshot taken from the same cluster");
+      await callAsync("restore", snapshotId);
     },
     stop,
     [Symbol.asyncDispose]: stop,

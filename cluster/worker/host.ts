@@ -36,7 +36,7 @@ interface HostedCluster {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: the types of the other side are those of the cluster
-type ThreadOperation = (own: HostedCluster, ...args: any[]) => unknown;
+type ThreadOperation = (hosted: HostedCluster, ...args: any[]) => unknown;
 
 const FORWARDED_METHODS = [
   "apply",
@@ -58,10 +58,10 @@ const FORWARDED_METHODS = [
 export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const clusters = new Map<number, HostedCluster>();
   const pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
-  let last = 0;
+  let lastId = 0;
 
   const host = (cluster: Cluster): ClusterDescription => {
-    const id = ++last;
+    const id = ++lastId;
     clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
     const { url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, time } = cluster;
     return {
@@ -79,7 +79,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       isTimed: time !== undefined,
     };
   };
-  const keepFault = ({ faults }: HostedCluster, fault: Fault): string => {
+  const registerFault = ({ faults }: HostedCluster, fault: Fault): string => {
     faults.set(fault.id, fault);
     return fault.id;
   };
@@ -102,8 +102,8 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       return { id: snapshots.push(snapshot) - 1, revision: snapshot.revision };
     },
     restore: ({ cluster, snapshots }, id: number) => cluster.restore(snapshots[id]),
-    fault: (own, options) => keepFault(own, own.cluster.fault(options)),
-    nodeFault: async (own, options) => keepFault(own, await own.cluster.fault(options)),
+    fault: (hosted, options) => registerFault(hosted, hosted.cluster.fault(options)),
+    nodeFault: async (hosted, options) => registerFault(hosted, await hosted.cluster.fault(options)),
     hits: ({ faults }, id: string) => faults.get(id)?.hits,
     endFault: ({ faults }, id: string) => faults.get(id)?.end(),
     clearRequests: ({ cluster }) => cluster.requests.clear(),
@@ -112,7 +112,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     advance: ({ cluster }, ms: number) => cluster.time?.advance(ms),
     settleTime: ({ cluster }, withinMs?: number) => cluster.time?.settle(withinMs),
     follow({ cluster, logs }, object: string, options) {
-      const id = ++last;
+      const id = ++lastId;
       logs.set(id, cluster.logs(object, options)[Symbol.asyncIterator]());
       return id;
     },
@@ -130,7 +130,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   /** Stands for a function in the main thread, because functions cannot be sent here. */
   const createCallbackProxy = (callbackId: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
-      const id = ++last;
+      const id = ++lastId;
       pendingCallbacks.set(id, ({ satisfied = false, threw }) =>
         threw ? reject(new Error("the function threw")) : resolve(satisfied),
       );
@@ -138,14 +138,14 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     });
   const perform = ({ cluster, operation, args }: ThreadCall): unknown => {
     if (operation === "start") return startCluster(args[0] as ClusterOptions).then(host);
-    const own = clusters.get(cluster);
-    if (!own) throw new Error("this cluster has stopped");
+    const hosted = clusters.get(cluster);
+    if (!hosted) throw new Error("this cluster has stopped");
     return operations[operation](
-      own,
-      ...args.map((one) => (isCallbackHandle(one) ? createCallbackProxy(one.callbackId) : one)),
+      hosted,
+      ...args.map((arg) => (isCallbackHandle(arg) ? createCallbackProxy(arg.callbackId) : arg)),
     );
   };
-  const answer = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
+  const toReply = (id: number, value: unknown): ThreadReply => ({ id, value: JSON.stringify(value) });
 
   port.on("message", (message: ThreadCall | CallbackResult) => {
     if (!("operation" in message)) {
@@ -156,7 +156,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     const { id } = message;
     if (message.now) {
       try {
-        now.postMessage(answer(id, perform(message)));
+        now.postMessage(toReply(id, perform(message)));
       } catch (error) {
         now.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
       }
@@ -166,7 +166,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     }
     // an error that is thrown synchronously must reject, too
     new Promise((resolve) => resolve(perform(message))).then(
-      (value) => port.postMessage(answer(id, value)),
+      (value) => port.postMessage(toReply(id, value)),
       (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),
     );
   });

@@ -41,13 +41,13 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   const { kubeconfig, ...others } = options;
   const thread = new WorkerThread();
   try {
-    const made = await thread.call<ClusterDescription>(caller, 0, "start", others);
+    const description = await thread.call<ClusterDescription>(caller, 0, "start", others);
     const [file] = kubeconfigDestinations(options);
-    if (!kubeconfig) return createThreadClusterProxy(thread, made, undefined, file);
+    if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
     // written from the main thread, which tracks the running clusters of the process
-    const { url: server, ca, token } = made;
+    const { url: server, ca, token } = description;
     const context = await writeKubeconfig(file, { server, ca, token }, options.state && path.resolve(options.state));
-    return createThreadClusterProxy(thread, { ...made, context }, () => forgetKubeconfig(server), file);
+    return createThreadClusterProxy(thread, { ...description, context }, () => forgetKubeconfig(server), file);
   } catch (error) {
     await thread.end();
     if ((error as Error).name === "DataCloneError")

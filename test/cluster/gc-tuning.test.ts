@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { giveBack, heapGrowth, type IdleSample, idleRule } from "../../cluster/gc-tuning.js";
+import { heapGrowth, type IdleSample, idleRule, releaseMemory } from "../../cluster/gc-tuning.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
@@ -38,7 +38,7 @@ describe("idle garbage collection", () => {
       heap = heap.slice(0, 1);
       // a WeakRef keeps its target until the turn ends
       await new Promise((resolve) => setImmediate(resolve));
-      await giveBack();
+      await releaseMemory();
       expect(gone.deref() === undefined).toBe(true);
       expect(heap).toHaveLength(1);
     }

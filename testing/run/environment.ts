@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
-import type { RunContainer, RunFile, WantedPort } from "../../cluster/run/messages.js";
+import type { RequestedPort, RunContainer, RunFile } from "../../cluster/run/messages.js";
 import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-stack.js";
 import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
@@ -41,7 +41,7 @@ export interface RunEnvironment {
   readonly words: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Connects to the process at a port of the pod; undefined if it does not listen there. */
-  connect(wanted: WantedPort): Promise<Socket | undefined>;
+  connect(wanted: RequestedPort): Promise<Socket | undefined>;
   updateFiles(mount: number, files: readonly RunFile[]): void;
   updatePorts(): Promise<void>;
   close(): Promise<void>;

@@ -20,7 +20,7 @@ interface DiagnosisSection {
   /** The most entries that are shown. */
   readonly max: number;
   /** One text for each finding, the most important first. It may have several lines. */
-  find(parts: CallContext): readonly string[] | Promise<readonly string[]>;
+  find(context: CallContext): readonly string[] | Promise<readonly string[]>;
 }
 
 const SECTIONS: readonly DiagnosisSection[] = [
@@ -41,13 +41,13 @@ function formatSection({ title, max }: DiagnosisSection, entries: readonly strin
 }
 
 export const createDiagnoseCall =
-  (parts: CallContext): Diagnose =>
+  (context: CallContext): Diagnose =>
   async (options = {}) => {
     validateCallOptions("diagnose", options, { failure: text });
     const isNew = (entry: string): boolean => !options.failure?.includes(entry.split("\n")[0]);
     const report: string[] = [];
     for (const section of SECTIONS) {
-      const entries = (await section.find(parts)).filter(isNew);
+      const entries = (await section.find(context)).filter(isNew);
       if (entries.length > 0) report.push(formatSection(section, entries));
     }
     return report.join("\n\n");

@@ -1,17 +1,17 @@
 import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
-import { whyOf } from "../reasons.js";
+import { explainObject } from "../reasons.js";
 import { resolveKind } from "../targets.js";
 
 /** Names the commands that were not really run, for one pod of each workload. */
-export async function describeSkippedCommands(parts: CallContext): Promise<string[]> {
-  const kind = resolveKind(parts.kinds, "pods");
+export async function describeSkippedCommands(context: CallContext): Promise<string[]> {
+  const kind = resolveKind(context.kinds, "pods");
   const byOwner = new Map<string | undefined, readonly string[]>();
-  for (const { metadata } of parts.informers.informer(kind).list()) {
+  for (const { metadata } of context.informers.informer(kind).list()) {
     const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
     const owner = ownerReferences.find(({ controller }) => controller)?.uid ?? uid;
     if (byOwner.has(owner)) continue;
-    const explanation = await whyOf(parts, { kind, namespace, name }).catch((error) => {
+    const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
       if (!isNotFound(error)) throw error;
     });
     // the explanation of a pod that is not ready already has these sentences

@@ -1,7 +1,7 @@
 import type { NamedObject } from "../../../client/component/journal.js";
 import { isNotFound } from "../../../client/index.js";
 import type { CallContext } from "../context.js";
-import { formatExplanation, whyOf } from "../reasons.js";
+import { explainObject, formatExplanation } from "../reasons.js";
 import { resolveKind } from "../targets.js";
 import type { Reason } from "../why.js";
 
@@ -27,24 +27,24 @@ function* dependencyKeys(reasons: readonly Reason[]): Iterable<string> {
 }
 
 /** Explains the workloads, pods and claims that wait for something, unless the entry of another one covers them. */
-export async function describeUnreadyObjects(parts: CallContext): Promise<string[]> {
+export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
   /** The objects that entries mention. */
   const mentioned = new Set<string>();
   /** The UIDs of the objects that have an entry, and of all that they control. */
   const covered = new Set<string | undefined>();
   const entries: string[] = [];
-  for (const kind of KINDS.map((word) => resolveKind(parts.kinds, word))) {
-    for (const { metadata } of parts.informers.informer(kind).list()) {
+  for (const kind of KINDS.map((resource) => resolveKind(context.kinds, resource))) {
+    for (const { metadata } of context.informers.informer(kind).list()) {
       const { namespace = "", name = "", uid, ownerReferences = [] } = metadata;
       if (ownerReferences.some((owner) => owner.controller && covered.has(owner.uid))) covered.add(uid);
       if (covered.has(uid) || mentioned.has(keyOf({ kind: kind.kind, namespace, name }))) continue;
-      const explanation = await whyOf(parts, { kind, namespace, name }).catch((error) => {
+      const explanation = await explainObject(context, { kind, namespace, name }).catch((error) => {
         if (!isNotFound(error)) throw error;
       });
       if (!explanation?.reasons.length) continue;
       covered.add(uid);
       for (const key of dependencyKeys(explanation.reasons)) mentioned.add(key);
-      entries.push(await formatExplanation(parts, explanation));
+      entries.push(await formatExplanation(context, explanation));
     }
   }
   return entries;

@@ -82,13 +82,13 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
     return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
   });
-  const alarm = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
+  const autoStartTimer = isStoppedClock(plane.clock) ? undefined : systemClock.setTimeout(ensureStarted, AUTO_START_MS);
 
   async function startForkComponents(): Promise<void> {
     const { clock, context } = plane;
     const { log, options } = config;
     changes.stop();
-    systemClock.clearTimeout(alarm);
+    systemClock.clearTimeout(autoStartTimer);
     // callers that wait until the fork is idle also wait for this start
     context.activity.begin();
     try {
@@ -111,7 +111,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
 
   async function end(): Promise<void> {
     changes.stop();
-    systemClock.clearTimeout(alarm);
+    systemClock.clearTimeout(autoStartTimer);
     await plane.childForks.end();
     await open.catch(() => {});
     await starting;

@@ -23,22 +23,22 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   let attached: ReturnType<typeof server.attachedHttp> | undefined;
   const open = async (): ReturnType<typeof server.attachedHttp> => {
     const ready = (): boolean => true;
-    const made = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
-    if (isSkipping(clock)) clock.clientTracker.observe(made.server, ready);
-    routeForkRequests(made.server, plane);
+    const httpServer = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
+    if (isSkipping(clock)) clock.clientTracker.observe(httpServer.server, ready);
+    routeForkRequests(httpServer.server, plane);
     // an open connection keeps the fork alive, even if the client is silent for long
-    if (forkLease) made.server.keepAliveTimeout = 0;
-    return made;
+    if (forkLease) httpServer.server.keepAliveTimeout = 0;
+    return httpServer;
   };
   const getServer = async (): Promise<Server> => {
     attached ??= open();
     return (await attached).server;
   };
-  const enter = async (socket: Socket): Promise<void> => {
+  const onConnection = async (socket: Socket): Promise<void> => {
     if (forkLease) socket.once("close", forkLease.hold());
     config.tlsTerminator().accept(socket, await getServer());
   };
-  const listener = await config.ports.take(() => listenTcp(config.host, 0, enter));
+  const listener = await config.ports.take(() => listenTcp(config.host, 0, onConnection));
   port = listener.port;
   plane.apiListener = {
     port,

@@ -8,31 +8,31 @@ const MAX_REMEMBERED_PORTS = 4000;
  * client that a test has left running could otherwise continue in another test's cluster.
  */
 export class PortHistory {
-  readonly #had = new Set<number>();
+  readonly #used = new Set<number>();
 
   /** `listen` listens at any free port. Error: the operating system's. */
   async take(listen: () => Promise<ListeningPort>): Promise<ListeningPort> {
-    const again: ListeningPort[] = [];
+    const rejected: ListeningPort[] = [];
     try {
       for (;;) {
         const listener = await listen();
-        if (!this.#had.has(listener.port)) {
+        if (!this.#used.has(listener.port)) {
           this.#add(listener.port);
           return listener;
         }
         // kept open until another port is found, so that the system does not offer it again
-        again.push(listener);
+        rejected.push(listener);
       }
     } finally {
-      for (const listener of again) listener.close();
+      for (const listener of rejected) listener.close();
     }
   }
 
   #add(port: number): void {
-    this.#had.add(port);
-    for (const oldest of this.#had) {
-      if (this.#had.size <= MAX_REMEMBERED_PORTS) break;
-      this.#had.delete(oldest);
+    this.#used.add(port);
+    for (const oldest of this.#used) {
+      if (this.#used.size <= MAX_REMEMBERED_PORTS) break;
+      this.#used.delete(oldest);
     }
   }
 }

@@ -34,27 +34,28 @@ const TIMEOUT_MS = 70_000;
 
 export function createJsonApiClient(access: ServerAccess): JsonApiClient {
   const server = createTransport(access);
-  const inTurn = createLimiter(CONCURRENCY);
-  const ask = async (method: string, path: string, body?: string, type?: string): Promise<ApiDocument> => {
+  const limit = createLimiter(CONCURRENCY);
+  const request = async (method: string, path: string, body?: string, type?: string): Promise<ApiDocument> => {
     const headers = { accept: "application/json", ...(type && { "content-type": type }) };
     const response = await server.request(method, path, { headers, body, timeoutMs: TIMEOUT_MS });
     const chunks: Buffer[] = [];
     for await (const chunk of response) chunks.push(chunk);
     const text = Buffer.concat(chunks).toString();
     const { statusCode: code = 0 } = response;
-    let answer: ApiDocument;
+    let document: ApiDocument;
     try {
-      answer = parseJson(text);
+      document = parseJson(text);
     } catch {
       throw new ApiResponseError(code, text.trim().slice(0, 200) || `the server responded with ${code}`);
     }
-    if (code >= 300) throw new ApiResponseError(code, answer?.message ?? text, answer?.reason);
-    return answer;
+    if (code >= 300) throw new ApiResponseError(code, document?.message ?? text, document?.reason);
+    return document;
   };
   return {
     url: access.url,
-    get: (path) => inTurn(() => ask("GET", path)),
-    send: (method, path, body, type = "application/json") => inTurn(() => ask(method, path, jsonText(body).text, type)),
+    get: (path) => limit(() => request("GET", path)),
+    send: (method, path, body, type = "application/json") =>
+      limit(() => request(method, path, jsonText(body).text, type)),
     close: () => server.close(),
   };
 }

@@ -37,10 +37,10 @@ export const collectionPath = ({ apiVersion, name }: ResourceDescription, namesp
 
 /** The resources of one group version; empty if the server does not have it. */
 export async function discoverResources(
-  wire: Pick<JsonApiClient, "get">,
+  client: Pick<JsonApiClient, "get">,
   apiVersion: string,
 ): Promise<ResourceDescription[]> {
-  const { resources = [] } = await wire.get(groupVersionPath(apiVersion));
+  const { resources = [] } = await client.get(groupVersionPath(apiVersion));
   return resources
     .filter(({ name }: ApiDocument) => !name.includes("/"))
     .map(({ name, kind, namespaced, verbs }: ApiDocument) => {
@@ -54,15 +54,15 @@ export async function discoverResources(
  * example because their API server is down, are in `unread`.
  */
 export async function discoverPreferredResources(
-  wire: JsonApiClient,
+  client: JsonApiClient,
 ): Promise<{ readonly resources: readonly ResourceDescription[]; readonly unread: readonly ReadFailure[] }> {
-  const { groups } = await wire.get("/apis");
+  const { groups } = await client.get("/apis");
   const unread: ReadFailure[] = [];
   const found = await Promise.all(
     [["v1"], ...groups.map(groupVersions)].map(async (versions: readonly string[]) => {
       const seen = new Map<string, ResourceDescription>();
       for (const version of versions) {
-        const resources = await discoverResources(wire, version).catch((error: Error) => {
+        const resources = await discoverResources(client, version).catch((error: Error) => {
           unread.push({ what: version, why: error.message });
           return [];
         });
@@ -84,7 +84,7 @@ const PAGE_SIZE = 500;
 
 /** All objects of a resource, read page by page, with their apiVersion and kind. */
 export async function listAllObjects(
-  wire: JsonApiClient,
+  client: JsonApiClient,
   resource: ResourceDescription,
   namespace = "",
 ): Promise<ApiDocument[]> {
@@ -92,14 +92,14 @@ export async function listAllObjects(
   const found: ApiDocument[] = [];
   let next = "";
   do {
-    const page = await wire
+    const page = await client
       .get(`${path}?limit=${PAGE_SIZE}${next && `&continue=${encodeURIComponent(next)}`}`)
       .catch((error) => {
         // the continue token has expired, so all objects are read in one request, as in client-go's pager
         if (next && error.code === 410) return undefined;
         throw error;
       });
-    if (!page) return (await wire.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
+    if (!page) return (await client.get(path)).items.map((item: ApiDocument) => withTypeMeta(item, resource));
     found.push(...(page.items ?? []).map((item: ApiDocument) => withTypeMeta(item, resource)));
     next = page.metadata?.continue ?? "";
   } while (next);

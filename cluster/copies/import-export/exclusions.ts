@@ -11,7 +11,7 @@ import { isBuiltIn } from "./groups.js";
 /** What is known of the other objects in the cluster. */
 export interface ClusterLookup {
   /** Whether an object with this uid exists. */
-  isThere(uid: string): boolean;
+  exists(uid: string): boolean;
   /** Whether a Service of this name selects pods. */
   selects(namespace: string, service: string): boolean;
 }
@@ -63,10 +63,7 @@ const isBootstrapPolicy = ({ metadata: { labels, annotations } }: ApiObject): bo
   annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
 /** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
-function isControllerGenerated(
-  { apiVersion, kind, metadata }: ApiObject,
-  { isThere, selects }: ClusterLookup,
-): boolean {
+function isControllerGenerated({ apiVersion, kind, metadata }: ApiObject, { exists, selects }: ClusterLookup): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const group = groupOf(apiVersion);
   if (kind === "Endpoints" && group === "")
@@ -85,7 +82,7 @@ function isControllerGenerated(
     (owner) =>
       owner.controller === true &&
       isBuiltIn(owner.apiVersion) &&
-      isThere(owner.uid) &&
+      exists(owner.uid) &&
       !(kind === "PersistentVolumeClaim" && owner.kind === "StatefulSet"),
   );
 }
@@ -95,13 +92,13 @@ export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersio
   TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
 /** Whether a new cluster would have the object anyway, or would make it from others. */
-export function isExcludedFromExport(object: ConventionalObject, surroundings: ClusterLookup): boolean {
+export function isExcludedFromExport(object: ConventionalObject, lookup: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   return (
     isTransientKind(object) ||
     SYSTEM_OBJECTS[key]?.(object) === true ||
     isBootstrapPolicy(object) ||
-    isControllerGenerated(object, surroundings) ||
+    isControllerGenerated(object, lookup) ||
     // pods that have finished
     (key === "/Pod" && ["Succeeded", "Failed"].includes(object.status?.phase ?? ""))
   );
@@ -115,8 +112,8 @@ const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-l
  */
 export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: ApiObject): boolean {
   const { name = "", namespace: _, ...more } = metadata;
-  const isUsual =
+  const isDefault =
     apiVersion === "v1" &&
     ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
-  return isUsual && Object.keys(more).length === 0 && Object.keys(content).length === 0;
+  return isDefault && Object.keys(more).length === 0 && Object.keys(content).length === 0;
 }

@@ -36,19 +36,19 @@ export interface ExportResult extends FolderSyncResult {
  */
 export async function exportTo(
   folder: string,
-  wire: JsonApiClient,
+  client: JsonApiClient,
   options: ExportOptions = {},
 ): Promise<ExportResult> {
-  const { resources, unread } = await discoverPreferredResources(wire);
-  const wanted = resources.filter((resource) => shouldExport(resource, options));
+  const { resources, unread } = await discoverPreferredResources(client);
+  const exportable = resources.filter((resource) => shouldExport(resource, options));
   const missing = [...unread];
   const read = await Promise.all(
-    wanted.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
+    exportable.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
       const lists = resource.namespaced && options.namespaces ? options.namespaces : [""];
       try {
         return [
           resource,
-          (await Promise.all(lists.map((namespace) => listAllObjects(wire, resource, namespace)))).flat(),
+          (await Promise.all(lists.map((namespace) => listAllObjects(client, resource, namespace)))).flat(),
         ];
       } catch (error) {
         // the server does not answer at all, so further requests are useless
@@ -58,20 +58,23 @@ export async function exportTo(
       }
     }),
   );
-  const surroundings = createClusterLookup(read.flatMap(([, objects]) => objects));
+  const lookup = createClusterLookup(read.flatMap(([, objects]) => objects));
   const files = new Map<string, string>();
   for (const [resource, objects] of read) {
     for (const object of objects) {
       // objects that are being deleted are left out
-      if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, surroundings))) continue;
-      const clean = toPortable(object, surroundings.isThere);
+      if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, lookup))) continue;
+      const clean = toPortable(object, lookup.exists);
       if (options.all || !isEmptyDefaultObject(clean))
         files.set(exportFilePath(resource, clean), jsonToYaml(exactText(clean)));
     }
   }
-  const stays = (place: string): boolean => missing.some(({ what }) => fileBelongsTo(what, place));
+  const shouldKeep = (relativePath: string): boolean => missing.some(({ what }) => fileBelongsTo(what, relativePath));
   return {
-    ...(await syncExportFolder(folder, files, { stays, isSecret: (place) => fileBelongsTo("secrets", place) })),
+    ...(await syncExportFolder(folder, files, {
+      stays: shouldKeep,
+      isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
+    })),
     unread: missing,
   };
 }
@@ -80,9 +83,12 @@ export async function exportTo(
  * Whether a file belongs to a resource that could not be read, or to a group version that could not: its object may
  * still exist.
  */
-function fileBelongsTo(what: string, place: string): boolean {
-  const resource = place.split("/")[1];
-  return resource === what || (what.includes("/") && resource.endsWith(`.${groupOf(what)}`));
+function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): boolean {
+  const resource = relativePath.split("/")[1];
+  return (
+    resource === resourceOrGroupVersion ||
+    (resourceOrGroupVersion.includes("/") && resource.endsWith(`.${groupOf(resourceOrGroupVersion)}`))
+  );
 }
 
 /**
@@ -107,5 +113,5 @@ function createClusterLookup(objects: readonly ApiObject[]): ClusterLookup {
     (object) => object.apiVersion === "v1" && isKind(object, "Service") && object.spec?.selector,
   );
   const services = new Set(selecting.map(({ metadata }) => `${metadata.namespace}/${metadata.name}`));
-  return { isThere: (uid) => uids.has(uid), selects: (namespace, service) => services.has(`${namespace}/${service}`) };
+  return { exists: (uid) => uids.has(uid), selects: (namespace, service) => services.has(`${namespace}/${service}`) };
 }

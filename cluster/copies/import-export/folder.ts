@@ -20,9 +20,9 @@ export interface FolderSyncResult {
 /** Rules for certain files. */
 interface FolderRules {
   /** Whether a file stays although its object was not read. */
-  readonly stays?: (place: string) => boolean;
+  readonly stays?: (relativePath: string) => boolean;
   /** Whether only the owner of the folder may read the file. */
-  readonly isSecret?: (place: string) => boolean;
+  readonly isSecret?: (relativePath: string) => boolean;
 }
 const none = (): boolean => false;
 const PRIVATE_MODE = 0o600;
@@ -36,45 +36,45 @@ export async function syncExportFolder(
   files: ReadonlyMap<string, string>,
   { stays = none, isSecret = none }: FolderRules = {},
 ): Promise<FolderSyncResult> {
-  const ledger = await readExportIndex(folder);
+  const oldIndex = await readExportIndex(folder);
   const changes: [place: string, text: string][] = [];
-  const ours = new Map<string, string>();
-  for (const [place, text] of files) {
-    const there = await readIfExists(folder, place);
-    if (there !== undefined && !ledger.has(place)) {
-      if (there !== text)
+  const newIndex = new Map<string, string>();
+  for (const [relativePath, text] of files) {
+    const existing = await readIfExists(folder, relativePath);
+    if (existing !== undefined && !oldIndex.has(relativePath)) {
+      if (existing !== text)
         throw new Error(
-          `${path.join(folder, place)} already exists and was not written by an export: move it away, or export into another folder`,
+          `${path.join(folder, relativePath)} already exists and was not written by an export: move it away, or export into another folder`,
         );
       continue;
     }
-    ours.set(place, contentHash(text));
-    if (there !== text) changes.push([place, text]);
+    newIndex.set(relativePath, contentHash(text));
+    if (existing !== text) changes.push([relativePath, text]);
   }
   await mkdir(folder, { recursive: true });
   // listed before they are written, so that the next export recognizes its files after an interruption
-  if (changes.length > 0) await writeExportIndex(folder, new Map([...ledger, ...ours]));
-  for (const [place, text] of changes)
-    await replace(path.join(folder, place), text, isSecret(place) ? PRIVATE_MODE : undefined);
+  if (changes.length > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
+  for (const [relativePath, text] of changes)
+    await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
   // earlier versions made these files readable for all; a file of another user keeps its mode
-  for (const place of ours.keys())
-    if (isSecret(place)) await chmod(path.join(folder, place), PRIVATE_MODE).catch(() => {});
+  for (const relativePath of newIndex.keys())
+    if (isSecret(relativePath)) await chmod(path.join(folder, relativePath), PRIVATE_MODE).catch(() => {});
   const kept: string[] = [];
   let removed = 0;
-  for (const [place, hash] of ledger) {
-    if (files.has(place)) continue;
-    if (stays(place)) {
-      ours.set(place, hash);
+  for (const [relativePath, hash] of oldIndex) {
+    if (files.has(relativePath)) continue;
+    if (stays(relativePath)) {
+      newIndex.set(relativePath, hash);
       continue;
     }
-    const there = await readIfExists(folder, place);
-    if (there === undefined) continue;
-    if (contentHash(there) === hash) {
-      await removeFile(folder, place);
+    const existing = await readIfExists(folder, relativePath);
+    if (existing === undefined) continue;
+    if (contentHash(existing) === hash) {
+      await removeFile(folder, relativePath);
       removed++;
-    } else kept.push(place);
+    } else kept.push(relativePath);
   }
-  await writeExportIndex(folder, ours);
+  await writeExportIndex(folder, newIndex);
   return { files: files.size, changed: changes.length, removed, kept };
 }
 
@@ -85,28 +85,35 @@ const contentHash = (text: string): string =>
 const ignoreMissingFile = (error: NodeJS.ErrnoException): undefined => {
   if (error.code !== "ENOENT") throw error;
 };
-const readIfExists = (folder: string, place: string): Promise<string | undefined> =>
-  readFile(path.join(folder, place), "utf8").catch(ignoreMissingFile);
+const readIfExists = (folder: string, relativePath: string): Promise<string | undefined> =>
+  readFile(path.join(folder, relativePath), "utf8").catch(ignoreMissingFile);
 
 async function readExportIndex(folder: string): Promise<ReadonlyMap<string, string>> {
   const lines = ((await readIfExists(folder, EXPORT_INDEX_FILE)) ?? "").split(/\r?\n/);
   const entries = lines.map((line) => /^([0-9a-f]{16}) {2}(.+)$/.exec(line)).filter((match) => match !== null);
   // a path outside the folder does not come from an export
-  return new Map(entries.filter(([, , place]) => isSafeRelativePath(place)).map(([, hash, place]) => [place, hash]));
+  return new Map(
+    entries
+      .filter(([, , relativePath]) => isSafeRelativePath(relativePath))
+      .map(([, hash, relativePath]) => [relativePath, hash]),
+  );
 }
 
-const isSafeRelativePath = (place: string): boolean =>
-  !path.isAbsolute(place) && !place.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
+const isSafeRelativePath = (relativePath: string): boolean =>
+  !path.isAbsolute(relativePath) &&
+  !relativePath.split(/[\\/]/).some((part) => part === ".." || part === "" || part === ".");
 
 async function writeExportIndex(folder: string, entries: ReadonlyMap<string, string>): Promise<void> {
-  const lines = [...entries].sort(([a], [b]) => (a < b ? -1 : 1)).map(([place, hash]) => `${hash}  ${place}\n`);
+  const lines = [...entries]
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([relativePath, hash]) => `${hash}  ${relativePath}\n`);
   const text = INDEX_HEADER + lines.join("");
   if ((await readIfExists(folder, EXPORT_INDEX_FILE)) !== text)
-    await replace(path.join(folder, EXPORT_INDEX_FILE), text);
+    await replaceFile(path.join(folder, EXPORT_INDEX_FILE), text);
 }
 
 /** Replaces a file so that a reader sees either the old or the new content. */
-async function replace(file: string, text: string, mode = 0o666): Promise<void> {
+async function replaceFile(file: string, text: string, mode = 0o666): Promise<void> {
   await mkdir(path.dirname(file), { recursive: true });
   const temporary = path.join(path.dirname(file), `.${process.pid}.mockube`);
   // an existing file would keep its mode
@@ -116,10 +123,10 @@ async function replace(file: string, text: string, mode = 0o666): Promise<void> 
 }
 
 /** Removes a file, and the folders that are empty afterwards. */
-async function removeFile(folder: string, place: string): Promise<void> {
-  await rm(path.join(folder, place));
-  for (let above = path.dirname(place); above !== "."; above = path.dirname(above)) {
-    const isEmpty = await rmdir(path.join(folder, above)).then(
+async function removeFile(folder: string, relativePath: string): Promise<void> {
+  await rm(path.join(folder, relativePath));
+  for (let parent = path.dirname(relativePath); parent !== "."; parent = path.dirname(parent)) {
+    const isEmpty = await rmdir(path.join(folder, parent)).then(
       () => true,
       () => false,
     );

@@ -37,7 +37,7 @@ const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
  * match the files; fields that the files do not name stay. Misspelt fields are errors.
  */
 export async function importInto(
-  wire: JsonApiClient,
+  client: JsonApiClient,
   found: readonly ManifestObject[],
   { namespace = "default" }: ImportOptions = {},
 ): Promise<ImportResult> {
@@ -47,15 +47,15 @@ export async function importInto(
     ...item,
     object: item.object.metadata.uid ? toPortable(item.object, (uid) => uids.has(uid)) : item.object,
   }));
-  const into = new Importer(
-    wire,
+  const importer = new Importer(
+    client,
     namespace,
     new Set(items.flatMap(({ object }) => (isCrd(object) ? [object.spec?.group] : []))),
   );
   const refused: string[] = [];
   for (const { object, source } of sortByInstallOrder(items)) {
     try {
-      await into.importObject(object);
+      await importer.importObject(object);
     } catch (error) {
       if (!(error instanceof ApiResponseError)) throw error;
       refused.push(
@@ -64,10 +64,10 @@ export async function importInto(
     }
   }
   return {
-    created: into.created,
-    changed: into.changed,
-    unchanged: into.unchanged,
-    namespaces: into.namespaces,
+    created: importer.created,
+    changed: importer.changed,
+    unchanged: importer.unchanged,
+    namespaces: importer.namespaces,
     refused,
   };
 }
@@ -78,42 +78,43 @@ class Importer {
   unchanged = 0;
   readonly namespaces: string[] = [];
   readonly #versions = new Map<string, readonly ResourceDescription[]>();
-  readonly #known = new Set<string>();
+  readonly #knownNamespaces = new Set<string>();
   /** The uids of imported objects by kind and place, for references to owners. */
   readonly #uids = new Map<string, string>();
 
   constructor(
-    readonly wire: JsonApiClient,
+    readonly client: JsonApiClient,
     readonly namespace: string,
     /** API groups that the files define. */
     readonly defined: ReadonlySet<string>,
   ) {}
 
-  async importObject(given: ApiObject): Promise<void> {
-    const resource = await this.#resourceOf(given);
-    const namespace = resource.namespaced ? (given.metadata.namespace ?? this.namespace) : "";
+  async importObject(manifest: ApiObject): Promise<void> {
+    const resource = await this.#resourceOf(manifest);
+    const namespace = resource.namespaced ? (manifest.metadata.namespace ?? this.namespace) : "";
     if (namespace) await this.#ensureNamespace(namespace);
-    const ownerReferences = await this.#owners(given, namespace);
+    const ownerReferences = await this.#owners(manifest, namespace);
     const object: ConventionalObject = {
-      ...given,
-      metadata: { ...given.metadata, ...(ownerReferences && { ownerReferences }) },
+      ...manifest,
+      metadata: { ...manifest.metadata, ...(ownerReferences && { ownerReferences }) },
     };
     // a Node is created with its status; other kinds may need a separate request for it
-    const isApart = resource.hasStatus && resource.name !== "nodes";
-    const status = isApart ? portableStatus(given) : undefined;
-    if (isApart) delete object.status;
+    const hasSeparateStatus = resource.hasStatus && resource.name !== "nodes";
+    const status = hasSeparateStatus ? portableStatus(manifest) : undefined;
+    if (hasSeparateStatus) delete object.status;
     // a finished Job must not start again before its status is set
-    const isHeld = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec?.suspend !== true;
-    const made = await this.#write(
+    const mustSuspend = resource.apiVersion === "batch/v1" && isJobFinished(status) && object.spec?.suspend !== true;
+    const stored = await this.#write(
       resource,
       namespace,
-      isHeld ? { ...object, spec: { ...object.spec, suspend: true } } : object,
+      mustSuspend ? { ...object, spec: { ...object.spec, suspend: true } } : object,
     );
-    this.#uids.set(objectIdentity(object, namespace), made.metadata.uid ?? "");
-    if (resource.name === "namespaces") this.#known.add(made.metadata.name ?? "");
-    const at = `${collectionPath(resource, namespace)}/${encodeURIComponent(made.metadata.name ?? "")}`;
-    if (status) await this.wire.send("PATCH", `${at}/status`, { status }, MERGE);
-    if (isHeld) await this.wire.send("PATCH", at, { spec: { suspend: object.spec?.suspend ?? false } }, MERGE);
+    this.#uids.set(objectIdentity(object, namespace), stored.metadata.uid ?? "");
+    if (resource.name === "namespaces") this.#knownNamespaces.add(stored.metadata.name ?? "");
+    const objectPath = `${collectionPath(resource, namespace)}/${encodeURIComponent(stored.metadata.name ?? "")}`;
+    if (status) await this.client.send("PATCH", `${objectPath}/status`, { status }, MERGE_PATCH);
+    if (mustSuspend)
+      await this.client.send("PATCH", objectPath, { spec: { suspend: object.spec?.suspend ?? false } }, MERGE_PATCH);
   }
 
   async #write(resource: ResourceDescription, namespace: string, object: SpecAndStatus): Promise<ApiObject> {
@@ -121,52 +122,54 @@ class Importer {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
       try {
-        const made = await this.wire.send("POST", `${path}?${QUERY}`, object);
+        const stored = await this.client.send("POST", `${path}?${QUERY}`, object);
         this.created++;
-        return made;
+        return stored;
       } catch (error) {
         if (!(error instanceof ApiResponseError)) throw error;
         // an existing Service holds its ports, so that the server refuses another one for its ports before it checks
         // the name
-        const there =
+        const existing =
           object.metadata.name && [409, 422].includes(error.code)
             ? await this.#get(resource, namespace, object.metadata.name)
             : undefined;
-        if (there) return this.#change(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, there, object);
+        if (existing)
+          return this.#patchExisting(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, existing, object);
         // the service account of a new namespace, and the resource of a new definition, appear a moment later
         const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
-        const isEarly = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
-        if (!isEarly || performance.now() > deadline) throw error;
+        const isRetriable = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
+        if (!isRetriable || performance.now() > deadline) throw error;
         if (lacksAccount && performance.now() > deadline - READY_TIMEOUT_MS + SERVICE_ACCOUNT_TIMEOUT_MS)
-          await this.#makeAccount(namespace);
+          await this.#createDefaultServiceAccount(namespace);
         await sleep(RETRY_DELAY_MS);
       }
     }
   }
 
   /** Makes the service account if no controller does. */
-  async #makeAccount(namespace: string): Promise<void> {
+  async #createDefaultServiceAccount(namespace: string): Promise<void> {
     const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
-    await this.wire
+    await this.client
       .send("POST", `/api/v1/namespaces/${encodeURIComponent(namespace)}/serviceaccounts?${QUERY}`, account)
       .catch(ignoreAlreadyExists);
   }
 
-  async #change(at: string, there: ApiObject, given: ApiObject): Promise<ApiObject> {
-    const object = withFinalizersOf(there, given);
-    if (isSubset({ ...object, metadata: { ...object.metadata, namespace: there.metadata.namespace } }, there)) {
+  async #patchExisting(objectPath: string, existing: ApiObject, manifest: ApiObject): Promise<ApiObject> {
+    const object = withFinalizersOf(existing, manifest);
+    if (isSubset({ ...object, metadata: { ...object.metadata, namespace: existing.metadata.namespace } }, existing)) {
       this.unchanged++;
-      return there;
+      return existing;
     }
     // admission adds items to lists of a Pod, and a merge patch would remove them, which is forbidden
-    const type = object.kind === "Pod" && object.apiVersion === "v1" ? "application/strategic-merge-patch+json" : MERGE;
-    const changed = await this.wire.send("PATCH", `${at}?${QUERY}`, object, type);
+    const type =
+      object.kind === "Pod" && object.apiVersion === "v1" ? "application/strategic-merge-patch+json" : MERGE_PATCH;
+    const changed = await this.client.send("PATCH", `${objectPath}?${QUERY}`, object, type);
     this.changed++;
     return changed;
   }
 
   #get(resource: ResourceDescription, namespace: string, name: string): Promise<ApiObject | undefined> {
-    return this.wire
+    return this.client
       .get(`${collectionPath(resource, resource.namespaced ? namespace : "")}/${encodeURIComponent(name)}`)
       .catch(ignoreNotFound);
   }
@@ -175,7 +178,9 @@ class Importer {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
       const resources =
-        this.#versions.get(apiVersion) ?? (await discoverResources(this.wire, apiVersion).catch(ignoreNotFound)) ?? [];
+        this.#versions.get(apiVersion) ??
+        (await discoverResources(this.client, apiVersion).catch(ignoreNotFound)) ??
+        [];
       const found = resources.find((resource) => resource.kind === kind);
       if (found) {
         this.#versions.set(apiVersion, resources);
@@ -192,12 +197,12 @@ class Importer {
   }
 
   async #ensureNamespace(name: string): Promise<void> {
-    if (this.#known.has(name)) return;
-    const made = await this.wire
+    if (this.#knownNamespaces.has(name)) return;
+    const stored = await this.client
       .send("POST", `/api/v1/namespaces?${QUERY}`, { apiVersion: "v1", kind: "Namespace", metadata: { name } })
       .catch(ignoreAlreadyExists);
-    if (made) this.namespaces.push(name);
-    this.#known.add(name);
+    if (stored) this.namespaces.push(name);
+    this.#knownNamespaces.add(name);
   }
 
   /**
@@ -219,18 +224,18 @@ class Importer {
     owner: { apiVersion: string; kind: string; name: string },
     namespace: string,
   ): Promise<string | undefined> {
-    const as = { ...owner, metadata: { name: owner.name } };
-    const known = this.#uids.get(objectIdentity(as, namespace)) ?? this.#uids.get(objectIdentity(as, ""));
+    const ownerStub = { ...owner, metadata: { name: owner.name } };
+    const known = this.#uids.get(objectIdentity(ownerStub, namespace)) ?? this.#uids.get(objectIdentity(ownerStub, ""));
     if (known) return known;
-    const resource = (await discoverResources(this.wire, owner.apiVersion).catch(ignoreNotFound))?.find(
+    const resource = (await discoverResources(this.client, owner.apiVersion).catch(ignoreNotFound))?.find(
       ({ kind }) => kind === owner.kind,
     );
-    const there = resource && (await this.#get(resource, namespace, owner.name));
-    return there?.metadata.uid;
+    const existing = resource && (await this.#get(resource, namespace, owner.name));
+    return existing?.metadata.uid;
   }
 }
 
-const MERGE = "application/merge-patch+json";
+const MERGE_PATCH = "application/merge-patch+json";
 const QUERY = "fieldValidation=Strict&fieldManager=mockube-import";
 
 function ignoreNotFound(error: unknown): undefined {

@@ -7,7 +7,7 @@ import { isBuiltIn } from "./groups.js";
  * Kinds that others need, in about the order in which Helm installs them (pkg/release/util/kind_sorter.go). Quotas,
  * policies and webhooks come last, after custom objects, so that they do not check the objects before them.
  */
-const FIRST = [
+const INSTALL_FIRST = [
   "CustomResourceDefinition",
   "Namespace",
   "PriorityClass",
@@ -30,7 +30,7 @@ const FIRST = [
   "ServiceCIDR",
   "Service",
 ];
-const LAST = [
+const INSTALL_LAST = [
   "ResourceQuota",
   "IngressClass",
   "Ingress",
@@ -54,11 +54,11 @@ const WORKLOADS = [
   "CronJob",
 ];
 
-const RANKS = new Map([...FIRST, ...WORKLOADS, "", ...LAST].map((kind, rank) => [kind, rank]));
-const OTHERS = RANKS.get("") as number;
+const RANKS = new Map([...INSTALL_FIRST, ...WORKLOADS, "", ...INSTALL_LAST].map((kind, rank) => [kind, rank]));
+const DEFAULT_RANK = RANKS.get("") as number;
 
 const installRank = ({ apiVersion, kind = "" }: ApiObject): number =>
-  isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? OTHERS) : OTHERS;
+  isBuiltIn(apiVersion) ? (RANKS.get(kind) ?? DEFAULT_RANK) : DEFAULT_RANK;
 
 export const isCrd = (object: ApiObject): object is CustomResourceDefinition =>
   object.kind === "CustomResourceDefinition" && groupOf(object.apiVersion) === "apiextensions.k8s.io";
@@ -67,32 +67,39 @@ export const isCrd = (object: ApiObject): object is CustomResourceDefinition =>
  * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then
  * the rest, and owners before their dependents. Otherwise the order stays.
  */
-export function sortByInstallOrder<T extends { readonly object: ApiObject }>(found: readonly T[]): T[] {
-  const sorted = found.toSorted((a, b) => installRank(a.object) - installRank(b.object));
-  const places = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
-  const placed = new Set<T>();
-  const place = (item: T): void => {
-    const waiting = [item];
-    const met = new Set<T>();
+export function sortByInstallOrder<T extends { readonly object: ApiObject }>(items: readonly T[]): T[] {
+  const sorted = items.toSorted((a, b) => installRank(a.object) - installRank(b.object));
+  const byIdentity = new Map(sorted.map((item) => [objectIdentity(item.object, item.object.metadata.namespace), item]));
+  const ordered = new Set<T>();
+  const visit = (item: T): void => {
+    const stack = [item];
+    const visited = new Set<T>();
     // owners can have owners themselves
-    for (let next = waiting.at(-1); next; next = waiting.at(-1)) {
+    for (let next = stack.at(-1); next; next = stack.at(-1)) {
       const owners: readonly OwnerReference[] =
-        placed.has(next) || met.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
-      met.add(next);
+        ordered.has(next) || visited.has(next) ? [] : (next.object.metadata.ownerReferences ?? []);
+      visited.add(next);
       const missing = owners
-        .map((owner) => findOwner(places, owner, next.object))
-        .filter((owner) => owner !== undefined && !placed.has(owner) && !met.has(owner));
-      if (missing.length > 0) waiting.push(...(missing as T[]));
-      else placed.add(waiting.pop() as T);
+        .map((owner) => findOwner(byIdentity, owner, next.object))
+        .filter((owner) => owner !== undefined && !ordered.has(owner) && !visited.has(owner));
+      if (missing.length > 0) stack.push(...(missing as T[]));
+      else ordered.add(stack.pop() as T);
     }
   };
-  for (const item of sorted) place(item);
-  return [...placed];
+  for (const item of sorted) visit(item);
+  return [...ordered];
 }
 
-function findOwner<T>(places: ReadonlyMap<string, T>, owner: OwnerReference, { metadata }: ApiObject): T | undefined {
-  const as = { ...owner, metadata: { name: owner.name } };
-  return places.get(objectIdentity(as, metadata.namespace)) ?? places.get(objectIdentity(as, undefined));
+function findOwner<T>(
+  byIdentity: ReadonlyMap<string, T>,
+  owner: OwnerReference,
+  { metadata }: ApiObject,
+): T | undefined {
+  const ownerStub = { ...owner, metadata: { name: owner.name } };
+  return (
+    byIdentity.get(objectIdentity(ownerStub, metadata.namespace)) ??
+    byIdentity.get(objectIdentity(ownerStub, undefined))
+  );
 }
 
 /** Identifies an object without its uid, by group, kind, namespace and name. */

@@ -19,10 +19,10 @@ import { isBuiltIn } from "./groups.js";
 
 /**
  * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them.
- * `isThere` says by uid which objects are in the same cluster. The status stays if no component would write it again.
+ * `exists` says by uid which objects are in the same cluster. The status stays if no component would write it again.
  */
-export function toPortable(given: ApiObject, isThere: (uid: string) => boolean): ApiObject {
-  const object: ConventionalObject = cloneJson(given);
+export function toPortable(original: ApiObject, exists: (uid: string) => boolean): ApiObject {
+  const object: ConventionalObject = cloneJson(original);
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   const { metadata } = object;
   const { labels = {}, annotations = {}, finalizers = [], ownerReferences = [] } = metadata;
@@ -34,7 +34,7 @@ export function toPortable(given: ApiObject, isThere: (uid: string) => boolean):
     finalizers: finalizers.filter((name) => !isSystemFinalizer(name)),
     ownerReferences: ownerReferences.filter(({ kind }) => !(key === CLAIM && kind === "StatefulSet")).map(withoutUid),
   });
-  SANITIZERS[key]?.(object, isThere);
+  SANITIZERS[key]?.(object, exists);
   object.status = portableStatus(object);
   if (isEmpty(object.status)) delete object.status;
   return object;
@@ -104,11 +104,11 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, isThe
       if (taints.length > 0) spec.taints = taints;
       else delete spec.taints;
     },
-    "/PersistentVolume": ({ spec }: PersistentVolume, isThere) => {
+    "/PersistentVolume": ({ spec }: PersistentVolume, exists) => {
       // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim
       // takes the volume
       const claim = spec.claimRef;
-      if (claim && isThere(claim.uid ?? ""))
+      if (claim && exists(claim.uid ?? ""))
         spec.claimRef = {
           apiVersion: claim.apiVersion,
           kind: claim.kind,
@@ -152,9 +152,9 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, isThe
 function filterList<Field extends string>(
   object: Partial<Record<NoInfer<Field>, { name: string }[]>>,
   list: Field,
-  wanted: (item: { name: string }) => boolean,
+  predicate: (item: { name: string }) => boolean,
 ): void {
-  const items = object[list]?.filter(wanted);
+  const items = object[list]?.filter(predicate);
   if (items?.length) object[list] = items;
   else delete object[list];
 }

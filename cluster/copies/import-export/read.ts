@@ -16,38 +16,39 @@ export interface ManifestObject {
  * The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a
  * dot are ignored.
  */
-export async function readPath(place: string): Promise<ManifestObject[]> {
-  const files = await listManifestFiles(place, new Set());
+export async function readPath(inputPath: string): Promise<ManifestObject[]> {
+  const files = await listManifestFiles(inputPath, new Set());
   const found: ManifestObject[][] = [];
   for (const file of files) found.push(await readObjects(await readTextFile(file), file));
   return found.flat();
 }
 
-async function listManifestFiles(place: string, above: ReadonlySet<string>): Promise<string[]> {
-  if (!(await stat(place)).isDirectory()) return [place];
+async function listManifestFiles(inputPath: string, ancestors: ReadonlySet<string>): Promise<string[]> {
+  if (!(await stat(inputPath)).isDirectory()) return [inputPath];
   // links can form a loop
-  const real = await realpath(place);
-  if (above.has(real)) return [];
-  const entries = (await readdir(place)).filter((name) => !name.startsWith(".")).sort();
+  const real = await realpath(inputPath);
+  if (ancestors.has(real)) return [];
+  const entries = (await readdir(inputPath)).filter((name) => !name.startsWith(".")).sort();
   for (const [name, advice] of Object.entries(GENERATOR_FILES)) {
-    if (entries.includes(name)) throw new Error(`${path.join(place, name)}: this folder is ${advice(place)}`);
+    if (entries.includes(name)) throw new Error(`${path.join(inputPath, name)}: this folder is ${advice(inputPath)}`);
   }
   const found: string[] = [];
   for (const name of entries) {
-    const entry = path.join(place, name);
-    if ((await stat(entry)).isDirectory()) found.push(...(await listManifestFiles(entry, new Set([...above, real]))));
+    const entry = path.join(inputPath, name);
+    if ((await stat(entry)).isDirectory())
+      found.push(...(await listManifestFiles(entry, new Set([...ancestors, real]))));
     else if (/\.(ya?ml|json)$/i.test(name)) found.push(entry);
   }
   return found;
 }
 
-const kustomization = (place: string): string =>
-  `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${place} > all.yaml`;
+const kustomization = (inputPath: string): string =>
+  `a kustomization, not plain manifests; render it to a file first: kubectl kustomize ${inputPath} > all.yaml`;
 
 /** Files from which other programs generate manifests, and the advice for each. */
-const GENERATOR_FILES: Readonly<Record<string, (place: string) => string>> = {
-  "Chart.yaml": (place) =>
-    `a Helm chart, not plain manifests; render it to a file first: helm template ${place} > all.yaml`,
+const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> = {
+  "Chart.yaml": (inputPath) =>
+    `a Helm chart, not plain manifests; render it to a file first: helm template ${inputPath} > all.yaml`,
   "kustomization.yaml": kustomization,
   "kustomization.yml": kustomization,
   Kustomization: kustomization,
@@ -66,22 +67,24 @@ export async function readObjects(content: string | Uint8Array, source: string):
   const documents = splitDocuments(text);
   const found: ManifestObject[] = [];
   for (const document of documents) {
-    const at = documents.length > 1 ? `${source}, line ${document.line}` : source;
+    const location = documents.length > 1 ? `${source}, line ${document.line}` : source;
     const value = await parseManifest(document, source);
-    if (value !== null) for (const object of extractObjects(value, at)) found.push({ object, source: at });
+    if (value !== null) for (const object of extractObjects(value, location)) found.push({ object, source: location });
   }
   if (found.some(({ object }) => isTemplate(object)))
-    throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE}`);
+    throw new Error(`${source}, line ${templateLine(text)}: ${TEMPLATE_MESSAGE}`);
   return found;
 }
 
-const TEMPLATE = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
+const TEMPLATE_MESSAGE = "this is a template: it contains {{ … }}. Render it first, for example with `helm template`";
 
 const parseManifest = (document: SourceDocument, source: string): Promise<unknown> =>
   parseDocument(document, source).catch((error: Error) => {
     // duplicate keys are not a sign of a template
     const template = error instanceof LinesError ? undefined : templateLine(document.text);
-    throw template === undefined ? error : new Error(`${source}, line ${document.line + template - 1}: ${TEMPLATE}`);
+    throw template === undefined
+      ? error
+      : new Error(`${source}, line ${document.line + template - 1}: ${TEMPLATE_MESSAGE}`);
   });
 
 type ManifestFields = Readonly<Record<string, unknown>>;
@@ -99,8 +102,8 @@ function extractObjects(value: unknown, source: string): ApiObject[] {
   if (missing.length > 0) throw new Error(`${source}: not a Kubernetes object: it has no ${missing.join(" and no ")}`);
   if (Array.isArray(items) && String(kind).endsWith("List")) {
     // the items of a list such as ConfigMapList may lack apiVersion and kind
-    const of = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
-    return items.flatMap((item) => extractObjects(isFields(item) ? { ...of, ...item } : item, source));
+    const typeMeta = kind === "List" ? {} : { apiVersion, kind: String(kind).slice(0, -"List".length) };
+    return items.flatMap((item) => extractObjects(isFields(item) ? { ...typeMeta, ...item } : item, source));
   }
   if (!isFields(metadata)) throw new Error(`${source}: ${String(kind)} has no metadata`);
   return [value as ApiObject];

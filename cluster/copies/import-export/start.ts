@@ -15,10 +15,10 @@ interface StartObjects {
 }
 
 /** Reads the files before the cluster starts. Errors: those of `readPath`. */
-export async function readStartObjects(place: string | undefined): Promise<StartObjects> {
-  if (place === undefined) return { found: [], isOverridden: () => false };
-  const found = await readPath(place);
-  const isExport = await stat(path.join(place, EXPORT_INDEX_FILE)).then(
+export async function readStartObjects(inputPath: string | undefined): Promise<StartObjects> {
+  if (inputPath === undefined) return { found: [], isOverridden: () => false };
+  const found = await readPath(inputPath);
+  const isExport = await stat(path.join(inputPath, EXPORT_INDEX_FILE)).then(
     () => true,
     () => false,
   );
@@ -31,11 +31,11 @@ export async function readStartObjects(place: string | undefined): Promise<Start
 /** Imports the objects. Throws all refusals of the server as one error. */
 export async function importStartObjects({ found }: StartObjects, access: ServerAccess): Promise<void> {
   if (found.length === 0) return;
-  const wire = createJsonApiClient(access);
+  const client = createJsonApiClient(access);
   try {
-    const { refused } = await importInto(wire, found);
+    const { refused } = await importInto(client, found);
     if (refused.length > 0) throw new LinesError(refused);
   } finally {
-    wire.close();
+    client.close();
   }
 }

@@ -21,7 +21,7 @@ const PARTIAL = ".partial-";
  */
 export function createDiskSnapshots(plane: ControlPlane, { folder, store }: SnapshotsFolder): SnapshotRepository {
   assertFolderOwned(store);
-  const at = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
+  const snapshotFolder = ({ name }: Pick<SnapshotSummary, "name">): string => path.join(folder, name);
   const names = async (): Promise<string[]> =>
     readdir(folder).catch((error: NodeJS.ErrnoException) => {
       if (error.code === "ENOENT") return [];
@@ -29,7 +29,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     });
   /** Undefined for a folder that is not a snapshot. */
   const read = async (name: string): Promise<SnapshotSummary | undefined> => {
-    const text = await readFile(path.join(at({ name }), "snapshot.json"), "utf8").catch(
+    const text = await readFile(path.join(snapshotFolder({ name }), "snapshot.json"), "utf8").catch(
       (error: NodeJS.ErrnoException) => {
         if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
         throw error;
@@ -37,16 +37,16 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     );
     return text === undefined ? undefined : { ...JSON.parse(text), name };
   };
-  const partial = (): string => {
+  const createPartialFolder = (): string => {
     assertFolderOwned(store);
     mkdirSync(folder, { recursive: true });
     return mkdtempSync(path.join(folder, PARTIAL));
   };
   // removes what a killed process has left
-  const tidied = names()
-    .then((there) =>
+  const cleanup = names()
+    .then((entries) =>
       Promise.all(
-        there
+        entries
           .filter((name) => name.startsWith(PARTIAL))
           .map((name) => rm(path.join(folder, name), { recursive: true })),
       ),
@@ -55,51 +55,51 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
 
   return {
     async list() {
-      await tidied;
+      await cleanup;
       assertFolderOwned(store);
       const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(read));
-      return found.flatMap((one) => one ?? []);
+      return found.flatMap((summary) => summary ?? []);
     },
     async put(summary) {
-      const part = partial();
+      const partialFolder = createPartialFolder();
       try {
         // copied in one turn of the event loop, so that both parts show the same moment
-        store.copyTo(path.join(part, "store.db"));
-        copyPodData(plane.folder, part);
+        store.copyTo(path.join(partialFolder, "store.db"));
+        copyPodData(plane.folder, partialFolder);
         const { revision, created } = summary;
-        await writeFileAtomic(path.join(part, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
+        await writeFileAtomic(path.join(partialFolder, "snapshot.json"), `${JSON.stringify({ revision, created })}\n`);
         // Windows flushes only files that are open for writing
-        const copy = await open(path.join(part, "store.db"), "r+");
+        const copy = await open(path.join(partialFolder, "store.db"), "r+");
         await syncFile(copy).finally(() => copy.close());
-        await rename(part, at(summary));
+        await rename(partialFolder, snapshotFolder(summary));
         await syncFolder(folder);
       } catch (error) {
-        await rm(part, { recursive: true, force: true });
+        await rm(partialFolder, { recursive: true, force: true });
         throw error;
       }
     },
     async open(summary) {
-      const file = openStore({ file: path.join(at(summary), "store.db") });
+      const file = openStore({ file: path.join(snapshotFolder(summary), "store.db") });
       try {
         // a missing or truncated file opens as an empty store, and restoring that would delete every object
         if (file.count("") === 0)
-          throw bareError(`the snapshot in ${at(summary)} is damaged: its store.db is missing or empty`);
-        const kept = file.fork();
+          throw bareError(`the snapshot in ${snapshotFolder(summary)} is damaged: its store.db is missing or empty`);
+        const snapshotStore = file.fork();
         return {
           revision: summary.revision,
-          store: kept,
-          folder: at(summary),
-          kinds: readStoredKinds(kept),
-          end: () => kept.close(),
+          store: snapshotStore,
+          folder: snapshotFolder(summary),
+          kinds: readStoredKinds(snapshotStore),
+          end: () => snapshotStore.close(),
         };
       } finally {
         await file.close();
       }
     },
     async remove(summary) {
-      const part = partial();
-      await rename(at(summary), path.join(part, summary.name));
-      await rm(part, { recursive: true });
+      const partialFolder = createPartialFolder();
+      await rename(snapshotFolder(summary), path.join(partialFolder, summary.name));
+      await rm(partialFolder, { recursive: true });
     },
   };
 }

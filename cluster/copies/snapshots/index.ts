@@ -23,21 +23,23 @@ const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
 export function createSnapshots(plane: ControlPlane): Snapshots {
   const repository =
     plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);
-  const inTurn = createLimiter();
+  const serialize = createLimiter();
   const find = async (name: string): Promise<SnapshotSummary | undefined> =>
-    (await repository.list()).find((one) => one.name === name);
-  const found = async (name: string): Promise<SnapshotSummary> => {
+    (await repository.list()).find((summary) => summary.name === name);
+  const getOrThrow = async (name: string): Promise<SnapshotSummary> => {
     const summary = await find(name);
     if (!summary) throw notFound(SNAPSHOTS, name);
     return summary;
   };
   return {
     list: () =>
-      inTurn(async () => [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created))),
+      serialize(async () =>
+        [...(await repository.list())].sort((a, b) => Date.parse(a.created) - Date.parse(b.created)),
+      ),
     save: (name) =>
-      inTurn(async () => {
-        const [fault] = isDNS1123Label(name);
-        if (fault !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${fault}`);
+      serialize(async () => {
+        const [nameError] = isDNS1123Label(name);
+        if (nameError !== undefined) throw badRequest(`invalid snapshot name ${JSON.stringify(name)}: ${nameError}`);
         if (await find(name)) throw alreadyExists(SNAPSHOTS, name);
         while (plane.pendingRestore) await plane.pendingRestore;
         const summary = { name, revision: plane.store.revision, created: new Date().toISOString() };
@@ -45,19 +47,19 @@ export function createSnapshots(plane: ControlPlane): Snapshots {
         return summary;
       }),
     restore: (name) =>
-      inTurn(async () => {
-        const summary = await found(name);
-        const kept = await repository.open(summary);
+      serialize(async () => {
+        const summary = await getOrThrow(name);
+        const snapshot = await repository.open(summary);
         try {
-          await restore(plane, kept);
+          await restore(plane, snapshot);
         } finally {
-          await kept.end();
+          await snapshot.end();
         }
         return summary;
       }),
     remove: (name) =>
-      inTurn(async () => {
-        const summary = await found(name);
+      serialize(async () => {
+        const summary = await getOrThrow(name);
         await repository.remove(summary);
         return summary;
       }),

@@ -6,7 +6,7 @@ import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./typ
 export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
   const snapshots = new Map<SnapshotSummary, SnapshotContent>();
   plane.shutdown.add(async () => {
-    for (const kept of snapshots.values()) await kept.end();
+    for (const snapshot of snapshots.values()) await snapshot.end();
   });
   return {
     list: async () => [...snapshots.keys()],
@@ -15,9 +15,9 @@ export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
     },
     open: async (summary) => ({ ...(snapshots.get(summary) as SnapshotContent), end: async () => {} }),
     async remove(summary) {
-      const kept = snapshots.get(summary);
+      const snapshot = snapshots.get(summary);
       snapshots.delete(summary);
-      await kept?.end();
+      await snapshot?.end();
     },
   };
 }

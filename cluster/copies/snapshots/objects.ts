@@ -35,14 +35,15 @@ const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
   a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
 
 /** The changes that turn `current` into `wanted`, by key. */
-export function diffObjects(current: StoredObjects, wanted: StoredObjects): Map<string, WriteDecision> {
-  const [now, then] = [entriesByKey(current), entriesByKey(wanted)];
+export function diffObjects(current: StoredObjects, desired: StoredObjects): Map<string, WriteDecision> {
+  const [currentEntries, desiredEntries] = [entriesByKey(current), entriesByKey(desired)];
   const changes = new Map<string, WriteDecision>();
-  for (const [key, found] of then) {
-    const existing = now.get(key);
+  for (const [key, found] of desiredEntries) {
+    const existing = currentEntries.get(key);
     if (!existing || !isSame(existing, found)) changes.set(key, { action: "put", encode: reencode(found) });
   }
-  for (const [key, found] of now) if (!then.has(key)) changes.set(key, { action: "delete", encode: reencode(found) });
+  for (const [key, found] of currentEntries)
+    if (!desiredEntries.has(key)) changes.set(key, { action: "delete", encode: reencode(found) });
   return changes;
 }
 

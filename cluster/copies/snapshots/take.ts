@@ -18,7 +18,7 @@ export function takeSnapshot({ store: origin, folder: from, server, pods }: Cont
 
 export async function snapshotCluster(plane: ControlPlane): Promise<Snapshot> {
   while (plane.pendingRestore) await plane.pendingRestore;
-  const kept = takeSnapshot(plane);
-  plane.shutdown.add(kept.end);
-  return kept;
+  const snapshot = takeSnapshot(plane);
+  plane.shutdown.add(snapshot.end);
+  return snapshot;
 }

@@ -22,10 +22,12 @@ export function createEndpointResolver(informers: Informers): (backend: ServiceB
   slices.addIndex(BY_SERVICE, ({ metadata }) => [`${metadata.namespace}/${metadata.labels?.[SERVICE_NAME]}`]);
   return ({ namespace, name, port }) => {
     const ports: ServicePort[] = services.get(namespace, name)?.spec?.ports ?? [];
-    const wanted = ports.find((one) => (port?.name ? one.name === port.name : one.port === port?.number));
-    if (!wanted) return [];
+    const servicePort = ports.find((candidate) =>
+      port?.name ? candidate.name === port.name : candidate.port === port?.number,
+    );
+    if (!servicePort) return [];
     return slices.byIndex(BY_SERVICE, `${namespace}/${name}`).flatMap((slice) => {
-      const target = slice.ports?.find((one) => (one.name ?? "") === (wanted.name ?? ""))?.port;
+      const target = slice.ports?.find((candidate) => (candidate.name ?? "") === (servicePort.name ?? ""))?.port;
       if (target === undefined) return [];
       const ready = (slice.endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false);
       return ready.flatMap(({ addresses }) => (addresses?.[0] ? [{ address: addresses[0], port: target }] : []));

@@ -34,41 +34,46 @@ export async function openIngress(
 ): Promise<IngressPorts> {
   const { informers, pods, client, context, config } = plane;
   await ensureIngressClass(client);
-  const known = watchIngresses(informers);
-  shutdown.add(startIngressStatusUpdater(context, known));
+  const watched = watchIngresses(informers);
+  shutdown.add(startIngressStatusUpdater(context, watched));
   let sites: ReadonlyMap<string, IngressHost> | undefined;
   shutdown.add(
-    known.follow(() => {
+    watched.follow(() => {
       sites = undefined;
     }),
   );
   const table = (): ReadonlyMap<string, IngressHost> =>
-    (sites ??= buildRoutingTable(known.ingresses.list().filter(known.isOurs)));
+    (sites ??= buildRoutingTable(watched.ingresses.list().filter(watched.isOurs)));
   let securePort: number | undefined;
   const gateway = createGateway({
     sites: table,
     endpoints: createEndpointResolver(informers),
-    connect: (address, at) => pods?.serving.connect(address, at) ?? Promise.reject(new Error("no pod runs here")),
+    connect: (address, portNumber) =>
+      pods?.serving.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
   });
-  const open = async (make: (serve: RequestListener) => Server, at: number, isSecure: boolean): Promise<number> => {
+  const open = async (
+    create: (serve: RequestListener) => Server,
+    portNumber: number,
+    isSecure: boolean,
+  ): Promise<number> => {
     const serve: RequestListener = (request, response) =>
       void gateway(request, response, isSecure).catch(() => response.destroy());
-    const server = make(serve);
+    const server = create(serve);
     server.requestTimeout = 0;
     routeUpgrades(server, serve);
-    const found = await listen(server, at);
+    const boundPort = await listen(server, portNumber);
     shutdown.add(() => {
       server.close();
       server.closeAllConnections();
     });
-    return found;
+    return boundPort;
   };
   /** The certificate that an Ingress names for a host; undefined: the cluster's own certificate is used. */
   const certificateOf = (host: string): SecureContext | undefined => {
     const [namespace = "", name = ""] = matchHost(table(), host.toLowerCase())?.secret?.split("/") ?? [];
     const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
-    const [cert, key] = ["tls.crt", "tls.key"].map((one) => Buffer.from(data[one] ?? "", "base64"));
+    const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
     return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
   };
   if (tlsPort !== undefined) {

@@ -17,11 +17,11 @@ const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) 
 
 /** The groups of the match; undefined if the path does not match. nginx ignores case in patterns. */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
-  const known = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
-  const start = known ? pattern.slice(0, -known[0].length) : pattern;
+  const suffix = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
+  const start = suffix ? pattern.slice(0, -suffix[0].length) : pattern;
   if (/^[\w/.~%-]*$/.test(start)) {
     if (!path.toLowerCase().startsWith(start.toLowerCase())) return undefined;
-    return known ? known[1](path.slice(start.length)) : [];
+    return suffix ? suffix[1](path.slice(start.length)) : [];
   }
   try {
     return goRegExp(`(?i)^${pattern}`).test(path) ? [] : undefined;
@@ -31,21 +31,23 @@ function matchPattern(pattern: string, path: string): readonly string[] | undefi
   }
 }
 
-function matchPath({ matches, path: wanted }: IngressPath, path: string): readonly string[] | undefined {
+function matchPath({ matches, path: rulePath }: IngressPath, path: string): readonly string[] | undefined {
   const isMatch = {
-    exact: () => path === wanted,
+    exact: () => path === rulePath,
     elements: () =>
-      path === wanted || path.startsWith(wanted.endsWith("/") ? wanted : `${wanted}/`) || `${path}/` === wanted,
-    text: () => path.startsWith(wanted),
+      path === rulePath ||
+      path.startsWith(rulePath.endsWith("/") ? rulePath : `${rulePath}/`) ||
+      `${path}/` === rulePath,
+    text: () => path.startsWith(rulePath),
     pattern: () => false,
   };
-  if (matches === "pattern") return matchPattern(wanted, path);
+  if (matches === "pattern") return matchPattern(rulePath, path);
   return isMatch[matches]() ? [] : undefined;
 }
 
 export interface IngressRoute {
   readonly backend: ServiceBackend;
-  readonly largestBody: number;
+  readonly maxBodyBytes: number;
   /** The path for the backend, if it differs from that of the request. */
   readonly target?: string;
 }
@@ -55,11 +57,11 @@ export function matchRoute(site: IngressHost | undefined, path: string): Ingress
   for (const location of site?.locations ?? []) {
     const groups = matchPath(location, path);
     if (!groups) continue;
-    const { backend, target, largestBody } = location;
+    const { backend, target, maxBodyBytes } = location;
     return (
       backend && {
         backend,
-        largestBody,
+        maxBodyBytes,
         target: target?.replace(/\$(\d)/g, (_, number) => groups[Number(number) - 1] ?? ""),
       }
     );

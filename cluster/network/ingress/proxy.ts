@@ -29,11 +29,13 @@ interface IngressRequest {
 
 /** The path as nginx compares it: unescaped, without `..` and double slashes. */
 function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressRequest | undefined {
-  const at = url.indexOf("?");
-  const [given, query] = at < 0 ? [url, ""] : [url.slice(0, at), url.slice(at)];
+  const queryStart = url.indexOf("?");
+  const [rawPath, query] = queryStart < 0 ? [url, ""] : [url.slice(0, queryStart), url.slice(queryStart)];
   try {
     const host = (headers.host ?? "").toLowerCase().replace(/:\d*$/, "");
-    return given.startsWith("/") ? { host, path: path.posix.normalize(decodeURIComponent(given)), query } : undefined;
+    return rawPath.startsWith("/")
+      ? { host, path: path.posix.normalize(decodeURIComponent(rawPath)), query }
+      : undefined;
   } catch {
     return undefined;
   }
@@ -72,16 +74,16 @@ function upstreamHeaders(
   port: number,
   isUpgrade: boolean,
 ): ProxyHeaders {
-  const own = parseRawHeaders(rawHeaders);
-  const protocol = own.get("Upgrade");
-  removeHopByHop(own);
-  if (isUpgrade && protocol) own.set("Upgrade", protocol).set("Connection", ["upgrade"]);
-  if (headers["transfer-encoding"]) own.set("Transfer-Encoding", ["chunked"]);
+  const result = parseRawHeaders(rawHeaders);
+  const protocol = result.get("Upgrade");
+  removeHopByHop(result);
+  if (isUpgrade && protocol) result.set("Upgrade", protocol).set("Connection", ["upgrade"]);
+  if (headers["transfer-encoding"]) result.set("Transfer-Encoding", ["chunked"]);
   const client = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
   const scheme = isSecure ? "https" : "http";
-  const before = own.get("X-Forwarded-For");
-  if (before) own.set("X-Original-Forwarded-For", before);
-  const said = {
+  const before = result.get("X-Forwarded-For");
+  if (before) result.set("X-Original-Forwarded-For", before);
+  const forwardedHeaders = {
     "X-Request-Id": headers["x-request-id"]?.toString() ?? randomBytes(16).toString("hex"),
     "X-Real-Ip": client,
     "X-Forwarded-For": client,
@@ -91,18 +93,18 @@ function upstreamHeaders(
     "X-Forwarded-Scheme": scheme,
     "X-Scheme": scheme,
   };
-  for (const [name, value] of Object.entries(said)) own.set(name, [value]);
-  return own;
+  for (const [name, value] of Object.entries(forwardedHeaders)) result.set(name, [value]);
+  return result;
 }
 
 /** Connects to the first endpoint that accepts. Each request begins with another endpoint. */
 async function dialUpstream(
-  places: readonly BackendAddress[],
-  turn: number,
+  addresses: readonly BackendAddress[],
+  roundRobinIndex: number,
   connect: GatewayOptions["connect"],
 ): Promise<Duplex | undefined> {
-  for (let i = 0; i < places.length; i++) {
-    const { address, port } = places[(turn + i) % places.length];
+  for (let i = 0; i < addresses.length; i++) {
+    const { address, port } = addresses[(roundRobinIndex + i) % addresses.length];
     const connection = await connect(address, port).catch(() => undefined);
     if (connection) return connection;
   }
@@ -110,7 +112,7 @@ async function dialUpstream(
 }
 
 export function createGateway({ sites, endpoints, connect, securePort }: GatewayOptions) {
-  let turn = 0;
+  let roundRobinIndex = 0;
   const proxyRequest = async (
     request: IncomingMessage,
     response: ServerResponse,
@@ -119,54 +121,56 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     route: IngressRoute,
   ): Promise<void> => {
     const upgrade = getUpgradeConnection(request);
-    const places = endpoints(route.backend);
-    if (places.length === 0) return sendErrorPage(response, 503);
-    const connection = await dialUpstream(places, turn++, connect);
+    const addresses = endpoints(route.backend);
+    if (addresses.length === 0) return sendErrorPage(response, 503);
+    const connection = await dialUpstream(addresses, roundRobinIndex++, connect);
     if (!connection) return sendErrorPage(response, 502);
     const target = route.target === undefined ? (request.url ?? "/") : escapePath(route.target || "/") + query;
     const headers = upstreamHeaders(request, isSecure, request.socket.localPort ?? 0, upgrade !== undefined);
-    const asked = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
-    response.once("close", () => asked.request.destroy());
-    request.on("error", () => asked.request.destroy());
+    const upstream = sendProxyRequest(connection, { method: request.method ?? "GET", target, headers });
+    response.once("close", () => upstream.request.destroy());
+    request.on("error", () => upstream.request.destroy());
     let size = 0;
-    const count = (part: Buffer): void => {
-      size += part.length;
-      if (size <= route.largestBody) return;
+    const count = (chunk: Buffer): void => {
+      size += chunk.length;
+      if (size <= route.maxBodyBytes) return;
       request.off("data", count).unpipe();
-      asked.request.destroy();
+      upstream.request.destroy();
       if (response.headersSent) response.destroy();
     };
-    if (upgrade) asked.request.end();
-    else request.on("data", count).pipe(asked.request);
-    const answer = await asked.answer.catch(() => undefined);
-    if (size > route.largestBody) return sendPayloadTooLarge(request, response);
-    if (!answer) return sendErrorPage(response, 502);
-    const back = parseRawHeaders("response" in answer ? answer.response.rawHeaders : answer.rawHeaders);
-    if ("response" in answer) {
-      if (!upgrade) return void answer.connection.destroy();
-      return completeUpgrade(response, upgrade, answer.connection, answer.head, back);
+    if (upgrade) upstream.request.end();
+    else request.on("data", count).pipe(upstream.request);
+    const upstreamResponse = await upstream.answer.catch(() => undefined);
+    if (size > route.maxBodyBytes) return sendPayloadTooLarge(request, response);
+    if (!upstreamResponse) return sendErrorPage(response, 502);
+    const responseHeaders = parseRawHeaders(
+      "response" in upstreamResponse ? upstreamResponse.response.rawHeaders : upstreamResponse.rawHeaders,
+    );
+    if ("response" in upstreamResponse) {
+      if (!upgrade) return void upstreamResponse.connection.destroy();
+      return completeUpgrade(response, upgrade, upstreamResponse.connection, upstreamResponse.head, responseHeaders);
     }
-    removeHopByHop(back);
-    for (const name of ["Server", "X-Powered-By"]) back.delete(name);
-    for (const [name, values] of back) response.setHeader(name, values);
-    response.writeHead(answer.statusCode ?? 502);
+    removeHopByHop(responseHeaders);
+    for (const name of ["Server", "X-Powered-By"]) responseHeaders.delete(name);
+    for (const [name, values] of responseHeaders) response.setHeader(name, values);
+    response.writeHead(upstreamResponse.statusCode ?? 502);
     response.flushHeaders();
-    answer.on("error", () => response.destroy());
-    answer.pipe(response);
+    upstreamResponse.on("error", () => response.destroy());
+    upstreamResponse.pipe(response);
   };
   return async (request: IncomingMessage, response: ServerResponse, isSecure: boolean): Promise<void> => {
-    const wanted = parseRequestTarget(request);
-    if (!wanted) return sendErrorPage(response, 400);
-    const site = matchHost(sites(), wanted.host);
-    const route = matchRoute(site, wanted.path);
-    if (Number(request.headers["content-length"] ?? 0) > (route?.largestBody ?? DEFAULT_MAX_BODY_BYTES))
+    const requestTarget = parseRequestTarget(request);
+    if (!requestTarget) return sendErrorPage(response, 400);
+    const site = matchHost(sites(), requestTarget.host);
+    const route = matchRoute(site, requestTarget.path);
+    if (Number(request.headers["content-length"] ?? 0) > (route?.maxBodyBytes ?? DEFAULT_MAX_BODY_BYTES))
       return sendPayloadTooLarge(request, response);
     const port = securePort();
     if (site?.isRedirected && !isSecure && port !== undefined)
       return sendErrorPage(response, 308, {
-        Location: `https://${wanted.host}${port === 443 ? "" : `:${port}`}${request.url}`,
+        Location: `https://${requestTarget.host}${port === 443 ? "" : `:${port}`}${request.url}`,
       });
-    return route ? proxyRequest(request, response, isSecure, wanted.query, route) : sendErrorPage(response, 404);
+    return route ? proxyRequest(request, response, isSecure, requestTarget.query, route) : sendErrorPage(response, 404);
   };
 }
 

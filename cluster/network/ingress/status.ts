@@ -62,17 +62,17 @@ export function startIngressStatusUpdater(
       const { namespace, name } = splitKey(key);
       const ingress = ingresses.get(namespace, name);
       if (!ingress || !isOurs(ingress) || ingress.status?.loadBalancer?.ingress?.length) return;
-      const change = (now: Ingress): Ingress => ({
-        ...now,
-        status: { ...now.status, loadBalancer: { ingress: [ADDRESS] } },
+      const change = (current: Ingress): Ingress => ({
+        ...current,
+        status: { ...current.status, loadBalancer: { ingress: [ADDRESS] } },
       });
       await client.modify(namespace, name, change, { subresource: "status" });
     },
   });
   const add = (ingress: Ingress): void => queue.add(keyOf(ingress));
-  const off = ingresses.handle({ add, update: add });
+  const removeHandler = ingresses.handle({ add, update: add });
   return () => {
-    off();
+    removeHandler();
     queue.stop();
   };
 }

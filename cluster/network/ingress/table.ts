@@ -22,7 +22,7 @@ export interface IngressPath {
   /** The path for the backend, from `rewrite-target`. */
   readonly target?: string;
   /** In bytes, from `proxy-body-size`. */
-  readonly largestBody: number;
+  readonly maxBodyBytes: number;
 }
 
 export interface IngressHost {
@@ -76,16 +76,16 @@ function sortLocations(found: readonly FoundPath[]): IngressPath[] {
   }
   // One pattern turns all paths of the host into patterns. Source: template.go enforceRegexModifier, location.go
   // updateServerLocations.
-  const isBeside = ({ path, type, isPattern }: FoundPath): boolean =>
+  const hasExactSibling = ({ path, type, isPattern }: FoundPath): boolean =>
     type === "Prefix" &&
     !isPattern &&
     !path.endsWith("/") &&
-    found.some((one) => one.type === "Exact" && one.path === path);
+    found.some((entry) => entry.type === "Exact" && entry.path === path);
   return found
     .toSorted((a, b) => b.path.length - a.path.length || (a.path < b.path ? 1 : a.path > b.path ? -1 : 0))
-    .map((one) => {
-      const { type: _, isPattern: __, ...rest } = one;
-      return { ...rest, path: isBeside(one) ? `${one.path}/` : one.path, matches: "pattern" };
+    .map((entry) => {
+      const { type: _, isPattern: __, ...rest } = entry;
+      return { ...rest, path: hasExactSibling(entry) ? `${entry.path}/` : entry.path, matches: "pattern" };
     });
 }
 
@@ -108,9 +108,9 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
     const { rules = [], tls = [], defaultBackend } = ingress.spec ?? {};
     const annotation = (what: string): string | undefined => ingress.metadata.annotations?.[ANNOTATION + what];
     const target = annotation("rewrite-target");
-    const largestBody = parseBodySize(annotation("proxy-body-size"));
+    const maxBodyBytes = parseBodySize(annotation("proxy-body-size"));
     const rest = defaultBackend && toServiceBackend(ingress, defaultBackend);
-    const fallback = rest && { backend: rest, largestBody };
+    const fallback = rest && { backend: rest, largestBody: maxBodyBytes };
     if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
@@ -122,7 +122,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
       if (secure) site.isRedirected ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
         const type = pathType as keyof typeof MATCHES;
-        if (site.found.some((one) => one.path === path && one.type === type)) continue;
+        if (site.found.some((entry) => entry.path === path && entry.type === type)) continue;
         const isRewritten = (target || path) !== path;
         const isPattern = isRewritten || annotation("use-regex") === "true";
         site.found.push({
@@ -131,7 +131,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
           isPattern,
           backend: toServiceBackend(ingress, backend),
           ...(isRewritten && { target }),
-          largestBody,
+          maxBodyBytes,
         });
       }
     }

@@ -22,7 +22,9 @@ const DIAL_TIMEOUT_MS = 30_000;
 /** Where a node says that its kubelet is. Host names are not looked up. */
 function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
   const { addresses = [], daemonEndpoints } = node?.status ?? {};
-  const address = addresses.find((one) => one.type === "InternalIP" && isIP(one.address) > 0)?.address;
+  const address = addresses.find(
+    (candidate) => candidate.type === "InternalIP" && isIP(candidate.address) > 0,
+  )?.address;
   const port = daemonEndpoints?.kubeletEndpoint?.Port;
   return address && port ? { address, port } : undefined;
 }
@@ -60,12 +62,12 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
   };
   const dialPodKubelet = (namespace: string, name: string): Promise<Duplex> => {
     const pod = informers().informer<Pod>(PODS).get(namespace, name);
-    const place = kubeletAddress(
+    const endpoint = kubeletAddress(
       informers()
         .informer<Node>(NODES)
         .get("", pod?.spec.nodeName ?? ""),
     );
-    return place ? dial(place) : Promise.reject(unreachable());
+    return endpoint ? dial(endpoint) : Promise.reject(unreachable());
   };
   const containerPath = (root: string, { namespace, pod, container }: ContainerReference): string =>
     `/${root}/${namespace}/${pod}/${container}`;
@@ -77,7 +79,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
       ...(stderr && { error: "1" }),
       ...(terminal && { tty: "1" }),
     });
-    for (const word of command) query.append("command", word);
+    for (const arg of command) query.append("command", arg);
     const path = `${containerPath(command.length > 0 ? "exec" : "attach", target)}?${query}`;
     return execOverWebSocket(await dialPodKubelet(target.namespace, target.pod), path, streams, terminal);
   };
@@ -85,16 +87,16 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
   return {
     async logs(target, options): Promise<LogStream> {
       const connection = await dialPodKubelet(target.namespace, target.pod);
-      const asked = request({
+      const logRequest = request({
         createConnection: () => connection,
         path: containerPath("containerLogs", target) + logQuery(options),
       });
-      asked.end();
-      const [response] = await once(asked, "response");
+      logRequest.end();
+      const [response] = await once(logRequest, "response");
       const end = (): void => void connection.destroy();
       if (response.statusCode === 200) return Object.assign(response, { end });
       let text = "";
-      for await (const part of response.setEncoding("utf8")) text += part;
+      for await (const chunk of response.setEncoding("utf8")) text += chunk;
       end();
       throw Object.assign(new Error(text.trim()), { status: response.statusCode });
     },
@@ -108,10 +110,12 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
     },
     async connect(address, port) {
       const nodes = informers().informer<Node>(NODES).list();
-      const place = nodes.map(kubeletAddress).find((one) => one?.address === address && one.port === port);
+      const endpoint = nodes
+        .map(kubeletAddress)
+        .find((candidate) => candidate?.address === address && candidate.port === port);
       // the network of pods is on the nodes
-      if (!place) throw unreachable();
-      return dial(place);
+      if (!endpoint) throw unreachable();
+      return dial(endpoint);
     },
   };
 }

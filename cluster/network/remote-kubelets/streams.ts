@@ -27,7 +27,7 @@ interface EndStatus {
 }
 
 /** What the API server puts before the error again. */
-const WRAPPED = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
+const ERROR_PREFIXES = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
 
 function parseExitCode(text: string): number {
   // the connection broke
@@ -35,7 +35,7 @@ function parseExitCode(text: string): number {
   const { status, message, details } = JSON.parse(text) as EndStatus;
   if (status === "Success") return 0;
   const code = details?.causes?.find(({ reason }) => reason === "ExitCode")?.message;
-  if (code === undefined) throw new Error(message?.replace(WRAPPED, ""));
+  if (code === undefined) throw new Error(message?.replace(ERROR_PREFIXES, ""));
   return Number(code);
 }
 
@@ -56,7 +56,7 @@ async function openSocket(
     socket.once("error", reject);
     socket.once("unexpected-response", async (_, response: IncomingMessage) => {
       let text = "";
-      for await (const part of response.setEncoding("utf8")) text += part;
+      for await (const chunk of response.setEncoding("utf8")) text += chunk;
       connection.destroy();
       reject(Object.assign(new Error(text.trim()), { status: response.statusCode }));
     });
@@ -109,10 +109,10 @@ export async function portForwardOverWebSocket(connection: Duplex, path: string)
   const channels = new Channels(opened, 2, systemClock);
   const readable = channels.reader(DATA);
   const port = Duplex.from({ readable, writable: channels.writer(DATA) });
-  let isNumber = true;
+  let isPortHeader = true;
   channels.listen(PORT_ERROR, (bytes) => {
-    if (!isNumber) port.destroy(new Error(bytes.toString()));
-    isNumber = false;
+    if (!isPortHeader) port.destroy(new Error(bytes.toString()));
+    isPortHeader = false;
   });
   if (readable.readableLength < PORT_BYTES) await once(readable, "readable");
   readable.read(PORT_BYTES);

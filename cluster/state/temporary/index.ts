@@ -12,7 +12,7 @@ const SIGNALS = ["SIGINT", "SIGTERM"] as const;
 const LISTENER_MARK = Symbol.for("mockube.temporary");
 
 const folders = new Set<string>();
-let lookedForOthers = false;
+let hasRemovedOrphans = false;
 
 function removeAll(): void {
   for (const folder of folders) {
@@ -55,15 +55,15 @@ export function temporaryFolder(prefix = processPrefix()): string {
   if (folders.size === 0) listen();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
   folders.add(folder);
-  if (!lookedForOthers) void removeOrphaned();
-  lookedForOthers = true;
+  if (!hasRemovedOrphans) void removeOrphaned();
+  hasRemovedOrphans = true;
   return folder;
 }
 
 /** A folder that stays until the process ends, even if clusters stop. */
 export function processTempFolder(): string {
-  const there = getProcessTempFolder();
-  if (there !== undefined) return there;
+  const existing = getProcessTempFolder();
+  if (existing !== undefined) return existing;
   const folder = temporaryFolder();
   setProcessTempFolder(folder);
   return folder;
@@ -73,16 +73,16 @@ export function processTempFolder(): string {
  * The parent folder of all places. It stays while there are other folders, because making and removing it takes longer
  * than the rest of a fork's start.
  */
-let shared: string | undefined;
-const places = new Set<string>();
+let sharedParent: string | undefined;
+const reservedPaths = new Set<string>();
 let count = 0;
 
 /** A path at which the caller can make a folder when it is needed. */
 export function reserveTempPath(): string {
-  shared ??= temporaryFolder();
-  const place = path.join(shared, String(++count));
-  places.add(place);
-  return place;
+  sharedParent ??= temporaryFolder();
+  const reservedPath = path.join(sharedParent, String(++count));
+  reservedPaths.add(reservedPath);
+  return reservedPath;
 }
 
 /** Leaves the folder to the caller, so that it is not removed. */
@@ -98,11 +98,15 @@ export async function removeFolder(folder: string): Promise<void> {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, REMOVAL);
   }
   keepFolder(folder);
-  places.delete(folder);
-  if (!shared || places.size > 0 || [...folders].some((other) => other !== shared && other !== getProcessTempFolder()))
+  reservedPaths.delete(folder);
+  if (
+    !sharedParent ||
+    reservedPaths.size > 0 ||
+    [...folders].some((other) => other !== sharedParent && other !== getProcessTempFolder())
+  )
     return;
-  const last = shared;
-  shared = undefined;
+  const last = sharedParent;
+  sharedParent = undefined;
   await removeFolder(last);
 }
 
@@ -112,9 +116,9 @@ async function removeOrphaned(): Promise<void> {
   const names = await readdir(temporary).catch(() => []);
   for (const name of names.filter(isOrphaned)) {
     const folder = path.join(temporary, name);
-    const found = await lstat(folder).catch(() => undefined);
+    const stats = await lstat(folder).catch(() => undefined);
     // Windows has no user IDs, and gives each user a temporary folder of their own
-    if (found?.isDirectory() && (!process.getuid || found.uid === process.getuid()))
+    if (stats?.isDirectory() && (!process.getuid || stats.uid === process.getuid()))
       await rm(folder, REMOVAL).catch(() => {});
   }
 }

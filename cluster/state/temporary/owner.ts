@@ -6,13 +6,13 @@ import { isProcessRunning } from "../../../client/local-machine.js";
 
 /** Identifies the place where process ids are valid: containers may share a temporary folder, but not process ids. */
 function pidNamespaceId(): string {
-  let where = os.hostname();
+  let namespace = os.hostname();
   try {
-    where = readlinkSync("/proc/self/ns/pid");
+    namespace = readlinkSync("/proc/self/ns/pid");
   } catch {
     // only Linux has this file
   }
-  return createHash("sha256").update(where).digest("hex").slice(0, 8);
+  return createHash("sha256").update(namespace).digest("hex").slice(0, 8);
 }
 
 /** The prefix of this process's folders. */
@@ -20,6 +20,6 @@ export const processPrefix = (): string => `mockube-${process.pid}-${pidNamespac
 
 /** Whether a folder belongs to a process of this machine that has ended. False for folders that are not mockube's. */
 export function isOrphaned(name: string): boolean {
-  const [, pid, where] = /^mockube-([1-9]\d*)-([0-9a-f]{8})-\w{6}$/.exec(name) ?? [];
-  return pid !== undefined && where === pidNamespaceId() && !isProcessRunning(Number(pid));
+  const [, pid, namespace] = /^mockube-([1-9]\d*)-([0-9a-f]{8})-\w{6}$/.exec(name) ?? [];
+  return pid !== undefined && namespace === pidNamespaceId() && !isProcessRunning(Number(pid));
 }

@@ -5,26 +5,26 @@ import { realProcess } from "../../identity/process.js";
 
 /** Test runners load this file more than once, and all copies find the folder under this symbol. */
 const FOLDER_KEY = Symbol.for("mockube.lasting");
-const known = realProcess as { [FOLDER_KEY]?: string };
+const processGlobals = realProcess as { [FOLDER_KEY]?: string };
 
 /**
  * This function belongs to the process itself: one from this module would keep everything in memory that Jest has
  * loaded for a test file.
  */
-const removeAtEnd: (remove: typeof rmSync, folder: string) => void = runInThisContext(
+const removeOnExit: (remove: typeof rmSync, folder: string) => void = runInThisContext(
   '(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))',
 );
 
-export const getProcessTempFolder = (): string | undefined => known[FOLDER_KEY];
+export const getProcessTempFolder = (): string | undefined => processGlobals[FOLDER_KEY];
 
 export function setProcessTempFolder(folder: string): void {
-  known[FOLDER_KEY] = folder;
-  removeAtEnd(rmSync, folder);
+  processGlobals[FOLDER_KEY] = folder;
+  removeOnExit(rmSync, folder);
 }
 
 /**
  * For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is made again.
  */
 export function removeProcessTempFolder(): void {
-  if (known[FOLDER_KEY] !== undefined) rmSync(known[FOLDER_KEY], { recursive: true, force: true });
+  if (processGlobals[FOLDER_KEY] !== undefined) rmSync(processGlobals[FOLDER_KEY], { recursive: true, force: true });
 }

@@ -38,10 +38,10 @@ const POD_DELETE_HOLD_MS = 500;
 
 /** `onChange` is called with each request and each answer. */
 export function createClientTracker(onChange: () => void): ClientTracker {
-  const waiting = new Set<ServerResponse>();
-  const inside = new Set<Socket>();
+  const pendingResponses = new Set<ServerResponse>();
+  const containerStreams = new Set<Socket>();
   /** Clients that have deleted a pod and do not watch yet, and how long time stands still for them. */
-  const looking = new Map<Socket, number>();
+  const podDeleteHolds = new Map<Socket, number>();
   let isReady = (): boolean => true;
   let connections = 0;
   let lastRequestAt = performance.now();
@@ -51,9 +51,10 @@ export function createClientTracker(onChange: () => void): ClientTracker {
   };
   return {
     get hasPendingRequests() {
-      for (const response of waiting) if (response.headersSent) waiting.delete(response);
-      for (const [socket, until] of looking) if (socket.destroyed || until < performance.now()) looking.delete(socket);
-      return !isReady() || waiting.size + inside.size + looking.size > 0;
+      for (const response of pendingResponses) if (response.headersSent) pendingResponses.delete(response);
+      for (const [socket, until] of podDeleteHolds)
+        if (socket.destroyed || until < performance.now()) podDeleteHolds.delete(socket);
+      return !isReady() || pendingResponses.size + containerStreams.size + podDeleteHolds.size > 0;
     },
     get hasConnections() {
       return connections > 0;
@@ -70,11 +71,12 @@ export function createClientTracker(onChange: () => void): ClientTracker {
       });
       // before the server's own listener, which may answer at once
       server.prependListener("request", ({ method, url = "", socket }: IncomingMessage, response: ServerResponse) => {
-        if (method === "DELETE" && NAMED_POD.test(url)) looking.set(socket, performance.now() + POD_DELETE_HOLD_MS);
-        else if (WATCH.test(url)) looking.delete(socket);
-        if (!WAIT_PATH.test(url)) waiting.add(response);
+        if (method === "DELETE" && NAMED_POD.test(url))
+          podDeleteHolds.set(socket, performance.now() + POD_DELETE_HOLD_MS);
+        else if (WATCH.test(url)) podDeleteHolds.delete(socket);
+        if (!WAIT_PATH.test(url)) pendingResponses.add(response);
         response.once("close", () => {
-          waiting.delete(response);
+          pendingResponses.delete(response);
           onChange();
         });
         if (!BACKGROUND_PATH.test(url)) noteRequest();
@@ -82,9 +84,9 @@ export function createClientTracker(onChange: () => void): ClientTracker {
       server.prependListener("upgrade", ({ url = "" }: IncomingMessage, socket: Socket) => {
         noteRequest();
         if (!STREAMING_PATH.test(url)) return;
-        inside.add(socket);
+        containerStreams.add(socket);
         socket.once("close", () => {
-          inside.delete(socket);
+          containerStreams.delete(socket);
           onChange();
         });
       });

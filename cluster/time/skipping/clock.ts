@@ -16,17 +16,17 @@ export const isSkipping = (clock: object): clock is SkippingClock => "clientTrac
 
 /** `start` in milliseconds since the epoch. */
 export function skippingClock(start: number): SkippingClock {
-  const machine = steadyClock();
+  const realClock = steadyClock();
   // its time stays at the last timer that has run
   const timers = manualClock(start);
-  let ahead = start - machine.now();
+  let offsetMs = start - realClock.now();
   /** The number of current leaps: `advance` may be called while the clock skips. */
   let leaps = 0;
   let stopped = false;
-  let changed = (): void => {};
+  let notifyChange = (): void => {};
   let next: { readonly due: number; readonly timer: Timer } | undefined;
 
-  const now = (): number => Math.max(timers.now(), machine.now() + ahead);
+  const now = (): number => Math.max(timers.now(), realClock.now() + offsetMs);
   const runDue = (): void => {
     next = undefined;
     if (leaps > 0) return;
@@ -37,11 +37,11 @@ export function skippingClock(start: number): SkippingClock {
   const arm = (): void => {
     const due = timers.next();
     if (stopped || due === undefined || (next && next.due <= due)) return;
-    machine.clearTimeout(next?.timer);
-    next = { due, timer: machine.setTimeout(runDue, due - now()) };
+    realClock.clearTimeout(next?.timer);
+    next = { due, timer: realClock.setTimeout(runDue, due - now()) };
   };
   const rearm = (): void => {
-    machine.clearTimeout(next?.timer);
+    realClock.clearTimeout(next?.timer);
     next = undefined;
     arm();
   };
@@ -50,22 +50,22 @@ export function skippingClock(start: number): SkippingClock {
     setTimeout(run, ms, repeats) {
       const timer = timers.setTimeout(run, Math.max(ms, 0) + now() - timers.now(), repeats);
       arm();
-      if (repeats !== "periodic") changed();
+      if (repeats !== "periodic") notifyChange();
       return timer;
     },
     clearTimeout: (timer) => timers.clearTimeout(timer),
     advance(ms) {
       const until = now() + Math.max(ms, 0);
       timers.advance(until - timers.now());
-      ahead = Math.max(ahead, until - machine.now());
+      offsetMs = Math.max(offsetMs, until - realClock.now());
       rearm();
     },
-    async leap(to, rest) {
+    async leap(to, waitForIdle) {
       leaps++;
-      ahead = Math.max(ahead, to - machine.now());
+      offsetMs = Math.max(offsetMs, to - realClock.now());
       for (let due = timers.next(); !stopped && due !== undefined && due <= to; due = timers.next()) {
         timers.advance(due - timers.now());
-        await rest();
+        await waitForIdle();
       }
       leaps--;
       rearm();
@@ -75,13 +75,13 @@ export function skippingClock(start: number): SkippingClock {
     get pending() {
       return timers.pending;
     },
-    clientTracker: createClientTracker(() => changed()),
+    clientTracker: createClientTracker(() => notifyChange()),
     onChange(listener) {
-      changed = listener;
+      notifyChange = listener;
     },
     stop() {
       stopped = true;
-      machine.clearTimeout(next?.timer);
+      realClock.clearTimeout(next?.timer);
     },
   };
 }

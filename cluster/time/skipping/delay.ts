@@ -4,10 +4,10 @@ export interface SkipState {
   /** The time until the next timer that a client may wait for; infinite if there is none. */
   readonly dueIn: number;
   /** A request waits for its answer. */
-  readonly isAsked: boolean;
+  readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to a change. */
-  readonly isWatched: boolean;
-  readonly lastAsked: number;
+  readonly hasConnections: boolean;
+  readonly lastRequestAt: number;
   readonly lastChange: number;
   readonly lastLeap: number;
   /** The number of leaps since the last request of a client. */
@@ -30,9 +30,9 @@ const FREE_LEAPS = 100;
 export function delayBeforeSkip({
   now,
   dueIn,
-  isAsked,
-  isWatched,
-  lastAsked,
+  hasPendingRequests,
+  hasConnections,
+  lastRequestAt,
   lastChange,
   lastLeap,
   leaps,
@@ -40,9 +40,9 @@ export function delayBeforeSkip({
   if (dueIn === Number.POSITIVE_INFINITY) return dueIn;
   // the timer is due at once anyway
   if (dueIn <= 1) return 2;
-  if (isAsked) return REACTION_MS;
-  const reaction = isWatched || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
-  const unasked = now - lastAsked;
-  const slower = unasked > SLOWDOWN_AFTER_MS ? lastLeap + unasked * SLOWDOWN_RATIO - now : 0;
-  return Math.max(reaction, slower, 0);
+  if (hasPendingRequests) return REACTION_MS;
+  const reaction = hasConnections || leaps > FREE_LEAPS ? lastChange + REACTION_MS - now : 0;
+  const sinceLastRequest = now - lastRequestAt;
+  const slowdown = sinceLastRequest > SLOWDOWN_AFTER_MS ? lastLeap + sinceLastRequest * SLOWDOWN_RATIO - now : 0;
+  return Math.max(reaction, slowdown, 0);
 }

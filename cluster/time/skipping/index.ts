@@ -24,7 +24,7 @@ const TIMER_WORK_TIMEOUT_MS = 100;
 /** Moves the clock to the next timer that matters, whenever the cluster is idle. */
 export function startSkipping({ clock, activity, store, keep, onError }: SkippingOptions): { stop(): Promise<void> } {
   let stopped = false;
-  let kept: Promise<void> | undefined;
+  let saving: Promise<void> | undefined;
   let lastChange = 0;
   let lastLeap = 0;
   /** The number of leaps since the last request of a client. */
@@ -45,7 +45,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
         resolve();
       };
     });
-  const rest = async (): Promise<void> => {
+  const waitForIdle = async (): Promise<void> => {
     let limit: NodeJS.Timeout | undefined;
     await Promise.race([
       activity.idle(),
@@ -53,12 +53,12 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     ]);
     clearTimeout(limit);
   };
-  const moment = (): SkipState => ({
+  const currentState = (): SkipState => ({
     now: performance.now(),
     dueIn: (clock.wanted() ?? Number.POSITIVE_INFINITY) - clock.now(),
-    isAsked: clientTracker.hasPendingRequests,
-    isWatched: clientTracker.hasConnections,
-    lastAsked: clientTracker.lastRequestAt,
+    hasPendingRequests: clientTracker.hasPendingRequests,
+    hasConnections: clientTracker.hasConnections,
+    lastRequestAt: clientTracker.lastRequestAt,
     lastChange,
     lastLeap,
     leaps,
@@ -67,18 +67,18 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
     for (;;) {
       await activity.idle();
       if (stopped) return;
-      const pause = delayBeforeSkip(moment());
+      const pause = delayBeforeSkip(currentState());
       if (pause > 0) {
         await sleep(pause);
         continue;
       }
       const to = clock.wanted() as number;
-      kept = keep?.(to).catch(onError);
-      await kept;
+      saving = keep?.(to).catch(onError);
+      await saving;
       if (stopped) return;
       leaps = clientTracker.lastRequestAt > lastLeap ? 1 : leaps + 1;
       lastLeap = performance.now();
-      await clock.leap(to, rest);
+      await clock.leap(to, waitForIdle);
     }
   };
   void run();
@@ -88,7 +88,7 @@ export function startSkipping({ clock, activity, store, keep, onError }: Skippin
       watcher.stop();
       clock.stop();
       wake();
-      await kept;
+      await saving;
     },
   };
 }

@@ -18,8 +18,8 @@ function reportCalls<T extends object>(inner: T, onCall: () => void): T {
       if (typeof value !== "function") return value;
       return (...args: unknown[]) => {
         onCall();
-        const answer = (value as AnyFunction).apply(target, args);
-        return name === "as" || name === "resource" ? reportCalls(answer as object, onCall) : answer;
+        const result = (value as AnyFunction).apply(target, args);
+        return name === "as" || name === "resource" ? reportCalls(result as object, onCall) : result;
       };
     },
   });

@@ -160,7 +160,7 @@ describe("Ingress routing", () => {
     const rules = { "a.example": [["Prefix", "/x", "web"]] as const };
     const all = [ingress("a", rules, fallback("rest"), size === undefined ? {} : { "proxy-body-size": size })];
     expect(
-      ["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.largestBody),
+      ["/x", "/y"].map((path) => matchRoute(matchHost(buildRoutingTable(all), "a.example"), path)?.maxBodyBytes),
     ).toEqual([bytes, bytes]);
   });
 
