@@ -225,7 +225,7 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
   readonly kubeconfigPath?: string;
   /** The DNS port of a fork, which is open before its DNS starts. */
   readonly dnsPort?: number | undefined;
-  /** Passed in, because a fork gets its own `Cluster` from this file. */
+  /** Injected to avoid an import cycle: the fork module imports this file. */
   forkCluster(origin: ControlPlane): Promise<Cluster>;
 }
 

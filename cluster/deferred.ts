@@ -1,4 +1,4 @@
-/** A moment of a start that other parts wait for. It may be given more than once. */
+/** A promise with its resolve function, which may be called more than once. */
 export function createDeferred(): { readonly promise: Promise<void>; fulfill(): void } {
   let fulfill = (): void => {};
   const promise = new Promise<void>((resolve) => {

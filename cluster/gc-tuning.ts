@@ -30,8 +30,8 @@ const MIN_RECLAIMABLE_BYTES = 16 * 1024 * 1024;
 const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 
 /**
- * Decides after each measurement whether to give memory back: after a load, when the process is idle and enough can be
- * freed. Pure, apart from earlier measurements.
+ * Returns a function that decides from each sample whether to release memory: after a load, when the process is idle
+ * and enough can be freed.
  */
 export function idleRule(): (sample: IdleSample) => boolean {
   let idleSamples = 0;
@@ -72,7 +72,7 @@ const whenCollected = (callback: () => void): void => collected.register({}, cal
 
 const used = (): number => getHeapStatistics().used_heap_size;
 
-/** Tells how much of the heap is in use after each full collection. */
+/** Reports how much of the heap is in use after each full collection. */
 function afterCollections(onCollected: (live: number) => void): void {
   whenCollected(() => {
     onCollected(used());
@@ -90,12 +90,12 @@ function trackLiveBytes(): () => number {
 }
 
 /**
- * From this much memory in use on, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would
- * let it grow to four times what is in use.
+ * Above this live size, the heap may grow by a fixed amount before V8 collects again. Left alone, V8 would let it grow
+ * to four times what is in use.
  */
 const LARGE_BYTES = 200 * 1024 * 1024;
 const GROWTH_BYTES = 300 * 1024 * 1024;
-/** With fewer percent, V8 would do little else than collect. */
+/** With less growth, V8 would spend most of its time collecting. */
 const MIN_GROWTH_PERCENT = 15;
 
 /** By how many percent the heap may grow until the next full collection; 0: as V8 decides. */
@@ -139,7 +139,7 @@ export function releaseMemory(): Promise<void> {
       // the buffer is never written to, so the system reserves no memory for it
       new ArrayBuffer(MARKING_BYTES);
     } catch {
-      // the system refuses so much memory: V8 collects when it next needs to
+      // the allocation failed, so V8 collects on its own schedule
     }
   });
 }

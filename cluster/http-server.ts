@@ -45,7 +45,7 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
   };
 }
 
-/** Undefined where the cluster may not reach anything outside of this process, or cannot make itself known there. */
+/** Undefined if outbound connections are disabled, or the cluster has no CA to issue a kubelet client certificate. */
 function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["pods"] {
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;
@@ -64,7 +64,7 @@ function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions[
 
 const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 
-/** Listens at this port (0: any free port). Error: the operating system's. */
+/** Listens on this port (0: any free port). Rejects with the system error if it cannot listen. */
 export async function listen(
   plane: ControlPlane,
   requestedPort: number,

@@ -39,7 +39,7 @@ interface ClusterSettings {
   readonly runs: ControllerFilter;
 }
 
-/** The settings, and the credentials by which clients know the cluster. */
+/** The settings together with the cluster's credentials. */
 export interface SharedClusterConfig extends ClusterSettings {
   readonly credentials: Credentials;
   /** Whether the cluster has its own certificate authority, and can make certificates for users. */
@@ -65,7 +65,7 @@ const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
   cert: `${server.cert}\n${ca.cert}`,
 });
 
-/** Throws an error with one sentence about an invalid option. */
+/** Throws for an invalid option. */
 export function resolveSettings(options: ClusterOptions): ClusterSettings {
   const host = normalizeHost(options.host ?? "127.0.0.1");
   const ranges = {
@@ -125,8 +125,8 @@ export async function withCredentials(
 }
 
 /**
- * Whether a cluster works without its own certificate authority, like kube-apiserver. Making one takes half of the
- * start.
+ * Whether a cluster works without its own certificate authority, like kube-apiserver. Generating one takes half of the
+ * startup time.
  */
 const canRunWithoutCa = (
   options: ClusterOptions,

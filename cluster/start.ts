@@ -107,7 +107,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const seed = (options.seed ?? randomInt(2 ** 32)) + (isFirstStart ? 0 : store.revision);
     const audit = options.audit && (await openAudit(options.audit, () => clock.now(), log));
     const { promise: whenReady, fulfill: markStarted } = createDeferred();
-    // an import waits for controllers: for definitions to be established, and for the accounts of new namespaces
+    // an import waits for controllers: for CRDs to be established, and for the ServiceAccounts of new namespaces
     const deferredStart =
       isLargeCluster(store) && startObjects.found.length === 0
         ? createDeferredStart(store, whenReady, shutdown)
@@ -135,7 +135,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     if (options.etcd) {
       const { openEtcd } = await import("./control/etcd/listener.js");
       plane.etcd = await openEtcd(plane, options.etcd.port, shutdown);
-      // clients of etcd's API read what is stored
+      // etcd clients read the store directly, so node Leases must be renewed eagerly
       shutdown.add(plane.context.heartbeats.watch());
     }
     await Promise.all([
@@ -238,7 +238,7 @@ async function stopAfterLoss(
   childForks.stopCause = store.findLoss?.();
   const error = new UserError(`the cluster has stopped, because ${childForks.stopCause?.message}`);
   const { onStateLost = () => onNotice(error.message) } = config.options;
-  // outside of the promise chain, so that an error in the user's callback stays theirs
+  // outside of the promise chain, so that an error in the user's callback is not swallowed
   await stop().finally(() => queueMicrotask(() => onStateLost(error)));
 }
 

@@ -48,7 +48,7 @@ export interface ControlPlaneOptions {
   readonly audit?: AuditSink;
   /** The folder of named snapshots; undefined if they live only as long as the cluster. */
   readonly snapshots?: SnapshotsFolder;
-  /** Only for a fork that a client made over HTTP or gRPC. */
+  /** Only for a fork that a client created over HTTP or gRPC. */
   readonly forkLease?: ForkLease;
   /** Passed in, because the control API creates forks, which serve a control API of their own. */
   readonly createControlRoutes: (plane: ControlPlane) => ControlRoutes;
@@ -87,7 +87,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   dns: DnsResponder | undefined;
   /** All its forks. */
   readonly childForks: ChildForks;
-  /** The forks that clients made over HTTP or gRPC, by id. */
+  /** The forks that clients created over HTTP or gRPC, by id. */
   readonly forks: Map<string, LeasedFork>;
   /** The routes of the control API, shared by HTTP and gRPC. They are created on first use. */
   controlRoutes(): ControlRoutes;
@@ -103,7 +103,7 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly restoreLock: Limiter;
   /** Set while a restore has replaced the files but not yet the objects. Forks and snapshots wait for it. */
   pendingRestore?: Promise<void> | undefined;
-  /** Why the controllers and the kubelets are stopped for good. The cluster is not ready then. */
+  /** Why the controllers and the kubelets are stopped permanently. The cluster is not ready then. */
   halted?: Error;
   /** Stops everything. */
   readonly shutdown: ShutdownStack;

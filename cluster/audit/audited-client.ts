@@ -15,9 +15,8 @@ import { StorageError } from "../../storage/index.js";
 type Annotate = NonNullable<WriteOptions["annotate"]>;
 
 /**
- * A client in this process whose requests appear in the audit log, so that a user who looks for what changed an object
- * also finds the controllers. Watches are left out: informers in this process send no requests. The events have no
- * sourceIPs.
+ * An in-process client whose requests appear in the audit log, so that changes by controllers can be traced too.
+ * Watches are not logged, because in-process informers send no requests. The events have no sourceIPs.
  */
 export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user: string, agent: string): Client =>
   interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);
@@ -56,7 +55,7 @@ function createAuditInterceptor(broadcaster: AuditBroadcaster): ClientIntercepto
       recording.started(verb === "create" ? 201 : 200);
       return result;
     } catch (error) {
-      // the cluster has stopped, and over HTTP there would be no answer either
+      // the cluster has stopped; an HTTP request would get no response either
       if (error instanceof StorageError && error.code === "closed") throw error;
       if (error instanceof ApiError) recording.logResponseObject(error.status, () => goJson(error.status));
       recording.started(error instanceof ApiError ? error.code : 500);

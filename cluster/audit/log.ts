@@ -23,7 +23,7 @@ export interface AuditSettings {
   readonly policy?: string | AuditPolicy;
 }
 
-/** Opens the audit log of these settings. Error: an invalid policy. */
+/** Opens the audit log. Throws if the policy is invalid. */
 export async function openAudit(
   { onEvent, lines, policy }: AuditSettings,
   now: () => number,
@@ -36,7 +36,8 @@ export async function openAudit(
       try {
         onEvent(toAuditEvent(event));
       } catch (error) {
-        // an error of the caller's function goes unhandled, as with any listener, but ends no request
+        // an error in the user's callback becomes an uncaught exception, as with any listener, and does not fail the
+        // request
         queueMicrotask(() => {
           throw error;
         });
@@ -49,7 +50,7 @@ export async function openAudit(
   return createAuditSink(loadedPolicy, now, listeners);
 }
 
-/** The annotation with the fork that an event comes from. Events of the cluster itself do not have it. */
+/** Identifies the fork that an event comes from. The original cluster's events do not have it. */
 const FORK_ANNOTATION = "mockube.dev/fork";
 
 /** The same log for a fork. `url`: the address at which the fork listens. */

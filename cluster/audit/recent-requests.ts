@@ -5,7 +5,7 @@ const MAX_BYTES = 64 * 1024 * 1024;
 
 const size = ({ requestObject }: AuditRecord): number => requestObject?.length ?? 0;
 
-/** The last events, the oldest first. An event that is added again keeps its place. */
+/** A bounded buffer of audit events, oldest first. An event that is added twice keeps its position. */
 export class RecentRequests {
   private events: (AuditRecord | undefined)[] = [];
   /** The index of the first event that is not dropped. */
@@ -46,7 +46,7 @@ export class RecentRequests {
     this.bytes -= this.open.get(oldest) ?? size(oldest);
     this.open.delete(oldest);
     this.dropped++;
-    // removes them only when half of the array is dropped, so that an event is moved about once
+    // compact only when half of the array is unused, for amortized constant time
     if (this.first * 2 <= this.events.length) return;
     this.events = this.events.slice(this.first);
     this.first = 0;

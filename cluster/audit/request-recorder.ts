@@ -47,7 +47,6 @@ export interface RecordedRequests {
   readonly dropped: number;
 }
 
-/** The recorder of a control plane. */
 export interface RequestRecorder extends RecordedRequests {
   readonly isRecording: boolean;
 }

@@ -29,7 +29,7 @@ const withSource = (source: string, error: ApiError): ApiError =>
     error.headers,
   );
 
-/** Throws kubectl's error for an unknown kind, and names the apiVersion that has it. */
+/** Resolves an object's kind. For an unknown kind, throws kubectl's error and names any apiVersion that serves it. */
 function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" }: ApiObject): Kind {
   const found = kinds.all.find((candidate) => candidate.kind === kind && apiVersionOf(candidate) === apiVersion);
   if (found) return found;
@@ -42,7 +42,7 @@ function resolveObjectKind({ kinds }: CallContext, { apiVersion = "", kind = "" 
   throw badRequest(`no matches for kind ${JSON.stringify(kind)} in version ${JSON.stringify(apiVersion)}.${hint}`);
 }
 
-/** The mistakes that strict decoding finds. Source: the text of a create with fieldValidation=Strict. */
+/** Returns the strict decoding error, if any, worded as for a create with fieldValidation=Strict. */
 function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject): string | undefined {
   const formatError = (reason: string): string =>
     `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${reason}`;
@@ -121,7 +121,7 @@ export function createApplyCall(context: CallContext): Apply {
         throw error instanceof ApiError ? withSource(source, error) : error;
       }
       if (isCrd(object)) await wait(`customresourcedefinitions/${object.metadata.name}`, "ready");
-      // a pod needs the service account that a controller makes for its namespace
+      // a pod needs the service account that a controller creates for its namespace
       if (object.kind === "Namespace") await context.idle();
     }
     return found.map((item) => applied.get(item) as T);

@@ -49,7 +49,7 @@ const describeCondition = ({ type, status, reason, message }: Partial<Condition>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
 /**
- * `condition=TYPE` or `condition=TYPE=STATUS`, in any case. A condition of an earlier generation does not count.
+ * `condition=TYPE` or `condition=TYPE=STATUS`, case-insensitive. A condition of an earlier generation does not count.
  * Source: ConditionalWait.checkCondition.
  */
 const condition =
@@ -187,7 +187,7 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
   };
 }
 
-/** The check for a state. Errors list the states of the kind. */
+/** Returns the check for a named state. Throws an error that lists the valid states if it is unknown. */
 export function createWaitCheck(kind: Kind, state: string): WaitCheck {
   const [head, type, status, ...rest] = state.split("=");
   if (head.toLowerCase() === "condition" && type && rest.length === 0) return condition(type, status);

@@ -68,7 +68,7 @@ async function* readLogLines(plane: Stoppable, open: () => Promise<LogStream>): 
       rest = lines.pop() ?? "";
       yield* lines;
     }
-    // the end of the lines would say that the container has exited
+    // ending the iterator normally would wrongly suggest that the container has exited
     assertRunning(plane);
     if (rest) yield rest;
   } catch (error) {

@@ -26,7 +26,7 @@ async function fromPath(filePath: string): Promise<ManifestObject[]> {
 const isUrl = (input: unknown): input is URL =>
   typeof input === "object" && input !== null && "href" in input && "protocol" in input;
 
-/** The objects of these manifests, in the same order. Errors say where the mistake is. */
+/** Loads the objects in these manifests, preserving their order. Errors include the source location. */
 export async function loadManifests(input: unknown): Promise<ManifestObject[]> {
   if (Array.isArray(input)) {
     const objects: ManifestObject[] = [];

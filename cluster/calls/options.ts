@@ -14,7 +14,7 @@ export const LINE_COUNT_RULE: OptionRule = {
 };
 export const CONTAINER_RULE: OptionRule = { ...text, expected: "a container name" };
 
-/** The longest time for a timer in Node: longer ones fire at once. */
+/** The maximum delay of a Node timer. Longer ones fire immediately. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 export const TIMEOUT_RULE: OptionRule = {
   expected: "a number of milliseconds, 24 days at most",

@@ -1,4 +1,4 @@
-/** The objects that a call means: one by its name, or those of a kind that have certain labels. */
+/** The objects that a call targets: one by name, or all of a kind that match a label selector. */
 import type { Kind } from "../../api/kinds/kind.js";
 import { parseLabelSelector, type Selector, SelectorError } from "../../api/kinds/labels.js";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -26,7 +26,7 @@ export interface ObjectSelection {
   readonly name?: string;
   /** `pod/web-0 in namespace shop`, or `pods with labels app=web in namespace shop`. */
   readonly description: string;
-  /** For an object of this kind and namespace. */
+  /** Whether an object matches. Assumes that its kind and namespace do. */
   selects(object: ApiObject): boolean;
 }
 
@@ -61,7 +61,7 @@ export function resolveSelection(
   };
 }
 
-/** The selected objects that exist now. They are shared. */
+/** The selected objects that exist now. They come from the informer cache and must not be modified. */
 export function selectedObjects(
   { informers }: CallContext,
   { kind, namespace, name, selects }: ObjectSelection,

@@ -1,4 +1,4 @@
-/** Makes the calls of a stopped cluster say so, instead of answering from its last state or failing somewhere inside. */
+/** Makes calls on a stopped cluster fail with a clear error, instead of returning stale data or an internal error. */
 import { type ChildForks, clusterStoppedError } from "../copies/fork/child-forks.js";
 
 export interface Stoppable {
@@ -8,12 +8,14 @@ export interface Stoppable {
 /** How long a request in flight may still take. One that waits for a webhook or an injected delay might never end. */
 const GRACE_MS = 1000;
 
-/** A cluster closes its list of forks first when it stops. */
+/** Throws if the cluster is stopping. Closing `childForks` is the first step of a shutdown. */
 export function assertRunning({ childForks }: Stoppable): void {
   if (childForks.isClosed) throw clusterStoppedError(childForks.stopCause);
 }
 
-/** Runs a call that may still succeed for `graceMs` after the cluster begins to stop. Otherwise it says "stopped". */
+/**
+ * Runs a call. Rejects with "this cluster has stopped" unless it succeeds within `graceMs` of the start of a shutdown.
+ */
 export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, graceMs = GRACE_MS): Promise<T> {
   assertRunning(plane);
   let timer: NodeJS.Timeout | undefined;

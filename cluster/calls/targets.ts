@@ -10,8 +10,8 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
   kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]);
 
 /**
- * The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. The error has
- * kubectl's words, and the most similar name.
+ * The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. Throws kubectl's
+ * error, with the most similar name.
  */
 export function resolveKind(kinds: KindCatalogue, name: string): Kind {
   const kind = kindNamed(kinds.all, name);
@@ -31,8 +31,8 @@ export interface ObjectTarget {
 }
 
 /**
- * An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would
- * pass for a deleted object.
+ * An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would be
+ * mistaken for a deleted object.
  */
 const createTarget = (kind: Kind, namespace: string | undefined, name: string): ObjectTarget => ({
   kind,
@@ -52,8 +52,8 @@ function targetFromObject(
 }
 
 /**
- * Reads `TYPE/NAME`, or takes the name from an object. Errors in kubectl's words. Source: cli-runtime pkg/resource
- * builder splitResourceTypeName.
+ * Reads `TYPE/NAME`, or takes the name from an object. Throws kubectl's error messages. Source: cli-runtime
+ * pkg/resource builder splitResourceTypeName.
  */
 export function resolveTarget(kinds: KindCatalogue, reference: string | ObjectLike, namespace?: string): ObjectTarget {
   if (typeof reference === "object" && reference !== null) return targetFromObject(kinds, reference, namespace);

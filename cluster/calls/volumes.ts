@@ -17,10 +17,7 @@ function* blockingClaims(reasons: readonly Reason[]): Iterable<Reason["about"]> 
   }
 }
 
-/**
- * The option that would give an object its volumes, if it waits for a claim without a class and there is no default
- * class.
- */
+/** Suggests a fix if the object is blocked by a claim without a StorageClass and there is no default class. */
 export async function explainMissingClass(context: CallContext, target: ObjectTarget): Promise<string | undefined> {
   const { informers } = context;
   const classes = informers.informer(STORAGE_CLASSES).list();

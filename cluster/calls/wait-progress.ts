@@ -9,13 +9,13 @@ export interface CheckedObject {
 }
 
 export interface WaitProgress {
-  /** Notes an object's current state. Returns a promise while an async predicate checks it. */
+  /** Records an object's current state. Returns a promise while an async predicate checks it. */
   observe(object: ApiObject): void | Promise<void>;
-  /** Notes that an object was deleted. */
+  /** Records that an object was deleted. */
   forget(object: ApiObject): void;
   /** Whether the goal is reached, or can no longer be. */
   readonly outcome: "reached" | "failed" | undefined;
-  /** The objects that count now. */
+  /** The currently selected objects. */
   readonly objects: readonly CheckedObject[];
 }
 
@@ -32,7 +32,7 @@ export function trackState(
   check: AsyncWaitCheck,
   count?: number,
 ): WaitProgress {
-  /** By name. `turn` orders the checks, because an async one may finish after a later one. */
+  /** By name. `sequence` orders the checks, because an async one may finish after a later one. */
   const checked = new Map<string, CheckedObject & { readonly sequence: number }>();
   const unsatisfied = new Set<string>();
   let lastSequence = 0;

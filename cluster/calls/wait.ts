@@ -62,7 +62,7 @@ const RULES: Readonly<Record<keyof WaitSelectorOptions, OptionRule>> = {
   count: { expected: "a number of objects", isValid: isNonNegativeInteger },
 };
 
-/** How far a manual clock is moved: as far as by `settle`. */
+/** How far a wait may advance a manual clock. The same limit as for `settle`. */
 const MAX_ADVANCE_MS = 3_600_000;
 
 /** States that an object without its volumes cannot reach. */
@@ -192,10 +192,7 @@ function watchUntil(
   });
 }
 
-/**
- * Moves a manual clock to the next timer, again and again. In between it waits in real time, so that a test's own
- * operator can act.
- */
+/** Advances a manual clock from timer to timer. It yields between steps, so that the test's own operator can act. */
 async function advanceManualClock({ clock, time }: CallContext, isFinished: () => Promise<boolean>): Promise<void> {
   if (!time) return;
   const manual = clock as ManualClock;

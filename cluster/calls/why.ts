@@ -110,8 +110,8 @@ function toReason(link: DecisionChain, now: number, translate: PhraseTeller): Re
 }
 
 /**
- * Kinds whose controllers record everything that they hold back. For other kinds, only the garbage collector's reasons
- * are known.
+ * Kinds whose controllers record every reason for waiting. For other kinds, only the garbage collector's reasons are
+ * known.
  */
 const EXPLAINED_KINDS: ReadonlySet<string> = new Set([
   "CertificateSigningRequest",
@@ -157,7 +157,7 @@ interface WhyDeps {
   readonly client: Client;
   /** Time passes only when the user or a test moves the clock. */
   readonly still?: boolean;
-  /** Tries the endpoints of a service, because only a connection shows whether their ports are open. */
+  /** Probes the endpoints of a service, because only a connection shows whether their ports are open. */
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;
 }
 
@@ -218,7 +218,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
           ]
         : idleLines
       )
-        // other clients chose these messages and names
+        // messages and names are untrusted input and may contain line breaks
         .map(oneLine)
         .concat(
           problems.flatMap((finding) => formatFinding(finding, translate)).map((line) => indent + line),

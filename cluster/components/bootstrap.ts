@@ -22,7 +22,7 @@ const ref = (group: string, resource: string) => ({ group, version: "v1", resour
 /** What a new cluster contains. */
 interface BootstrapOptions {
   readonly environment: Environment;
-  /** How many equal nodes there are, or the pools that they form. */
+  /** The number of identical nodes, or the node pools. */
   readonly nodes: number | readonly NodePool[];
   /** Whether the cluster has metrics about the resources that pods use. */
   readonly metrics: boolean;
@@ -30,13 +30,16 @@ interface BootstrapOptions {
   readonly isOverridden?: (kind: string, name: string) => boolean;
   /** The port of the API server, for the endpoints of default/kubernetes. */
   readonly apiPort: number;
-  /** The network for the addresses of Services; default/kubernetes has the first address. */
+  /** The Service CIDR. The Service default/kubernetes gets its first address. */
   readonly clusterIPs: string;
   /** Certificate authorities for client certificates, in PEM. */
   readonly clientCa: string;
   /** The cluster's own certificate authority; "" if it has none. */
   readonly ownCa: string;
-  /** Only a first start makes classes, nodes and the objects of DNS: if the user deletes them, they stay deleted. */
+  /**
+   * Whether this is the first start. Only then are StorageClasses, nodes and DNS objects created, so deleted ones stay
+   * deleted.
+   */
   readonly first: boolean;
   /** The Corefile for the `coredns` ConfigMap. */
   readonly corefile: string;
@@ -45,14 +48,14 @@ interface BootstrapOptions {
 }
 
 /**
- * Makes the objects that kube-apiserver makes itself (namespaces, the kubernetes Service and its endpoints). In a new
- * cluster it also makes those that come with the environment: classes, CSI drivers, snapshot kinds, nodes, the kube-dns
- * Service and its configuration. Existing objects stay as they are.
+ * Creates the objects that kube-apiserver creates itself (namespaces, the kubernetes Service and its endpoints). In a
+ * new cluster it also creates those that come with the environment: classes, CSI drivers, snapshot kinds, nodes, the
+ * kube-dns Service and its configuration. Existing objects stay as they are.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
   const ensure = async (group: string, resource: string, namespace: string, object: ApiObject): Promise<void> => {
     const resources = client.resource(ref(group, resource));
-    // a create would be refused because the existing Service holds the address, before its name is checked
+    // get first: creating an existing Service fails on its allocated cluster IP, not with AlreadyExists
     try {
       await resources.get(namespace, object.metadata.name as string);
     } catch (error) {
@@ -64,8 +67,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     kind: string,
     objects: readonly T[],
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
-  // made before the namespace default, which marks the end of a first start: after an interruption, the next start is a
-  // first start again
+  // created before the default namespace, which marks a completed first start, so that an interrupted one is repeated
   const defaultObjects = options.first
     ? [
         ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((c) =>
@@ -80,7 +82,7 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
         ...withoutOverridden("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
       ]
     : [];
-  // made before the first Service, which takes its address from it
+  // the ServiceCIDR must exist before the first Service can get a cluster IP
   await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...defaultObjects]);
   const namespace = (name: string): Promise<void> => ensure("", "namespaces", "", { metadata: { name } });
   if (options.first && options.environment !== "none") {
@@ -153,7 +155,7 @@ const dnsConfig = (corefile: string): ConfigMap => ({
 });
 
 /**
- * Makes the endpoints of the API server, or updates them when its port has changed. Source:
+ * Creates the endpoints of the API server, or updates them when its port has changed. Source:
  * pkg/controlplane/reconcilers.
  */
 export async function reconcileApiEndpoints(

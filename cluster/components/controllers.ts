@@ -46,7 +46,7 @@ import type { ServiceRanges } from "../../server/pipeline/resources/services.js"
 export interface ControllerDeps {
   readonly kinds: KindCatalogue;
   readonly caCert: string;
-  /** Signs with the key of that certificate authority. */
+  /** Signs certificates with the key of `caCert`. */
   readonly sign: Sign;
   readonly token: TokenControllerOptions["token"];
   readonly volumesDir: string;
@@ -57,7 +57,7 @@ export interface ControllerDeps {
   readonly others?: NamespaceOptions["others"];
   /** Asks metrics adapters for the metrics of autoscalers. */
   readonly askServer: AskServer;
-  /** How long a finished Job with a TTL stays at least. */
+  /** The minimum time that a finished Job with a TTL is kept. */
   readonly shortestStayMs?: number;
   /** Adds injected faults to volume drivers. */
   injectFaults?(drivers: Drivers): Drivers;
@@ -97,7 +97,7 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
         isScheduled = false;
         listener();
       };
-      // definitions often come in groups, so one look per turn is enough
+      // CRDs often arrive in batches, so notifications are coalesced
       const unsubscribe = kinds.follow(() => {
         if (!isScheduled) queueMicrotask(notify);
         isScheduled = true;
@@ -110,7 +110,7 @@ export function servedResources(kinds: KindCatalogue): ServedResources {
   };
 }
 
-/** The kubelets, and what they report of CSI drivers. */
+/** Runs the kubelets together with the controller that maintains their CSINode objects. */
 const withCsiNodes = (kubelet: Controller, environment: Environment): Controller => ({
   name: kubelet.name,
   start(ctx) {

@@ -1,7 +1,7 @@
 /**
- * A large cluster that starts again answers before its controllers and kubelets run, as kube-apiserver does. These
- * start when all pods and nodes are read, and take new work first. Then they look at all other objects, which takes
- * many seconds. Clients are served meanwhile.
+ * After a restart, a large cluster serves requests before its controllers and kubelets run, as kube-apiserver does.
+ * They start once all pods and nodes are loaded, and handle new changes first. The initial sync of existing objects,
+ * which takes many seconds, follows in the background.
  */
 
 import { type Kind, storagePrefix } from "../../api/kinds/kind.js";
@@ -14,27 +14,27 @@ import type { ShutdownStack } from "../shutdown-stack.js";
 import type { ControlPlane, DeferredStart } from "../types.js";
 import { componentStartSteps } from "./start.js";
 
-/** Up to this many pods, a start takes a few seconds, and waits until the controllers have looked at all. */
+/** Up to this many pods, startup takes only seconds, and waits for the controllers' initial sync. */
 const LARGE_CLUSTER_PODS = 10_000;
 /** Scheduler and kubelets must know all of these before they act. */
 const READ_FIRST: readonly string[] = ["pods", "nodes"];
 /**
- * Controllers read all objects of these resources, and some look them up by name. In the order of their keys, they are
- * read several times faster.
+ * Controllers need all objects of these resources. Preloading them in key order is several times faster than individual
+ * lookups.
  */
 const READ_LATER: readonly string[] = [
   ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
 ];
-/** How long the look at old objects waits at most until new work is done, in milliseconds. */
+/** The maximum time that the initial sync is postponed in favor of new work. */
 const MAX_DEFER_MS = 3000;
 
 export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
   store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
 
 /**
- * A cluster that starts again is idle after few writes. With this many, it has work that may not end, such as a
- * workload with millions of replicas.
+ * A restarted cluster is idle after few writes. With this many, it has work that may not end, such as a workload with
+ * millions of replicas.
  */
 const BUSY_WRITES = 1000;
 
@@ -55,7 +55,7 @@ function* preloadObjects({ store, server }: ControlPlane, resources: readonly st
     for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
 }
 
-/** `ready`: resolves when the cluster has said that it is ready. */
+/** `ready` resolves when the cluster has reported readiness. */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
   const initialSync = new DeferredInitialSync(store);
   const [acting, finished] = [createDeferred(), createDeferred()];

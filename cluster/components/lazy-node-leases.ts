@@ -1,4 +1,4 @@
-/** The Leases of nodes are renewed for clients that look at them. */
+/** Node Leases are renewed only when a client reads or watches them. */
 
 import type { Kind } from "../../api/kinds/kind.js";
 import type { Heartbeats } from "../../client/component/heartbeats.js";

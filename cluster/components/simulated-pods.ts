@@ -36,22 +36,22 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly folder: string;
   /** True once the folder was removed, moved or replaced. */
   readonly isFolderLost?: () => boolean;
-  /** The network for the addresses of Services. */
+  /** The Service CIDR. */
   readonly clusterIPs: string;
-  /** The address of DNS for pods; by default the tenth of that network. */
+  /** The cluster DNS address for pods. Default: the tenth address of the Service CIDR. */
   readonly nameServer?: string;
-  /** A function, because the informers are made after the pods. */
+  /** A function, because the informers are created after the pods. */
   informers(): Informers;
   /** Chooses one of a service's pods. */
   readonly random: () => number;
   /** The cluster's DNS; undefined if it is off or has not started. */
   dns(): Pick<DnsResponder, "exchange" | "inPod"> | undefined;
   readonly usage: Usages;
-  /** Makes the tokens that pods find in their volumes. */
+  /** Creates the tokens that pods find in their volumes. */
   readonly token: KubeletEnvironment["token"];
   /**
-   * Whether the pod's tokens are there; if not, `wake` is called later. Absent: they are made when a program reads
-   * them.
+   * Whether the pod's tokens are available; if not, `wake` is called later. By default, tokens are issued when a
+   * program reads them.
    */
   hasTokens?(pod: Pod, wake: () => void): boolean;
   /** Images that run the user's own programs. */
@@ -72,8 +72,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** How the kubelets authenticate and authorize clients. */
   readonly access: Omit<KubeletServerOptions, "pods">;
   /**
-   * Whether another process runs this pod (by uid) or node (by name) now, so that its files stay. Absent: no other
-   * process does.
+   * Whether another process now runs this pod (by UID) or node (by name), so that its files must be kept. Default:
+   * false.
    */
   isElsewhere?(of: "pod" | "node", name: string): boolean;
 }
@@ -112,7 +112,7 @@ export function toForwardedAnswer(response: Uint8Array): Uint8Array {
   return changed;
 }
 
-/** The folders, without the removal of those that another process uses. */
+/** Wraps `folders` so that those in use by another process are never removed. */
 const protectSharedFolders = (folders: Folders, isElsewhere: IsElsewhere): Folders => ({
   ...folders,
   pods: () => folders.pods().filter((uid) => !isElsewhere("pod", uid)),
@@ -181,7 +181,7 @@ export function createSimulatedPods({
     createLogs({ folder: path.join(folder, "logs"), now: () => clock.now(), isFolderLost: options.isFolderLost }),
     isElsewhere,
   );
-  // most programs wait for a client, and get their tokens with it
+  // most programs are idle until a client connects, and need no tokens before that
   const runsImmediately = ({ image = "", command, args }: Container): boolean =>
     containers.classifyCommand(resolveImage(image).full, command, args) === "acts";
   const isPrepared =

@@ -17,7 +17,7 @@ const DNS_SEED = 0x646e73;
 interface StartComponentsOptions {
   /** Called before each step. */
   readonly progress?: (step: string) => void;
-  /** Starts the controllers and the kubelets in its own way. */
+  /** Replaces `startComponents`, for a deferred start. */
   readonly start?: ((plane: ControlPlane) => void) | undefined;
 }
 
@@ -57,7 +57,7 @@ interface ComponentStartStep extends Pick<Controller, "readsAll"> {
   start(): void;
 }
 
-/** The same as steps, one for each component. */
+/** Yields one start step for each component. */
 export function* componentStartSteps(plane: ControlPlane): Iterable<ComponentStartStep> {
   const { config, server, tokens, volumesDir, pods, context, faults } = plane;
   const componentShutdown = createShutdownStack();

@@ -1,24 +1,23 @@
 /**
- * What clients wait for where the components start later than the API server: in a fork, and in a large cluster that
- * starts again.
+ * Holds back requests that need the components while these are still starting, in a fork or a restarted large cluster.
  */
 import { systemClock } from "../../client/clock/clock.js";
 import type { ActivityTracker } from "../../client/component/types.js";
 
-/** How long a client waits at most for a quiet moment, and a connection to a fork's pods for the fork to start. */
+/** The maximum wait for a fork to start, and then for the controllers to go quiet. */
 const MAX_WAIT_MS = 2000;
-/** How often a client looks whether the kubelets of a large cluster have come to its pod. */
+/** How often to check whether a large cluster's kubelets have synced the requested pod. */
 const POLL_INTERVAL_MS = 50;
 
 interface DeferredComponents {
-  /** Resolves when they have started. Absent: they ran before any client came. */
+  /** Resolves when the components have started. Absent if they start with the cluster. */
   ensureStarted?(): Promise<void>;
   /** Only in a large cluster. `acceptingWork` resolves when they take new work, which is sooner. */
   readonly deferredStart?: { acceptingWork(): Promise<void> } | undefined;
 }
 
 interface StartupGates {
-  /** For a client that asks what controllers know, or that looks into the pod with this uid. */
+  /** For requests that need controller state, or that access the containers of the pod with this UID. */
   waitForComponents(uid?: string): Promise<void>;
   /**
    * For connections to pods. It does not wait until the controllers are idle, because one of them may be waiting for
@@ -29,7 +28,7 @@ interface StartupGates {
 
 const sleep = (ms: number): Promise<void> => new Promise((resolve) => systemClock.setTimeout(resolve, ms));
 
-/** `isKnown`: whether its kubelet has looked at a pod. */
+/** `isKnown` returns whether the kubelet has synced a pod. */
 export function createStartupGates(
   { ensureStarted, deferredStart }: DeferredComponents,
   activity: ActivityTracker,

@@ -6,8 +6,8 @@ import { parseDelay, type RequestFault } from "../../server/faults/options.js";
 import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 
 /**
- * A client in this process that is affected by faults for its user. Faults for all users affect it only if it is not
- * the cluster's `own`.
+ * An in-process client that is subject to injected faults. A built-in component's client (`own`) is affected only by
+ * faults that name its user.
  */
 export const faultInjectingClient = (
   inner: Client,

@@ -19,8 +19,7 @@ const ADDRESSES = ["127.0.0.1", "::1"];
 const CONTAINER_HOST_NAMES = ["host.docker.internal", "host.containers.internal"];
 
 /**
- * An address or a name in its usual form: `[::1]` and `0::1` are `::1`. Throws an error with one sentence if it is
- * neither.
+ * Returns the canonical form of an IP address or host name: `[::1]` and `0::1` become `::1`. Throws if it is neither.
  */
 export function normalizeHost(text: string): string {
   // the fast path for almost all clusters
@@ -44,10 +43,7 @@ export function urlHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-/**
- * The names and addresses by which clients may reach a server that listens at `host`, including the names in `more`.
- * `machine`: returns those of the machine.
- */
+/** The subject alternative names for a server that listens on `host`, including `extraNames`. */
 export function serverNames(
   host: string,
   extraNames: readonly string[] = [],

@@ -7,7 +7,7 @@ import { decodeText } from "../../api/kinds/text.js";
 import { type Client, isNotFound } from "../../client/index.js";
 import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-certificates.js";
 
-/** The shortest time between two looks at the file. */
+/** The minimum time between two checks of the file. */
 const POLL_INTERVAL_MS = 1000;
 
 /** A text that changes when the file changes. */
@@ -70,8 +70,8 @@ const AUTHENTICATION_CONFIG_MAP = "extension-apiserver-authentication";
 export const FRONT_PROXY_USER = "front-proxy-client";
 
 /**
- * The headers that name the user of a forwarded request, and the certificate authority that confirms them. Source:
- * cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
+ * The headers that name the user of a forwarded request, and the certificate authority that verifies the front proxy.
+ * Source: cmd/kubeadm/app/phases/controlplane getAPIServerCommand.
  */
 const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
   "requestheader-allowed-names": JSON.stringify([FRONT_PROXY_USER]),
@@ -83,8 +83,8 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
 
 /**
  * Publishes the certificate authorities for client certificates to other API servers in the cluster. Published
- * authorities stay until they expire. `own`: the authority that confirms this server's forwarded requests; "" if it has
- * none. `now`: milliseconds since the epoch. Source: pkg/controlplane/controller/clusterauthenticationtrust.
+ * authorities stay until they expire. `own`: the CA of this server's front proxy certificate; "" if it has none. `now`:
+ * milliseconds since the epoch. Source: pkg/controlplane/controller/clusterauthenticationtrust.
  */
 export async function publishClientCas(client: Client, pem: string, own: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);

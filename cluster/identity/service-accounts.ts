@@ -57,7 +57,8 @@ async function readKeyFile<T>(file: string, what: string, parse: (text: string) 
 }
 
 /**
- * The settings for making and checking tokens. `own`: the cluster's key in PEM, which is parsed only when it is needed.
+ * The settings for issuing and verifying tokens. `own`: the cluster's key in PEM, which is parsed only when it is
+ * needed.
  */
 export async function tokenSettings(options: ServiceAccountOptions, own: string): Promise<TokenSettings> {
   const {

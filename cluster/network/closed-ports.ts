@@ -12,7 +12,7 @@ import type { StreamingRuntime } from "../../server/streams/pods.js";
 
 const SERVICE_NAME = "kubernetes.io/service-name";
 
-/** The most endpoints that are tried for each port. */
+/** The maximum number of endpoints that are tried for each port. */
 const MAX_PROBED_ENDPOINTS = 3;
 
 type ConnectToPort = StreamingRuntime["connect"];

@@ -26,7 +26,8 @@ export interface KubeletServerOptions {
 
 export interface KubeletServer {
   /**
-   * Accepts a connection from the API server. It needs no TLS, because both are in this process, and may do everything.
+   * Accepts a connection from the API server. It needs no TLS, because both are in this process, and it skips
+   * authorization.
    */
   trust(connection: Duplex): void;
   /** Accepts a connection from any other client. */
@@ -54,8 +55,8 @@ export function createKubeletServer(
   const open = new Set<() => void>();
 
   /**
-   * Why a request is refused, as by a kubelet that accepts no anonymous requests and lets the API server authorize the
-   * others.
+   * Returns the error response for a denied request. Behaves like a kubelet with anonymous auth off and webhook
+   * authorization.
    */
   const checkAccess = async (
     request: IncomingMessage,

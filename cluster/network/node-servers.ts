@@ -47,7 +47,7 @@ export function createNodeServers(
       const used = volume && usedBy(volume, node);
       return capacity && used !== undefined ? { capacity: quantityValue(String(capacity)), used } : undefined;
     };
-  /** The servers by the names of their nodes. Each is made with its first connection. */
+  /** The servers by the names of their nodes. Each is created with its first connection. */
   const servers = new Map<string, KubeletServer>();
   const hostOf = (name: string): KubeletHost | undefined => {
     const node = informers().informer<Node>(NODES).get("", name);

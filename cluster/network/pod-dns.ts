@@ -1,4 +1,4 @@
-/** Lends the cluster's DNS to pods that run CoreDNS with a Corefile of their own. */
+/** Provides DNS servers for pods that run CoreDNS with their own Corefile. */
 
 import type { ContainersOptions } from "../../containers/runtime.js";
 import { CorefileError } from "../../dns/corefile/directive.js";
@@ -10,7 +10,7 @@ import { serveDnsOverTcp } from "./pod-network.js";
 export function createPodDnsFactory(
   responder: () => Pick<DnsResponder, "inPod"> | undefined,
 ): NonNullable<ContainersOptions["serveNames"]> {
-  /** Returns the message for a mistake in the Corefile. */
+  /** Returns the error message if the Corefile is invalid. */
   const createServer = async (options: PodDnsOptions): Promise<PodDnsServer | string | undefined> => {
     try {
       return await responder()?.inPod(options);

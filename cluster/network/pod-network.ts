@@ -15,7 +15,7 @@ import { serveProxyPorts } from "./proxy-servers.js";
 export interface InProcessListener {
   /** The same port as for external clients. */
   readonly port: number;
-  /** The addresses in the endpoints of default/kubernetes; absent: API_ADDRESS. */
+  /** The addresses in the endpoints of default/kubernetes. Default: API_ADDRESS. */
   addresses?(): readonly string[];
   enter(connection: InProcessConnection): void;
 }
@@ -29,7 +29,7 @@ interface NetworkOptions {
   api(): InProcessListener | undefined;
   /** The pod with this address, if its status does not show the address yet. */
   early(address: string): { readonly namespace: string; readonly name: string } | undefined;
-  /** The address of DNS for pods. */
+  /** The cluster DNS address for pods. */
   readonly names: string;
   ask(message: Uint8Array): Promise<Uint8Array | undefined>;
 }
@@ -70,7 +70,7 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
         readonly servers: ReturnType<typeof serveProxyPorts>;
       }
     | undefined;
-  /** Made with the first connection, because many clusters never need them. */
+  /** Created on the first connection, because many clusters never need them. */
   const getComponents = () => {
     if (components) return components;
     const addresses: Addresses = createAddresses(informers(), early);
@@ -88,7 +88,7 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
         getComponents().policies.lets(from, NAME_SERVER, "UDP") ? ask(message) : undefined,
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
-        // CoreDNS has no pods in mockube, or real ones on a real node
+        // the built-in DNS server answers, unless the Service has a simulated pod as an endpoint
         const isClusterDns = to.address === names && to.port === NAME_SERVER.port;
         const hasSimulatedEndpoint =
           isClusterDns && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);

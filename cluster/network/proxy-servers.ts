@@ -1,4 +1,4 @@
-/** Serves what kube-proxy answers at the addresses of nodes. */
+/** Serves kube-proxy's HTTP endpoints on the nodes' addresses. */
 import { createServer } from "node:http";
 import type { Duplex } from "node:stream";
 import type { ProxyAnswerer, ProxyPorts } from "../../kubelet/proxy-server.js";

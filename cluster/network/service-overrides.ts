@@ -3,7 +3,7 @@ import { type ProgramAddress, parseProgramAddress } from "../../server/webhooks/
 /** The name of a Service, its namespace, and optionally a port. */
 const SERVICE_KEY_PATTERN = /^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?\.[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?(:\d{1,5})?$/;
 
-/** Reads `ClusterOptions.services`. Throws an error with one sentence about the first invalid entry. */
+/** Reads `ClusterOptions.services`. Throws for the first invalid entry. */
 export function parseServiceOverrides(
   services: Readonly<Record<string, string>> = {},
 ): ReadonlyMap<string, ProgramAddress> {

@@ -16,7 +16,10 @@ const KEEP_ALIVE_DELAY_MS = 60_000;
  */
 export const BACKLOG = 4096;
 
-/** Listens at this port (0: any free port); `onConnection` gets the connections. Error: the operating system's. */
+/**
+ * Listens on this port (0: any free port); `onConnection` gets the connections. Rejects with the system error if it
+ * cannot listen.
+ */
 export function listenTcp(
   host: string,
   port: number,

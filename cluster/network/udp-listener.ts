@@ -2,12 +2,9 @@
 import { createSocket } from "node:dgram";
 import type { ListeningPort } from "./tcp-listener.js";
 
-/**
- * How long after the last datagram answers still find their client. Source: nf_conntrack_udp_timeout_stream, which
- * kube-proxy does not change.
- */
+/** The idle timeout of a flow. Source: nf_conntrack_udp_timeout_stream, which kube-proxy does not change. */
 const IDLE_MS = 120_000;
-/** The most clients at one port. Beyond that, the client that was silent for longest is forgotten. */
+/** The maximum number of clients per port. Beyond that, the least recently active one is evicted. */
 const MAX_FLOWS = 1000;
 
 /** The path of one client's datagrams to one endpoint. */
@@ -21,8 +18,8 @@ interface ClientFlow extends DatagramFlow {
 }
 
 /**
- * Opens a port. `begin` makes the flow of a new client; `answer` sends datagrams back to it. Error: the operating
- * system's.
+ * Opens a port. `createFlow` creates the flow of a new client; `reply` sends datagrams back to it. Rejects with the
+ * system error if it cannot listen.
  */
 export function listenUdp(
   host: string,

@@ -4,7 +4,7 @@
  */
 
 interface ControllerDescriptor {
-  /** The name of the part of mockube that does its work. */
+  /** The mockube component that implements this controller. */
   readonly component: string;
   /** Other names that are accepted. */
   readonly aliases: readonly string[];
@@ -56,7 +56,7 @@ const KNOWN_CONTROLLERS: Readonly<Record<string, ControllerDescriptor>> = {
   "ttl-controller": descriptor("ttl-controller", "ttl"),
   "validatingadmissionpolicy-status-controller": descriptor("validatingadmissionpolicy-status-controller"),
   "volumeattributesclass-protection-controller": descriptor("volumeattributesclass-protection-controller"),
-  // parts of a working cluster that do not belong to the controller manager
+  // components that do not belong to the controller manager
   kubelet: descriptor("kubelet"),
   scheduler: descriptor("default-scheduler"),
 };
@@ -68,14 +68,14 @@ const CANONICAL_NAMES = new Map(
 );
 
 /**
- * Whether a part runs, by its name. `external-addresses` only describes what other components would do, so it runs with
- * any choice.
+ * Whether the named component runs. `external-addresses` only explains what other components would do, so it runs
+ * whenever any component does.
  */
 export type ControllerFilter = (component: string) => boolean;
 
 /**
- * Which parts run: all, none, or those of a list. The list is read as the controller manager does: `*` (or `all`) means
- * all, and `-NAME` leaves one out. Throws for an unknown name.
+ * Selects the components to run: all, none, or those of a list. The list is read as the controller manager does: `*`
+ * (or `all`) means all, and `-NAME` leaves one out. Throws for an unknown name.
  */
 export function createControllerFilter(selection: boolean | readonly string[]): ControllerFilter {
   if (typeof selection === "boolean") return () => selection;

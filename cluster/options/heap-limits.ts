@@ -19,8 +19,8 @@ const HEAP_SIZE = readHeapSize();
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
 /**
- * Garbage counts too. V8 collects it at the latest halfway between the live size and the limit, so on a large heap this
- * is false while half of it is free.
+ * Whether the heap is nearly full, counting garbage. V8 collects before usage is halfway from the live size to the
+ * limit, so garbage alone cannot trigger this on a large heap that is half free.
  */
 export function isHeapLow(): boolean {
   const used = getHeapSpaceStatistics().reduce(

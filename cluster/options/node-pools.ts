@@ -1,4 +1,4 @@
-/** Reads the file of `--node-pools`, and finds what is wrong with node pools. */
+/** Reads and validates the `--node-pools` file. */
 
 import { validateNode } from "../../api/kinds/core/node/validate.js";
 import { isExtendedResource, isHugePageName } from "../../api/kinds/core/pod/resources.js";
@@ -11,9 +11,9 @@ import { type NodePool, nodeOf } from "../../kubelet/node/pools.js";
 import { readYamlFile } from "../copies/import-export/documents.js";
 import { formatOptionValue, isNonEmptyString, isNonNegativeInteger, isObject, type OptionRule } from "./rules.js";
 
-/** The most nodes of a new cluster, as for `--nodes`. */
+/** The maximum number of nodes of a new cluster, as for `--nodes`. */
 const MAX_NODES = 5000;
-/** The longest name of a pool: with a number behind it, it is still a label. */
+/** Leaves room for a numeric suffix, so that node names are valid DNS labels. */
 const MAX_POOL_NAME_BYTES = 58;
 
 type PoolFields = Readonly<Record<string, unknown>>;
@@ -68,7 +68,7 @@ const FIELD_SUGGESTIONS: Readonly<Record<string, keyof NodePool>> = {
 
 const RESOURCES = ["cpu", "memory", "ephemeral-storage", "pods"];
 
-/** What is wrong with the resources of a machine. `at`: what a message puts before the name of a resource. */
+/** Validates a pool's capacity. `prefix` is the field path that precedes each resource name in messages. */
 export function* validateCapacity(capacity: PoolFields, prefix: string): Iterable<string> {
   for (const [name, amount] of Object.entries(capacity)) {
     const fieldPath = prefix + name;
@@ -81,7 +81,7 @@ export function* validateCapacity(capacity: PoolFields, prefix: string): Iterabl
   }
 }
 
-/** Messages of the API server about the fields of a Node, with the places of the pool. */
+/** Validates a Node built from the pool, and maps the errors to the pool's field paths. */
 function* validatePoolNode(pool: NodePool, prefix: string): Iterable<string> {
   const node = nodeOf("node", "zone", pool);
   const poolFields = { "metadata.taints": "taints", "status.capacity": "capacity" };
@@ -120,7 +120,7 @@ function* validateNodePool(pool: unknown, prefix: string): Iterable<string> {
   yield* capacityErrors.length > 0 ? capacityErrors : validatePoolNode(pool as NodePool, prefix);
 }
 
-/** What is wrong with the pools, each with its place: `nodePools[1].capacity.cpu`. */
+/** Returns the validation errors, each with its field path: `nodePools[1].capacity.cpu`. */
 export function validateNodePools(pools: unknown): string[] {
   if (!Array.isArray(pools)) return [`nodePools must be a list of pools, not ${formatOptionValue(pools)}`];
   const errors = pools.flatMap((pool, i) => [...validateNodePool(pool, `nodePools[${i}]`)]);
@@ -134,7 +134,7 @@ export function validateNodePools(pools: unknown): string[] {
 
 export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((sum, { count = 1 }) => sum + count, 0);
 
-/** Reads the pools in a YAML or JSON file. Throws an error with a line for each mistake. */
+/** Reads the pools in a YAML or JSON file. Throws an error with a line for each error. */
 export async function readNodePools(file: string): Promise<readonly NodePool[]> {
   const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;

@@ -1,4 +1,4 @@
-/** Rules for options, and messages about options that the compiler has not checked. */
+/** Runtime validation of options, for callers that TypeScript does not check. */
 import { didYouMean } from "../../api/kinds/nearest.js";
 
 export type OptionPredicate = (value: unknown) => boolean;
@@ -7,9 +7,9 @@ export interface OptionRule {
   /** The expected value, in words. */
   readonly expected: string;
   readonly isValid: OptionPredicate;
-  /** Whether programs that use a released version run with an invalid value, and get the expected effect. */
+  /** Whether an invalid value only causes a warning, because it worked in a released version. */
   readonly isTolerated?: OptionPredicate;
-  /** Such a value had the same effect as no value. */
+  /** Treats a tolerated value as unset. */
   readonly treatAsUnset?: true;
   /** A hint for an invalid value: ` Did you mean …?` */
   readonly hint?: (value: unknown) => string;
@@ -62,19 +62,19 @@ interface OptionProblem {
   /** The path of the option: `dns.pods`. */
   readonly path: string;
   /**
-   * True if no option has a similar name, so that the given one may be meant for other code. Undefined: the option
+   * True if no option has a similar name, so that the given one may be meant for other code. Undefined if the option
    * exists, but its value is wrong.
    */
   readonly isForeign?: boolean;
-  /** Programs that use a released version run with this value. */
+  /** The value worked in a released version, so it only causes a warning. */
   readonly isTolerated: boolean;
 }
 
-/** null counts as no value, except for the state folder: the user wanted to keep that cluster. */
+/** null counts as unset, except for `state`, where falling back to memory would silently lose the cluster. */
 export const isUnset = (name: string, value: unknown): boolean =>
   value === undefined || (value === null && name !== "state");
 
-/** The most options that a message lists in addition to the one that is meant. */
+/** A message with a suggestion also lists all options if there are at most this many. */
 const MAX_LISTED_OPTIONS = 10;
 
 /** A hint for nested options that were given as one name, such as `admission.enable`. */
@@ -85,7 +85,7 @@ function nestedOptionHint(name: string, names: readonly string[]): string {
     : "";
 }
 
-/** All mistakes, each with what is allowed. `owner`: the call that has the options. */
+/** Yields every invalid or unknown option. `owner` is the function name for messages. */
 export function* findOptionProblems(
   options: object,
   rules: OptionRules,
@@ -129,8 +129,8 @@ export function assertNoOptions(call: string, [options]: readonly unknown[]): vo
 }
 
 /**
- * Checks the options of a call. Throws a TypeError about the first mistake. `warnOnUnknown`: the first release had this call,
- * and ignored unknown options.
+ * Throws a TypeError for the first invalid option. `warnOnUnknown` is for calls that ignored unknown options in the
+ * first release.
  */
 export function validateCallOptions(call: string, options: unknown, rules: OptionRules, warnOnUnknown = false): void {
   if (options === undefined) return;

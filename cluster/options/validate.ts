@@ -1,7 +1,6 @@
 /**
- * Checks options that the compiler has not checked, such as those of a caller in JavaScript. The message for a wrong
- * option says what is allowed. It is an error if the option never did what the caller wanted, such as an unknown clock
- * or the misspelt `clok`. It is a warning if programs that use a released version run with it.
+ * Validates cluster options at runtime, for JavaScript callers. An option that never worked, such as an unknown clock
+ * or the misspelt `clok`, is an error. An invalid one that worked in a released version is a warning.
  */
 
 import { didYouMean } from "../../api/kinds/nearest.js";
@@ -45,10 +44,7 @@ import {
   within,
 } from "./rules.js";
 
-/**
- * Values that mean "no" in JavaScript, as in `clock: isSlow && "skipping"`. Programs that use a released version run
- * with them. Other invalid values never had the effect that the caller wanted.
- */
+/** Falsy values, as in `clock: isSlow && "skipping"`, are tolerated because they worked in released versions. */
 const isFalsy: OptionPredicate = (value) => !value;
 const anyValue: OptionPredicate = () => true;
 const file: OptionRule = { expected: "a file path", isValid: isNonEmptyString };
@@ -75,7 +71,7 @@ const RECORDED: Readonly<Record<keyof RequestRecordingOptions, OptionRule>> = {
   controllers: flag,
   calls: flag,
 };
-/** The admission plugin checks the texts. */
+/** The admission plugin validates the values. */
 const POD_SECURITY: Readonly<Record<keyof PodSecuritySettings, OptionRule>> = {
   defaults: within(Object.fromEntries(MODES.flatMap((mode) => [mode, `${mode}-version`]).map((name) => [name, text]))),
   exemptions: within({
@@ -250,8 +246,8 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
 }
 
 /**
- * Checks the options of a call that the first release did not have, so every mistake is an error. `without`: options
- * that the call does not accept.
+ * Checks the options of a call that the first release did not have, so every error is an error. `without`: options that
+ * the call does not accept.
  */
 export function validateOptionsStrictly(
   call: string,

@@ -2,9 +2,9 @@ import type { NetworkInterfaceInfo } from "node:os";
 import { isWithin } from "../../kubelet/addresses.js";
 
 /**
- * The address of this machine that the API server can reach. `servers`: its addresses as the cluster knows them;
- * `local`: the address from which this machine connects to it. An API server in a container is reached by a forwarded
- * port of this machine, and reaches this machine in the container's network. Pure.
+ * Picks a local address that the API server can reach. `servers` are the API server's advertised addresses, and `local`
+ * is the source address of our connections to it. A containerized API server is reached through a forwarded port, but
+ * must connect back through the container network. Pure.
  */
 export function reachableAddress(
   servers: readonly string[],

@@ -5,7 +5,7 @@ import { ENDPOINT_SLICES } from "../../client/api.js";
 import type { Informers } from "../../client/client.js";
 import type { InProcessListener } from "../network/pod-network.js";
 
-/** The Service `kubernetes` as the cluster knows it: where pods reach the API server. */
+/** The endpoints of the `kubernetes` Service, through which pods reach the API server. */
 export interface ApiEndpoints {
   readonly addresses: readonly string[];
   readonly port: number;
@@ -24,10 +24,7 @@ export function apiEndpoints(informers: Informers): ApiEndpoints | undefined {
       };
 }
 
-/**
- * Leads the pods' connections to the API server there, which is the only place outside of this process that they reach.
- * `url`: its address in the kubeconfig.
- */
+/** Forwards pods' connections to the remote API server at `url`, the only external host that they can reach. */
 export function createApiServerProxy(informers: Informers, url: string): InProcessListener | undefined {
   const endpoints = apiEndpoints(informers);
   if (!endpoints) return undefined;
@@ -36,7 +33,7 @@ export function createApiServerProxy(informers: Informers, url: string): InProce
   return {
     port: endpoints.port,
     addresses: () => endpoints.addresses,
-    // the ends of both connections follow each other, also after an error
+    // when either connection closes or fails, so does the other
     enter: (connection) => void pipeline(connection, connect(target), connection, () => {}),
   };
 }

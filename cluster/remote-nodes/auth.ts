@@ -1,7 +1,7 @@
 /**
- * Who may ask the kubelets: as a real kubelet, they know clients by the cluster's certificate authority, and ask the
- * API server about tokens and permissions. Sources: cmd/kubelet/app/auth.go BuildAuth,
- * pkg/controlplane/controller/clusterauthenticationtrust.
+ * Kubelet authentication and authorization. As in a real kubelet, client certificates are verified against the
+ * cluster's CA, and token and access reviews are delegated to the API server. Sources: cmd/kubelet/app/auth.go
+ * BuildAuth, pkg/controlplane/controller/clusterauthenticationtrust.
  */
 
 import { CONFIG_MAPS } from "../../api/kinds/resources.js";
@@ -47,7 +47,7 @@ interface KubeletAuth extends Pick<KubeletServerOptions, "authenticator" | "auth
   stop(): void;
 }
 
-/** Asks the API server whose token it is. */
+/** Authenticates tokens with TokenReviews. */
 function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuthenticator {
   const cache = new TtlCache<UserInfo | undefined>(now);
   const sendReview = async (token: string): Promise<UserInfo | undefined> => {
@@ -64,7 +64,7 @@ function webhookTokenAuthenticator(client: Client, now: () => number): TokenAuth
   };
 }
 
-/** Asks the API server what a user may do. */
+/** Authorizes requests with SubjectAccessReviews. */
 function webhookAuthorizer(client: Client, now: () => number): KubeletServerOptions["authorizer"] {
   const cache = new TtlCache<{ readonly allowed: boolean }>(now);
   return {
@@ -84,7 +84,7 @@ function webhookAuthorizer(client: Client, now: () => number): KubeletServerOpti
   };
 }
 
-/** The authorities that the API server publishes; "" if it has none. Throws its refusal. */
+/** The client CAs that the API server publishes, or "" if there are none. Throws if the request fails. */
 async function fetchClientCas(client: Client): Promise<string> {
   const { data } = await client.resource(CONFIG_MAPS).get("kube-system", "extension-apiserver-authentication");
   return data?.["client-ca-file"] ?? "";

@@ -1,6 +1,6 @@
 /**
- * Simulated nodes in a cluster whose API server is elsewhere: `mockube nodes`. Puts the kubelets together as
- * cluster/control-plane.ts does for its own cluster.
+ * `mockube nodes`: runs simulated nodes for a remote API server. Assembles the kubelets as cluster/control-plane.ts
+ * does for a local cluster.
  */
 import { mkdir } from "node:fs/promises";
 import os from "node:os";
@@ -46,11 +46,11 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "c
   /** The taints of new nodes; by default one that keeps other pods away. */
   readonly taints?: readonly core.Taint[];
   /**
-   * The folder for volumes, logs and the disks of nodes. Processes of one machine share it, so that files stay where
-   * nodes go to another process.
+   * The folder for volumes, logs and the disks of nodes. Processes on one machine share it, so that files survive when
+   * a node moves to another process.
    */
   readonly folder: string;
-  /** The address of this machine that the API server reaches; by default it is found. */
+  /** The local address that the API server connects to. Default: detected automatically. */
   readonly address?: string;
   /** The StorageClass for volumes on these nodes; "": none. */
   readonly storageClass: string;
@@ -62,17 +62,17 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "c
 }
 
 export interface JoinedNodes {
-  /** How many Node objects this process has made. */
+  /** How many Node objects this process has created. */
   readonly created: number;
   /** How many simulated nodes the cluster has, and how many of them this process runs now. */
   count(): { readonly all: number; readonly own: number };
   readonly address: string;
   readonly folder: string;
-  /** Gives the nodes to other processes. The Node objects stay. */
+  /** Releases the nodes to other processes. The Node objects are kept. */
   stop(): Promise<void>;
 }
 
-/** A name that no other process has, also not a later one on this machine. */
+/** A unique Lease holder identity, which differs across restarts too. */
 const newIdentity = (): string =>
   `${
     os
@@ -195,7 +195,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
     const acquired = new Set<string>();
     const sharing = shareByLeases({
       informers: clusterInformers,
-      // connections of its own: other writes can be many
+      // a separate client, so that Lease renewals do not queue behind other writes
       leases: createRemoteClient(server, { onResult: outages.observe }).resource<NodeLease>(LEASES),
       ...{ clock, log, random: Math.random, identity: newIdentity(), isShared: isSimulated },
       own: {
@@ -235,12 +235,15 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
 
 const BY_UID = "nodes/uid";
 /**
- * A status that could not be written in a long outage follows soon after it. Source:
+ * Caps the backoff, so that status updates resume soon after a long outage. Source:
  * pkg/kubelet/status/status_manager.go syncPeriod.
  */
 const MAX_RETRY_DELAY_MS = 10_000;
 
-/** The addresses of Services. The API server has the first one; how many follow is not published everywhere. */
+/**
+ * Guesses the Service CIDR from the `kubernetes` Service's IP. Assumes /16, because not every cluster publishes the
+ * range.
+ */
 const serviceNetwork = (service: core.Service | undefined): string =>
   `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 

@@ -1,6 +1,6 @@
 /**
- * The ports of the kubelets of this process: one for each node, as only the port tells which node a client such as
- * metrics-server asks. One TLS entrance serves all of them.
+ * Opens one kubelet port per node, because only the port identifies the node that a client such as metrics-server is
+ * querying. All ports share one TLS terminator.
  */
 import { Socket } from "node:net";
 import type { KubeletEndpoint } from "../../kubelet/node/status.js";
@@ -11,15 +11,18 @@ import type { KubeletServer, KubeletServerOptions } from "../network/kubelet-ser
 import { type ListeningPort, listenTcp } from "../network/tcp-listener.js";
 
 interface KubeletPorts {
-  /** Resolves when the node's kubelet can be reached. Error: the operating system's. */
+  /** Resolves when the node's kubelet can be reached. Rejects with the system error if it cannot listen. */
   open(node: string): Promise<void>;
   close(node: string): void;
-  /** The place of an open port. */
+  /** The endpoint of a node whose port is open. */
   of(node: string): KubeletEndpoint;
   readonly secure: KubeletServerOptions["secure"];
 }
 
-/** `address`: where to listen, and what the Node objects say. `server`: the server of a node's kubelet. */
+/**
+ * `address` is both the listen address and the one advertised in Node objects. `server` returns a node's kubelet
+ * server.
+ */
 export function kubeletPorts(
   address: string,
   clients: () => ClientCaBundle,

@@ -1,4 +1,4 @@
-/** Makes the Node objects of simulated nodes in a cluster elsewhere, and finds those that are there. */
+/** Registers simulated nodes with a remote cluster. */
 
 import { NODES, type Node } from "../../client/api.js";
 import type { Client, Informers } from "../../client/client.js";
@@ -6,13 +6,13 @@ import { forEachConcurrently } from "../../client/concurrently.js";
 import { ignoreErrors, isAlreadyExists } from "../../client/errors.js";
 import { createSubnets, type Subnets } from "../../kubelet/subnets.js";
 
-/** How long the controller manager is given to choose the network of a new node. */
+/** How long to wait for the controller manager to allocate a new node's pod CIDR. */
 const ALLOCATION_MS = 2000;
 const POLL_INTERVAL_MS = 100;
 
 /**
- * The networks for pods of nodes that have none. Processes that were started with the same nodes choose the same ones,
- * so that no two nodes get one network. Pure.
+ * Allocates pod CIDRs to nodes that have none. Deterministic, so that processes started with the same nodes never
+ * allocate conflicting CIDRs. Pure.
  */
 export function allocateMissingPodCIDRs(
   nodeNames: readonly string[],
@@ -35,12 +35,12 @@ export function allocateMissingPodCIDRs(
 interface NodeRegistrationDeps {
   readonly client: Client;
   readonly informers: Informers;
-  /** The addresses of Services. */
+  /** The Service CIDR. */
   readonly clusterIPs: string;
   pause(ms: number): Promise<void>;
 }
 
-/** Waits while the controller manager chooses networks: until all nodes have one, or no more get one. */
+/** Waits until the controller manager has allocated all pod CIDRs, or stops making progress. */
 async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDeps["pause"]): Promise<void> {
   for (
     let [before, remaining] = [Number.POSITIVE_INFINITY, missing()];
@@ -51,8 +51,8 @@ async function waitForPodCIDRs(missing: () => number, pause: NodeRegistrationDep
 }
 
 /**
- * Creates the nodes that do not exist, and gives them networks for their pods where the cluster's controller manager
- * does not. Returns how many are new.
+ * Creates the missing nodes, and allocates their pod CIDRs unless the controller manager does. Returns the number of
+ * new nodes.
  */
 export async function registerNodes(
   nodes: readonly Node[],
@@ -77,7 +77,7 @@ export async function registerNodes(
   const [first, ...others] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
   if (first) {
     await create(first);
-    // this one shows whether the controller manager chooses the networks
+    // the first node shows whether the controller manager allocates pod CIDRs
     const isAllocated = (): boolean => informer.get("", first.metadata.name ?? "")?.spec?.podCIDR !== undefined;
     for (let ms = 0; ms < ALLOCATION_MS && !isAllocated(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
     const ownAllocations = isAllocated() ? undefined : podCIDRs();

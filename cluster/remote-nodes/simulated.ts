@@ -1,4 +1,4 @@
-/** What tells simulated nodes of `mockube nodes` from others. */
+/** Distinguishes the simulated nodes of `mockube nodes` from other nodes. */
 
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
@@ -14,7 +14,7 @@ export const isSimulated = ({ metadata }: Pick<Node, "metadata">): boolean =>
 /** KWOK's annotation of its nodes. */
 const KWOK = "kwok.x-k8s.io/node";
 
-/** Whether real pods may run on the node, so that a mistake has consequences there. */
+/** Whether the node may run real workloads. */
 export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
   !isSimulated(node) && node.metadata.annotations?.[KWOK] === undefined && node.status?.nodeInfo?.osImage !== "mockube";
 

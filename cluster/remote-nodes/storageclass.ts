@@ -5,7 +5,7 @@ import { CLASSES, type StorageClass } from "../../controllers/volume/api.js";
 import { NODE_VOLUMES } from "../../controllers/volume/driver/models.js";
 
 /**
- * Makes the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the
+ * Creates the class for volumes on simulated nodes, if it does not exist. In a cluster without any class it is the
  * default, so that claims without a class get volumes.
  */
 export async function ensureStorageClass(client: Client, name: string): Promise<void> {
@@ -18,7 +18,7 @@ export async function ensureStorageClass(client: Client, name: string): Promise<
     metadata: { name, ...(items.length === 0 ? { annotations: { [DEFAULT_CLASS]: "true" } } : {}) },
     provisioner: NODE_VOLUMES,
     reclaimPolicy: "Delete",
-    // the node of the first pod has the volume
+    // the volume is provisioned on the node of its first pod
     volumeBindingMode: "WaitForFirstConsumer",
   };
   await classes.create("", storageClass).catch(ignoreErrors(isAlreadyExists));

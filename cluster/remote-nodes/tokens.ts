@@ -35,10 +35,7 @@ const DEFAULT_EXPIRATION_SECONDS = 3600;
 /** A token is renewed after this part of its lifetime, or after a day. */
 const RENEW_AT_FRACTION = 0.8;
 const MAX_RENEW_MS = 24 * 3600_000;
-/**
- * The wait after a failure. It is also the shortest wait, because by a clock that runs ahead a new token may have
- * expired already.
- */
+/** The retry delay. Also the minimum renewal delay, because clock skew can make a new token look expired. */
 const RETRY_MS = 10_000;
 
 interface CachedToken {
@@ -51,7 +48,7 @@ interface CachedToken {
   isSettled?: boolean;
   /** The latest request got an error from the API server. */
   isFailing?: boolean;
-  /** When the timer renews it; never while a request is under way. */
+  /** When the token is due for renewal. Infinite while a request is in flight. */
   renewAt: number;
   timer?: Timer;
   /** The latest request that a reader has caused. */

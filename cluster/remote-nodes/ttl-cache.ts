@@ -1,7 +1,7 @@
-/** Answers that are valid for a while. Callers that ask at the same time share one question. */
+/** A cache whose entries expire. Concurrent lookups of a key share one load. */
 export class TtlCache<T> {
   private readonly entries = new Map<string, { readonly value: Promise<T>; expiresAt: number }>();
-  /** The oldest answers go first: what clients send must not fill the memory. */
+  /** Bounds memory, because clients control the keys. The oldest entries are evicted first. */
   static readonly MAX_ENTRIES = 1000;
 
   constructor(private readonly now: () => number) {}

@@ -1,4 +1,4 @@
-/** What the processes of `mockube nodes` follow of a cluster elsewhere. */
+/** The resources that `mockube nodes` watches in the remote cluster. */
 
 import {
   CLAIMS,
@@ -20,13 +20,13 @@ import type { InformerSelection } from "../../client/remote/index.js";
 import { ATTRIBUTES_CLASSES, CLASSES } from "../../controllers/volume/api.js";
 import { LEASE_NAMESPACE, LEASES } from "../../kubelet/node/lease.js";
 
-/** Nodes come first: they tell which pods count. */
+/** Nodes come first, because they determine which pods are relevant. */
 export const WATCHED_RESOURCES: readonly ResourceRef[] = [
   ...[NODES, LEASES, PODS, CONFIG_MAPS, SECRETS, CLAIMS, VOLUMES, CLASSES, ATTRIBUTES_CLASSES, CSI_DRIVERS],
   ...[NAMESPACES, SERVICES, ENDPOINT_SLICES, NETWORK_POLICIES, RESOURCE_CLAIMS, RESOURCE_SLICES],
 ];
 
-/** `counts`: whether a pod is on a simulated node. Secrets and ConfigMaps of other namespaces stay where they are. */
+/** Secrets and ConfigMaps are watched only in namespaces that have a pod on a simulated node. */
 export const informerSelections = (isOnSimulatedNode: (pod: Pod) => boolean): readonly InformerSelection[] => {
   const beside = { ref: PODS, counts: (pod: object) => isOnSimulatedNode(pod as Pod) };
   return [

@@ -1,4 +1,4 @@
-/** Describes a container for the process that stands for it. Pure. */
+/** Describes a container to the local process that replaces it. Pure. */
 
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
 import type { Pod } from "../../client/api.js";

@@ -1,6 +1,6 @@
 /**
- * The routes of `mockube run`, by which a process of the user stands for a container of a workload. The cluster never
- * connects to the user's machine.
+ * The routes of `mockube run`, which replaces a workload's container with a local process. The cluster never connects
+ * to the user's machine.
  */
 
 import { matchesLabelSelector } from "../../api/kinds/labels.js";

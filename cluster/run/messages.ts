@@ -1,4 +1,4 @@
-/** What `mockube run` and the cluster tell each other over their connection: JSON, one message on each line. */
+/** The protocol between `mockube run` and the cluster: newline-delimited JSON. */
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 
@@ -18,7 +18,7 @@ export type RunMount = { readonly path: string; readonly subPath?: string } & (
   | { readonly kind: "image" }
 );
 
-/** The container that the process stands for. */
+/** The container that the process replaces. */
 export interface RunContainer {
   readonly pod: string;
   readonly command: readonly string[];
@@ -35,21 +35,21 @@ export interface RequestedPort {
   readonly port: number;
   /** The container or a Service names it. */
   readonly isNamed: boolean;
-  /** The client is within the pod, as port forwarding is, so it reaches 127.0.0.1. */
+  /** The connection comes from inside the pod, as with port forwarding, so it may reach 127.0.0.1. */
   readonly isLocal: boolean;
 }
 
-/** `start` numbers the starts of the process, so that a late message about one start does not count for the next. */
+/** `start` is a sequence number for process starts, so that late messages about an earlier process are ignored. */
 export type ToProcess =
   | { readonly type: "hello"; readonly run: string }
   | { readonly type: "start"; readonly start: number; readonly container: RunContainer }
   | { readonly type: "files"; readonly mount: number; readonly files: readonly RunFile[] }
   | { readonly type: "signal"; readonly start: number; readonly signal: "SIGTERM" | "SIGKILL" }
-  /** A client wants a port of the pod. The answer is a request for `run/accept`, or `refused`. */
+  /** A client is connecting to a pod port. `mockube run` replies with a `run/accept` request or a `refused` message. */
   | ({ readonly type: "connect"; readonly id: number } & RequestedPort)
   /** The ports of all Services and their endpoints. */
   | { readonly type: "ports"; readonly ports: readonly number[] }
-  /** A DNS message in base64; absent where no answer has come. */
+  /** A DNS response in base64; absent if there was none. */
   | { readonly type: "answer"; readonly id: number; readonly message?: string | undefined };
 
 export type FromProcess =
@@ -78,7 +78,7 @@ export function exchangeMessages<In, Out>(
   return (message) => void (connection.writable && connection.write(`${JSON.stringify(message)}\n`));
 }
 
-/** Passes on the bytes and the end of each connection to the other. */
+/** Pipes two connections to each other, including half-closes. */
 export function splice(first: Duplex, second: Duplex): void {
   for (const [from, to] of [
     [first, second],

@@ -9,16 +9,16 @@ import { type ApiObject, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
 
 export interface ClusterPorts {
-  /** In rising order. It is the same array until the ports change. */
+  /** In ascending order. It is the same array until the ports change. */
   list(): readonly number[];
   stop(): void;
 }
 
 type Ports = readonly { readonly port?: number }[] | null | undefined;
 
-/** Follows the changes, because the ports are asked for with each DNS question of the process. */
+/** Maintains the list incrementally, because it is read on every DNS query from the process. */
 export function watchClusterPorts(informers: Informers): ClusterPorts {
-  /** The ports of each object by its UID, and how often each port is among them. */
+  /** The ports of each object by UID, and a reference count for each port. */
   const portsByUid = new Map<string, readonly number[]>();
   const refCounts = new Map<number, number>();
   let sorted: readonly number[] | undefined;

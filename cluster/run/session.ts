@@ -14,11 +14,11 @@ import { exchangeMessages, type FromProcess, type RunContainer, splice, type ToP
 
 export interface SessionOptions {
   readonly id: string;
-  /** The ports of the Services that select the pod, as the pod has them. */
+  /** The target ports of the Services that select the pod. */
   targetPorts(pod: Pod): readonly number[];
   /**
-   * The ports of all Services and their endpoints: the same array until they change. Absent: the process has no network
-   * of its own.
+   * The ports of all Services and their endpoints: the same array until they change. Absent if the process has no
+   * network of its own.
    */
   clusterPorts?(): readonly number[];
   onEnd(): void;
@@ -40,11 +40,11 @@ interface ProcessOwner {
   readonly description: RunContainer;
   /** The files of each mount as they were last sent. */
   readonly sent: unknown[];
-  /** Its process stops for a pod of a newer template; its own container goes on. */
+  /** The process is being stopped for a pod with a newer template. The owner's container keeps running. */
   isReplaced?: boolean;
 }
 
-/** How often (real time) changes of files and ports are looked for. */
+/** How often to poll for changed files and ports, in real time. */
 const POLL_INTERVAL_MS = 1000;
 const SIGKILL_EXIT_CODE = 128 + 9;
 
@@ -209,7 +209,7 @@ export class RunSession {
     }
   }
 
-  /** All containers end, and the kubelet starts them again as simulated ones. `code`: that of the process. */
+  /** Ends all containers, which the kubelet then restarts as simulated ones. `code` is the process's exit code. */
   private end(code: number): void {
     if (this.isEnded) return;
     this.isEnded = true;

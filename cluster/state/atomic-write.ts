@@ -23,7 +23,7 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
   await syncFolder(folder);
 }
 
-/** Writes the names in a folder to the disk. */
+/** Flushes a folder's directory entries to disk. */
 export async function syncFolder(folder: string): Promise<void> {
   const opened = await open(folder, "r");
   // some file systems do not support this

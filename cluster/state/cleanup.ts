@@ -35,8 +35,8 @@ export const isClusterFile = (name: string): boolean =>
   STATE_ENTRIES.includes(name) || isStoreFile(name) || isLogFile(name) || isStagingFolder(name);
 
 /**
- * To be called before a new cluster is made in a folder. The returned function removes what was made since, so that the
- * next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty.
+ * To be called before a new cluster is created in a folder. The returned function removes what was created since, so
+ * that the next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty.
  */
 export function prepareStateCleanup(folder: string): () => void {
   const before = tryReadDir(folder);
@@ -64,7 +64,7 @@ export function prepareStateCleanup(folder: string): () => void {
   };
 }
 
-/** Needs the claim on the store. That ends with `store.db`, which therefore goes last. */
+/** The caller must hold the store's lock. Removing `store.db` ends the lock, so it is removed last. */
 export function removeStoreFiles(folder: string, names: readonly string[]): void {
   for (const name of names.filter(isStoreFile).sort().reverse())
     rmSync(path.join(folder, name), { recursive: true, force: true });

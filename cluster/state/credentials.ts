@@ -13,8 +13,8 @@ import type { ServerNames } from "../identity/certificate-names.js";
 import { writeFileAtomic } from "./atomic-write.js";
 
 /**
- * The credentials by which clients know a cluster. They are kept in the state folder, so that a kubeconfig stays valid
- * after a restart.
+ * A cluster's certificates, admin token and signing key. They are kept in the state folder, so that a kubeconfig stays
+ * valid after a restart.
  */
 export interface Credentials {
   readonly certificates: Certificates;
@@ -37,9 +37,9 @@ interface LoadedCredentials {
 }
 
 /**
- * Reads the credentials in a state folder, or makes and saves new ones. Without a folder they live as long as the
+ * Reads the credentials in a state folder, or generates and saves new ones. Without a folder they live as long as the
  * process. The certificate authority and the token stay the same; the server's certificate is renewed when a name is
- * missing or it expires soon. Error: the file is damaged.
+ * missing or it expires soon. Throws if the file is damaged.
  */
 export async function loadCredentials(
   folder: string | undefined,
@@ -78,7 +78,6 @@ function generateCredentials({ names, addresses }: ServerNames, now: number): Cr
   };
 }
 
-/** The content of the file. */
 interface CredentialsFile {
   readonly credentials: Credentials;
   /** An earlier version wrote the file, so a field had to be added. */
@@ -114,7 +113,7 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
   }
 }
 
-/** The same credentials, with new certificates where the old ones do not fit any more. */
+/** Renews the certificates that expire soon or lack a required name. */
 function renewCertificates(
   { credentials, ca, server }: CredentialsFile,
   required: ServerNames,

@@ -1,4 +1,4 @@
-/** Deletes a stopped cluster from its state folder. Only what the cluster is known to have made is removed. */
+/** Deletes a stopped cluster from its state folder. Only what the cluster is known to have created is removed. */
 import { existsSync, lstatSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import path from "node:path";
@@ -46,7 +46,10 @@ async function removeAllButStore(
   kubeconfigs: readonly string[],
 ): Promise<ClusterDeletion["kubeconfigs"]> {
   let store: Store | undefined;
-  /** Opening the store and rewriting a kubeconfig both need space, which the files known so far can provide. */
+  /**
+   * Opening the store and rewriting a kubeconfig both need disk space. If the disk is full, deletes the files
+   * identified so far and retries.
+   */
   const retryWithSpace = <T>(action: () => Promise<T>): Promise<T> =>
     action().catch(async (error: unknown) => {
       if (!isDiskFullError(error)) throw error;

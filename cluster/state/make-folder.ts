@@ -3,9 +3,9 @@ import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 
 /**
- * Makes a folder and its missing parents one by one, because Node's recursive mkdir never returns in folders such as
- * /proc. Returns the folders that were missing, the innermost first. Errors: UserError when a folder cannot be made;
- * the system's for a path that is not a folder or not writable.
+ * Creates a folder and its missing parents one by one, because Node's recursive mkdir never returns in folders such as
+ * /proc. Returns the folders that were missing, the innermost first. Throws a UserError if a folder cannot be created,
+ * or the system error for a path that is not a folder or not writable.
  */
 export async function makeFolder(folder: string): Promise<readonly string[]> {
   const stats = await stat(folder).catch((error: NodeJS.ErrnoException) => {

@@ -1,4 +1,6 @@
-/** A start with a newer version of Kubernetes upgrades the state folder for good, but only if that start succeeds. */
+/**
+ * A start with a newer version of Kubernetes upgrades the state folder permanently, but only if that start succeeds.
+ */
 import path from "node:path";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { openStore, type Store } from "../../storage/index.js";

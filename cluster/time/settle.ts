@@ -33,7 +33,7 @@ function checkMs(call: string, ms: unknown): void {
     throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
 }
 
-/** If only leases and Events have changed for this long, all repeated work has run and found nothing to do. */
+/** If only leases and Events have changed for this long, all periodic work has run and found nothing to do. */
 const QUIET_MS = 20_000;
 /**
  * The last part before the target time is always passed timer by timer, so that work which a leap has started can
@@ -42,7 +42,7 @@ const QUIET_MS = 20_000;
 const FINAL_STEPPING_MS = 120_000;
 
 /**
- * The time to which the clock may leap directly, without running repeated timers. Undefined: it moves to the next
+ * The time to which the clock may leap directly, without running periodic timers. Undefined if it must step to the next
  * timer.
  */
 export function nextLeapTarget(
@@ -68,7 +68,10 @@ export function manualTime(
   { onMoved = async () => {}, follow }: ManualTimeOptions = {},
 ): ManualTime {
   const serialize = createLimiter();
-  /** Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. It leaps when nothing changes. */
+  /**
+   * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. It leaps when nothing
+   * changes.
+   */
   const run = async (until: number, shouldContinue: () => boolean): Promise<void> => {
     let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;
     const watcher = follow?.(() => {

@@ -35,7 +35,7 @@ function toCloneable(what: unknown): unknown {
   return JSON.parse(jsonText(toPlainJson(what)).text);
 }
 
-/** `forget` is called when the cluster has stopped; `kubeconfigPath` is the file of the option `kubeconfig`. */
+/** `onStopped` is called when the cluster has stopped; `kubeconfigPath` is the file of the option `kubeconfig`. */
 export function createThreadClusterProxy(
   thread: WorkerThread,
   description: ClusterDescription,

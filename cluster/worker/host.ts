@@ -90,7 +90,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
         ({ cluster }, ...args) => Reflect.apply(cluster[name], undefined, args),
       ]),
     ),
-    // without the path of its file, which the main thread writes because this thread's files are removed with it
+    // omits `kubeconfigFile`: the main thread writes it, because a worker's temporary files are removed when it exits
     user({ cluster }, options: UserOptions) {
       const { name, groups, expires, cert, key, kubeconfig } = cluster.user(options);
       return { name, groups, expires, cert, key, kubeconfig };
@@ -127,7 +127,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     },
   };
 
-  /** Stands for a function in the main thread, because functions cannot be sent here. */
+  /** A proxy for a function in the main thread, because functions cannot be sent here. */
   const createCallbackProxy = (callbackId: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
       const id = ++lastId;

@@ -1,4 +1,4 @@
-/** The start of the worker thread that has a cluster. */
+/** The entry point of the worker thread that hosts a cluster. */
 import { workerData } from "node:worker_threads";
 import { serveClusters } from "./host.js";
 import type { ThreadPorts } from "./messages.js";

@@ -17,7 +17,7 @@ export type Diagnose = (options?: DiagnoseOptions) => Promise<string>;
 
 interface DiagnosisSection {
   readonly title: string;
-  /** The most entries that are shown. */
+  /** The maximum number of entries that are shown. */
   readonly max: number;
   /** One text for each finding, the most important first. It may have several lines. */
   find(context: CallContext): readonly string[] | Promise<readonly string[]>;

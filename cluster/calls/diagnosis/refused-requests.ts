@@ -13,7 +13,7 @@ function describeRequest({ verb, objectRef = {}, user, impersonatedUser }: Audit
   return `${verb} ${path}${namespace ? ` in namespace ${namespace}` : ""} by ${by}`;
 }
 
-/** Errors that correct clients get all the time: they look for an object, create it to be sure, or restart a watch. */
+/** Errors that correct clients routinely get: from existence checks, idempotent creates and expired watches. */
 const isRoutine = ({ verb, responseStatus }: AuditEvent): boolean =>
   (responseStatus?.code === 404 && (verb === "get" || verb === "delete")) ||
   responseStatus?.code === 410 ||

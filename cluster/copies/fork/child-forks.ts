@@ -11,9 +11,9 @@ export interface ChildForks {
   stopCause?: Error;
   /** Calls `listener` when the cluster begins to stop, unless the returned function was called before. */
   onClose(listener: () => void): () => void;
-  /** `stop` ends a fork. */
+  /** Registers a fork by its stop function. */
   add(stop: () => Promise<void>): void;
-  /** The fork has stopped by itself. */
+  /** Unregisters a fork that has stopped. */
   delete(stop: () => Promise<void>): void;
   /** Stops all forks, and their own forks. */
   end(): Promise<void>;

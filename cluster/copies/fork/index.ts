@@ -1,8 +1,8 @@
 /**
  * An isolated copy of a running cluster. It shares all immutable data with its origin (`cluster/shared-config.ts`), and
- * has a control plane of its own (`cluster/control-plane.ts`). It listens at once, and its components start when a
- * client writes, waits or looks into a pod, or after a second. They start as those of a cluster that is started again
- * (`cluster/components/start.ts`), and do not repeat what the origin's have said (`isResumed` in their context).
+ * has its own control plane (`cluster/control-plane.ts`). It listens immediately. Its components start when a client
+ * writes, waits or accesses a container, or after a second. They start as after a restart
+ * (`cluster/components/start.ts`), but do not repeat the origin's Events (see `isResumed` in the controller context).
  */
 import type { Server } from "node:http";
 import { isManual, type ManualClock, manualClock, systemClock } from "../../../client/clock/clock.js";
@@ -30,8 +30,8 @@ function forkClock(clock: Clock): Clock {
   return isSkipping(clock) ? skippingClock(clock.now()) : clock;
 }
 /**
- * When a fork starts without a change: its time passes, so pods end and schedules are due. Most forks in tests have
- * ended before.
+ * An untouched fork starts its components after this delay, so that timers and schedules still fire. Most test forks
+ * stop sooner.
  */
 const AUTO_START_MS = 1000;
 
@@ -43,7 +43,7 @@ export interface Fork {
   server(): Promise<Server>;
 }
 
-/** `forkLease`: for a fork that a client makes over HTTP or gRPC. Error: the origin has stopped, or stops meanwhile. */
+/** `forkLease` is set for a fork created over HTTP or gRPC. Throws if the origin has stopped, or stops meanwhile. */
 export async function createFork(origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> {
   const { config, childForks, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
@@ -52,7 +52,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
   const stop = (): Promise<void> => (stopping ??= end());
-  // a fork that stops does not start its components any more
+  // a fork that is stopping must not start its components
   const ensureStarted = (): Promise<void> => (starting ??= stopping ? Promise.resolve() : startForkComponents());
   // everything is copied in this turn of the event loop, in which nothing can change
   const store = origin.store.fork();

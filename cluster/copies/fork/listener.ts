@@ -9,13 +9,12 @@ import type { ControlPlane } from "../../types.js";
 
 interface ForkPort {
   readonly port: number;
-  /** The server for the connections. */
   server(): Promise<Server>;
 }
 
 /**
- * Opens a port for a fork. The server behind it is made with the first connection, because most forks are used only
- * from within the process. Error: the operating system's.
+ * Opens a port for a fork. The server behind it is created with the first connection, because most forks are used only
+ * from within the process. Rejects with the system error if it cannot listen.
  */
 export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack): Promise<ForkPort> {
   const { config, clock, server, forkLease } = plane;

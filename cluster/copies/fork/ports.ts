@@ -1,16 +1,16 @@
 import type { ListeningPort } from "../../network/tcp-listener.js";
 
-/** The most ports that are remembered. The system chooses from about 14,000. */
+/** The maximum number of ports that are remembered. The system chooses from about 14,000. */
 const MAX_REMEMBERED_PORTS = 4000;
 
 /**
- * The ports that a cluster and its forks have had. No port is used twice: forks share certificate and token, so a
+ * The ports that a cluster and its forks have used. No port is used twice: forks share certificate and token, so a
  * client that a test has left running could otherwise continue in another test's cluster.
  */
 export class PortHistory {
   readonly #used = new Set<number>();
 
-  /** `listen` listens at any free port. Error: the operating system's. */
+  /** Calls `listen`, which picks any free port, until it returns one that was not used before. */
   async take(listen: () => Promise<ListeningPort>): Promise<ListeningPort> {
     const rejected: ListeningPort[] = [];
     try {

@@ -28,7 +28,7 @@ export interface LeasedFork extends ForkHandle {
   end(): Promise<void>;
 }
 
-/** What a fork gets from the cluster it was made of, if a client made it over HTTP or gRPC. */
+/** Keeps a fork that was created over HTTP or gRPC alive while clients use it. */
 export interface ForkLease extends Pick<ForkHandle, "hold"> {
   /** The number of forks of the same cluster, including forks of forks. */
   readonly family: { size: number };

@@ -7,7 +7,7 @@ import { parseJson } from "../../../server/codec/json.js";
 /** An API server from which objects are exported or to which they are imported: mockube's or any other. */
 export interface JsonApiClient {
   readonly url: string;
-  /** The answer to a GET. Throws `Refused`, or the system's error if no server answers. */
+  /** Returns the response body. Throws `ApiResponseError`, or a system error if the server is unreachable. */
   get(path: string): Promise<ApiDocument>;
   send(method: "POST" | "PATCH" | "PUT", path: string, body: object, type?: string): Promise<ApiDocument>;
   close(): void;

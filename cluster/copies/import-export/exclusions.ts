@@ -16,7 +16,7 @@ export interface ClusterLookup {
   selects(namespace: string, service: string): boolean;
 }
 
-/** Records of the cluster itself: events, leases, attachments and the like. */
+/** Kinds that only hold the cluster's runtime state, such as Events, Leases and VolumeAttachments. */
 const TRANSIENT_KINDS: ReadonlySet<string> = new Set([
   "/Event",
   "apps/ControllerRevision",
@@ -62,7 +62,7 @@ const isBootstrapPolicy = ({ metadata: { labels, annotations } }: ApiObject): bo
   labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" &&
   annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";
 
-/** Whether one of Kubernetes' controllers made the object from another one, and would make it again. */
+/** Whether a built-in controller generated the object from another one, and would regenerate it. */
 function isControllerGenerated({ apiVersion, kind, metadata }: ApiObject, { exists, selects }: ClusterLookup): boolean {
   const { name = "", namespace = "", labels = {}, ownerReferences = [] } = metadata;
   const group = groupOf(apiVersion);
@@ -87,7 +87,7 @@ function isControllerGenerated({ apiVersion, kind, metadata }: ApiObject, { exis
   );
 }
 
-/** Whether all objects of a kind are such records, so that it need not be read. */
+/** Whether a kind only holds runtime state, so that an export can skip it. */
 export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersion" | "kind">): boolean =>
   TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
@@ -106,10 +106,7 @@ export function isExcludedFromExport(object: ConventionalObject, lookup: Cluster
 
 const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-lease"];
 
-/**
- * Whether a portable object contains only its name: the first namespaces, and the default service account of each
- * namespace.
- */
+/** Whether the object is an unmodified system namespace or default ServiceAccount. */
 export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: ApiObject): boolean {
   const { name = "", namespace: _, ...more } = metadata;
   const isDefault =

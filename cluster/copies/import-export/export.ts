@@ -21,7 +21,7 @@ export interface ExportOptions {
   readonly all?: boolean;
   /** Default true. */
   readonly secrets?: boolean;
-  /** Exports only these namespaces; absent: everything. */
+  /** Exports only these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
 }
 
@@ -93,7 +93,7 @@ function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): bo
 
 /**
  * Leaves out resources that cannot be listed, such as reviews, and those that clients cannot create, such as metrics.
- * Events have two names; one is enough.
+ * Events are served by two API groups, and are exported from the core group only.
  */
 function shouldExport(
   { apiVersion, kind, name, namespaced, verbs }: ResourceDescription,

@@ -27,8 +27,8 @@ const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
 
 /**
  * A name as part of a path. Characters that a file system may refuse are escaped as in URLs: `system%3anode`. A number
- * behind a tilde marks capital letters, because some file systems ignore case: `Admin~1`. Names that are too long end
- * in a hash.
+ * after a tilde marks capital letters, because some file systems ignore case: `Admin~1`. Names that are too long end in
+ * a hash.
  */
 export function escapePathSegment(name: string): string {
   const plain = name

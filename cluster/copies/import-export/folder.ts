@@ -17,7 +17,6 @@ export interface FolderSyncResult {
   readonly kept: readonly string[];
 }
 
-/** Rules for certain files. */
 interface FolderRules {
   /** Whether a file stays although its object was not read. */
   readonly stays?: (relativePath: string) => boolean;
@@ -28,8 +27,9 @@ const none = (): boolean => false;
 const PRIVATE_MODE = 0o600;
 
 /**
- * Makes a folder contain these files (by their paths, with slashes). Files of others and those that must stay are kept,
- * and unchanged files are not written. Throws before the first write if a file of others is in the way.
+ * Syncs a folder to `files`, which is keyed by slash-separated path. Keeps files that no export wrote and those
+ * selected by `stays`, and skips unchanged files. Throws before the first write if it would overwrite a file that no
+ * export wrote.
  */
 export async function syncExportFolder(
   folder: string,

@@ -2,7 +2,7 @@ import { groupOf } from "../../../api/kinds/kind.js";
 import { SCHEME_VERSIONS } from "../../../server/http/openapi/scheme.js";
 
 /**
- * The API groups of Kubernetes itself. Some other groups also end in `.k8s.io`, but come as definitions, such as
+ * The API groups of Kubernetes itself. Some other groups also end in `.k8s.io`, but are installed as CRDs, such as
  * `snapshot.storage.k8s.io`.
  */
 const BUILT_IN: ReadonlySet<string> = new Set(SCHEME_VERSIONS.map(([group]) => group));

@@ -22,14 +22,14 @@ export interface ImportResult {
   readonly unchanged: number;
   /** Namespaces that objects name, but no file defines. */
   readonly namespaces: readonly string[];
-  /** The errors of the server, each with the place of its object. The other objects were imported. */
+  /** The errors of the server, each with the source location of its object. The other objects were imported. */
   readonly refused: readonly string[];
 }
 
-/** How long to wait until objects can use a new definition or namespace, in milliseconds. */
+/** How long to wait until objects can use a new CRD or namespace, in milliseconds. */
 const READY_TIMEOUT_MS = 10_000;
 const RETRY_DELAY_MS = 20;
-/** After this time no controller is expected to make the namespace's service account. */
+/** After this time, the importer creates a namespace's default ServiceAccount itself. */
 const SERVICE_ACCOUNT_TIMEOUT_MS = 1_000;
 
 /**
@@ -79,7 +79,7 @@ class Importer {
   readonly namespaces: string[] = [];
   readonly #versions = new Map<string, readonly ResourceDescription[]>();
   readonly #knownNamespaces = new Set<string>();
-  /** The uids of imported objects by kind and place, for references to owners. */
+  /** The UIDs of imported objects by `objectIdentity`, for resolving owner references. */
   readonly #uids = new Map<string, string>();
 
   constructor(
@@ -127,15 +127,14 @@ class Importer {
         return stored;
       } catch (error) {
         if (!(error instanceof ApiResponseError)) throw error;
-        // an existing Service holds its ports, so that the server refuses another one for its ports before it checks
-        // the name
+        // creating an existing Service can fail with 422, because its ports are allocated before its name is checked
         const existing =
           object.metadata.name && [409, 422].includes(error.code)
             ? await this.#get(resource, namespace, object.metadata.name)
             : undefined;
         if (existing)
           return this.#patchExisting(`${path}/${encodeURIComponent(object.metadata.name ?? "")}`, existing, object);
-        // the service account of a new namespace, and the resource of a new definition, appear a moment later
+        // the service account of a new namespace, and the resource of a new CRD, appear a moment later
         const lacksAccount = error.code === 403 && /serviceaccount "default" not found/.test(error.message);
         const isRetriable = lacksAccount || (error.code === 404 && this.defined.has(groupOf(resource.apiVersion)));
         if (!isRetriable || performance.now() > deadline) throw error;
@@ -146,7 +145,7 @@ class Importer {
     }
   }
 
-  /** Makes the service account if no controller does. */
+  /** Creates the service account if no controller does. */
   async #createDefaultServiceAccount(namespace: string): Promise<void> {
     const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "default", namespace } };
     await this.client

@@ -64,8 +64,8 @@ export const isCrd = (object: ApiObject): object is CustomResourceDefinition =>
   object.kind === "CustomResourceDefinition" && groupOf(object.apiVersion) === "apiextensions.k8s.io";
 
 /**
- * Sorts objects into an order in which they can be created: definitions, namespaces, kinds that others refer to, then
- * the rest, and owners before their dependents. Otherwise the order stays.
+ * Sorts objects into an order in which they can be created: CRDs, namespaces, kinds that others refer to, then the
+ * rest, and owners before their dependents. The sort is stable.
  */
 export function sortByInstallOrder<T extends { readonly object: ApiObject }>(items: readonly T[]): T[] {
   const sorted = items.toSorted((a, b) => installRank(a.object) - installRank(b.object));

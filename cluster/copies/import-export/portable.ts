@@ -18,8 +18,8 @@ import { cloneJson } from "../../../api/machinery/exact.js";
 import { isBuiltIn } from "./groups.js";
 
 /**
- * An object without the fields that belong to its cluster: another cluster would set them itself, or refuse them.
- * `exists` says by uid which objects are in the same cluster. The status stays if no component would write it again.
+ * Returns a copy without cluster-specific fields, which another cluster would set itself or reject. `exists` returns
+ * whether a UID exists in the source cluster. The status is kept if no component would recreate it.
  */
 export function toPortable(original: ApiObject, exists: (uid: string) => boolean): ApiObject {
   const object: ConventionalObject = cloneJson(original);

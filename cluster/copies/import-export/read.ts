@@ -57,7 +57,7 @@ const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> =
 /**
  * The objects in the text of a file: YAML or JSON, in UTF-8 or UTF-16, with or without a byte order mark, with any line
  * endings, as several documents or as lists. Each must have an apiVersion, a kind and metadata. Errors say where the
- * mistake is.
+ * error is.
  */
 export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
   const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(

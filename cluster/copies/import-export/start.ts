@@ -14,7 +14,7 @@ interface StartObjects {
   readonly isOverridden: (kind: string, name: string) => boolean;
 }
 
-/** Reads the files before the cluster starts. Errors: those of `readPath`. */
+/** Reads the files before the cluster starts. Throws the errors of `readPath`. */
 export async function readStartObjects(inputPath: string | undefined): Promise<StartObjects> {
   if (inputPath === undefined) return { found: [], isOverridden: () => false };
   const found = await readPath(inputPath);
@@ -28,7 +28,7 @@ export async function readStartObjects(inputPath: string | undefined): Promise<S
   return { found, isOverridden: (kind, name) => names.has(`${kind}/${name}`) || names.has(`${kind}/`) };
 }
 
-/** Imports the objects. Throws all refusals of the server as one error. */
+/** Imports the objects. Throws one error that lists all rejected objects. */
 export async function importStartObjects({ found }: StartObjects, access: ServerAccess): Promise<void> {
   if (found.length === 0) return;
   const client = createJsonApiClient(access);

@@ -21,7 +21,7 @@ export function templateLine(text: string): number | undefined {
 export function isTemplate({ apiVersion, kind, metadata, data, stringData, ...content }: Unstructured): boolean {
   const { annotations, ...names } = metadata ?? {};
   if (containsMatch([apiVersion, kind, names], /\{\{/)) return true;
-  // the descriptions in a definition may mention templates
+  // the descriptions in a CRD may mention templates
   return isBuiltIn(apiVersion) && kind !== "CustomResourceDefinition" && containsMatch(content, HELM);
 }
 

@@ -8,9 +8,9 @@ import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
 import type { SnapshotSummary } from "./types.js";
 
-/** Errors: ApiErrors. */
+/** All methods reject with an `ApiError`. */
 export interface Snapshots {
-  /** In the order in which they were made. */
+  /** Oldest first. */
   list(): Promise<readonly SnapshotSummary[]>;
   save(name: string): Promise<SnapshotSummary>;
   restore(name: string): Promise<SnapshotSummary>;

@@ -1,4 +1,4 @@
-/** Makes the objects of one store equal to those of another. */
+/** Creates the objects of one store equal to those of another. */
 import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
 import { encodeAt, readWrittenObject, sameContent } from "../../../server/pipeline/objects.js";
 import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../../storage/index.js";
@@ -34,7 +34,7 @@ const reencode =
 const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
   a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
 
-/** The changes that turn `current` into `wanted`, by key. */
+/** The changes that turn `current` into `desired`, by key. */
 export function diffObjects(current: StoredObjects, desired: StoredObjects): Map<string, WriteDecision> {
   const [currentEntries, desiredEntries] = [entriesByKey(current), entriesByKey(desired)];
   const changes = new Map<string, WriteDecision>();

@@ -8,9 +8,9 @@ import { removeStaging, rollBackFiles, type StagedFiles, stageFiles } from "./st
 import type { Snapshot, SnapshotContent } from "./types.js";
 
 /**
- * Restores a snapshot's objects and files, or changes nothing. Revisions go on, and watchers receive the changes as
- * usual, so that clients need not list again. With etcd, `etcdutl snapshot restore --bump-revision` does this.
- * Controllers and kubelets start again, as after a restart.
+ * Restores a snapshot's objects and files, or changes nothing. Revisions keep increasing, and watchers receive the
+ * changes as usual, so that clients need not list again. With etcd, `etcdutl snapshot restore --bump-revision` does
+ * this. Controllers and kubelets start again, as after a restart.
  */
 export const restore = (plane: ControlPlane, snapshot: Snapshot): Promise<void> =>
   plane.restoreLock(() => restoreNow(plane, snapshot as SnapshotContent));

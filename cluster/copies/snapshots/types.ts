@@ -17,7 +17,6 @@ export interface SnapshotContent extends Snapshot {
   end(): Promise<void>;
 }
 
-/** The description of a snapshot. */
 export interface SnapshotSummary {
   readonly name: string;
   readonly revision: number;
@@ -25,7 +24,7 @@ export interface SnapshotSummary {
   readonly created: string;
 }
 
-/** The place where snapshots are kept. Calls run one after the other. */
+/** Storage for snapshots. Callers must serialize their calls. */
 export interface SnapshotRepository {
   list(): Promise<readonly SnapshotSummary[]>;
   /** Saves a snapshot completely or not at all. */

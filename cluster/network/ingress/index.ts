@@ -26,7 +26,7 @@ const listen = (server: Server, port: number): Promise<number> =>
     });
   });
 
-/** Error: the operating system's. */
+/** Rejects with the system error if it cannot listen. */
 export async function openIngress(
   plane: ControlPlane,
   { port, tlsPort }: IngressSettings,

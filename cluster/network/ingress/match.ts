@@ -7,7 +7,7 @@ export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string)
   return sites.get(host) ?? sites.get(toWildcard(host)) ?? sites.get(ANY_HOST);
 }
 
-/** Common ends of path patterns, and the groups that `rewrite-target` can use from each. */
+/** Common suffixes of path patterns, and the groups that `rewrite-target` can use from each. */
 const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) => readonly string[] | undefined])[] = [
   ["(/|$)(.*)", (rest) => (rest === "" ? ["", ""] : rest.startsWith("/") ? ["/", rest.slice(1)] : undefined)],
   ["/?(.*)", (rest) => [rest.replace(/^\//, "")]],

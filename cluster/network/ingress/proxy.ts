@@ -1,4 +1,4 @@
-/** Answers as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
+/** Proxies requests as ingress-nginx does. Source: its rootfs/etc/nginx/template/nginx.tmpl. */
 import { randomBytes } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import path from "node:path";
@@ -51,8 +51,8 @@ function sendErrorPage(response: ServerResponse, status: number, headers: Readon
 const LINGERING_MS = 30_000;
 
 /**
- * Answers at once, and closes the connection when the client has stopped to send: else the client might not see the
- * answer.
+ * Responds immediately, but closes the connection only after the client stops sending. Otherwise it might miss the
+ * response.
  */
 function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {
   const page = pageOf(413, "nginx");
@@ -97,7 +97,7 @@ function upstreamHeaders(
   return result;
 }
 
-/** Connects to the first endpoint that accepts. Each request begins with another endpoint. */
+/** Connects to the first endpoint that accepts. The starting endpoint rotates (round robin). */
 async function dialUpstream(
   addresses: readonly BackendAddress[],
   roundRobinIndex: number,

@@ -18,7 +18,7 @@ const OLD_ANNOTATION = "kubernetes.io/ingress.class";
 /** kubectl shows it in the column ADDRESS. */
 const ADDRESS = { hostname: "localhost" };
 
-/** Makes the class if it is missing. It becomes the default if there is no other default class. */
+/** Creates the class if it is missing. It becomes the default if there is no other default class. */
 export async function ensureIngressClass(client: Client): Promise<void> {
   const classes = client.resource<IngressClass>(CLASSES);
   const { items } = await classes.list("");

@@ -54,7 +54,7 @@ export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
 export const DEFAULT_MAX_BODY_BYTES = 2 ** 20;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-/** 0 means no limit. nginx does not get a text that it would not understand. Source: template.go isValidByteSize. */
+/** 0 means no limit. An invalid value falls back to the default. Source: template.go isValidByteSize. */
 function parseBodySize(size: string | undefined): number {
   const [, digits, unit = ""] = /^(\d+)([kmg]?)$/i.exec(size?.trim() ?? "") ?? [];
   if (digits === undefined) return DEFAULT_MAX_BODY_BYTES;
@@ -66,7 +66,7 @@ interface FoundPath extends Omit<IngressPath, "matches"> {
   readonly isPattern: boolean;
 }
 
-/** In the order in which nginx looks at them: exact paths come first, then the longest ones. */
+/** Sorts paths in nginx's match order: exact paths come first, then the longest ones. */
 function sortLocations(found: readonly FoundPath[]): IngressPath[] {
   if (!found.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;

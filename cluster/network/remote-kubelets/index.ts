@@ -1,7 +1,7 @@
 /**
- * Kubelets outside of this process, for an API server whose cluster has none of its own: it asks them for logs and
- * streams at the places that their Node objects say, as kube-apiserver does. Sources:
- * pkg/kubelet/client/kubelet_client.go, pkg/registry/core/pod/strategy.go.
+ * A client for external kubelets, used if the cluster simulates none. Like kube-apiserver, it requests logs and streams
+ * from the address in the Node's status. Sources: pkg/kubelet/client/kubelet_client.go,
+ * pkg/registry/core/pod/strategy.go.
  */
 
 import { once } from "node:events";
@@ -19,7 +19,7 @@ import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 
 const DIAL_TIMEOUT_MS = 30_000;
 
-/** Where a node says that its kubelet is. Host names are not looked up. */
+/** The kubelet endpoint in a Node's status. Host names are not resolved. */
 function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
   const { addresses = [], daemonEndpoints } = node?.status ?? {};
   const address = addresses.find(
@@ -50,7 +50,7 @@ function logQuery(options: PodLogOptions): string {
   return query.size > 0 ? `?${query}` : "";
 }
 
-/** `identity`: the client certificate by which the kubelets know this API server. */
+/** `identity` returns the client certificate that the API server presents to kubelets. */
 export function createRemoteKubeletRuntime(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
   /** Like kube-apiserver without `--kubelet-certificate-authority`, this does not verify the kubelet's certificate. */
   const dial = async ({ address: host, port }: KubeletEndpoint): Promise<TLSSocket> => {
@@ -113,7 +113,7 @@ export function createRemoteKubeletRuntime(informers: () => Informers, identity:
       const endpoint = nodes
         .map(kubeletAddress)
         .find((candidate) => candidate?.address === address && candidate.port === port);
-      // the network of pods is on the nodes
+      // only kubelets are reachable from here, not pod IPs
       if (!endpoint) throw unreachable();
       return dial(endpoint);
     },

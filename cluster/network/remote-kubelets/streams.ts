@@ -1,5 +1,5 @@
 /**
- * Commands and ports of pods over the WebSocket of a kubelet. Sources: client-go tools/remotecommand websocket.go,
+ * Exec, attach and port forwarding over a WebSocket to a kubelet. Sources: client-go tools/remotecommand websocket.go,
  * cri-streaming portforward websocket.go.
  */
 import { once } from "node:events";
@@ -14,19 +14,19 @@ import type { CommandStreams, ContainerSession, TerminalSize } from "../../../se
 import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 
 const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
-/** Only the first one can tell the end of the input. */
+/** Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
 /** With v5, closes a channel. */
 const CLOSE = 255;
 
-/** The Status at the end. Source: client-go tools/remotecommand errorstream.go, v4.go. */
+/** The final Status on the error channel. Source: client-go tools/remotecommand errorstream.go, v4.go. */
 interface EndStatus {
   readonly status?: string;
   readonly message?: string;
   readonly details?: { readonly causes?: readonly { readonly reason?: string; readonly message?: string }[] };
 }
 
-/** What the API server puts before the error again. */
+/** Error prefixes to strip, because the API server adds them again. */
 const ERROR_PREFIXES = /^(Internal error occurred: )*(error (executing command in|attaching to) container: )?/;
 
 function parseExitCode(text: string): number {
@@ -39,7 +39,7 @@ function parseExitCode(text: string): number {
   return Number(code);
 }
 
-/** A WebSocket to a kubelet. Rejects with the text of its refusal. `connection`: made for this request. */
+/** Opens a WebSocket to a kubelet over a dedicated connection. Rejects with the response body if the upgrade fails. */
 async function openSocket(
   connection: Duplex,
   path: string,
@@ -63,7 +63,7 @@ async function openSocket(
   });
 }
 
-/** `path`: with the query that says which streams there are. */
+/** `path` includes the query parameters that select the streams. */
 export async function execOverWebSocket(
   connection: Duplex,
   path: string,
@@ -91,7 +91,7 @@ export async function execOverWebSocket(
   if (terminal) resize(terminal);
   return {
     exited: once(socket, "close")
-      // what has arrived is passed on first
+      // flush buffered output first
       .then(() => Promise.all(outputs.map((output) => finished(output).catch(() => {}))))
       .then(() => parseExitCode(status)),
     resize,
@@ -100,10 +100,10 @@ export async function execOverWebSocket(
 }
 
 const [DATA, PORT_ERROR] = [0, 1];
-/** Both channels of a port begin with its number, in two bytes. */
+/** The first message on the data and error channels is the port number, in two bytes. */
 const PORT_BYTES = 2;
 
-/** `path`: with one port in the query. */
+/** `path` must name exactly one port in its query. */
 export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
   const opened = await openSocket(connection, path, PROTOCOLS.slice(1));
   const channels = new Channels(opened, 2, systemClock);

@@ -50,7 +50,7 @@ function unlisten(): void {
   for (const signal of SIGNALS) process.off(signal, onSignal);
 }
 
-/** Makes a new folder for this process. `prefix`: for a folder that stays when the process is killed. */
+/** Creates a new folder for this process. `prefix`: for a folder that stays when the process is killed. */
 export function temporaryFolder(prefix = processPrefix()): string {
   if (folders.size === 0) listen();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
@@ -70,8 +70,8 @@ export function processTempFolder(): string {
 }
 
 /**
- * The parent folder of all places. It stays while there are other folders, because making and removing it takes longer
- * than the rest of a fork's start.
+ * The parent folder of all reserved paths. It stays while there are other folders, because making and removing it takes
+ * longer than the rest of a fork's start.
  */
 let sharedParent: string | undefined;
 const reservedPaths = new Set<string>();

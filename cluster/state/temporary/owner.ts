@@ -4,7 +4,7 @@ import { readlinkSync } from "node:fs";
 import os from "node:os";
 import { isProcessRunning } from "../../../client/local-machine.js";
 
-/** Identifies the place where process ids are valid: containers may share a temporary folder, but not process ids. */
+/** Identifies the PID namespace: containers may share a temporary folder, but not process ids. */
 function pidNamespaceId(): string {
   let namespace = os.hostname();
   try {

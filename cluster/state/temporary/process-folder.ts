@@ -8,8 +8,8 @@ const FOLDER_KEY = Symbol.for("mockube.lasting");
 const processGlobals = realProcess as { [FOLDER_KEY]?: string };
 
 /**
- * This function belongs to the process itself: one from this module would keep everything in memory that Jest has
- * loaded for a test file.
+ * Compiled in the main context, because a closure from this module would retain everything that Jest loaded for the
+ * test file.
  */
 const removeOnExit: (remove: typeof rmSync, folder: string) => void = runInThisContext(
   '(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))',
@@ -23,7 +23,8 @@ export function setProcessTempFolder(folder: string): void {
 }
 
 /**
- * For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is made again.
+ * For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is created
+ * again.
  */
 export function removeProcessTempFolder(): void {
   if (processGlobals[FOLDER_KEY] !== undefined) rmSync(processGlobals[FOLDER_KEY], { recursive: true, force: true });

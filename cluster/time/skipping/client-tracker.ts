@@ -4,8 +4,8 @@ import type { Socket } from "node:net";
 /** The clients outside the control plane, as the skipping clock sees them. */
 export interface ClientTracker {
   /**
-   * A request waits for its answer, or a client is connected to a container. A request whose answer has begun does not
-   * count, because a watch may stay open for ever.
+   * Whether a request awaits its response, or a client is connected to a container. Streaming responses do not count,
+   * because a watch may stay open forever.
    */
   readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to changes. */
@@ -14,7 +14,7 @@ export interface ClientTracker {
   readonly lastRequestAt: number;
   /** Notes a call from within this process. */
   noteRequest(): void;
-  /** Follows the connections of a server. Until it is `ready`, the cluster is still starting. */
+  /** Tracks the connections of a server. Until it is `ready`, the cluster is still starting. */
   observe(server: Server, ready: () => boolean): void;
 }
 
@@ -30,13 +30,13 @@ const BACKGROUND_PATH = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|
 
 /**
  * A client that deletes a pod by name waits until it is gone. kubectl sends two more requests before it watches, and
- * would wait for ever if a pod with the same name appeared in between.
+ * would wait forever if a pod with the same name appeared in between.
  */
 const NAMED_POD = /\/pods\/[^/?]+(\?|$)/;
 const WATCH = /[?&]watch=(1|true)\b/;
 const POD_DELETE_HOLD_MS = 500;
 
-/** `onChange` is called with each request and each answer. */
+/** `onChange` is called with each request and each response. */
 export function createClientTracker(onChange: () => void): ClientTracker {
   const pendingResponses = new Set<ServerResponse>();
   const containerStreams = new Set<Socket>();

@@ -33,7 +33,7 @@ export function skippingClock(start: number): SkippingClock {
     timers.advance(now() - timers.now());
     arm();
   };
-  /** Sets a timer of the machine for the next timer of this clock. */
+  /** Sets a real timer for this clock's next timer. */
   const arm = (): void => {
     const due = timers.next();
     if (stopped || due === undefined || (next && next.due <= due)) return;

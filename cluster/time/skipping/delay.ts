@@ -3,7 +3,6 @@ export interface SkipState {
   readonly now: number;
   /** The time until the next timer that a client may wait for; infinite if there is none. */
   readonly dueIn: number;
-  /** A request waits for its answer. */
   readonly hasPendingRequests: boolean;
   /** Clients are connected, and may react to a change. */
   readonly hasConnections: boolean;

@@ -1,4 +1,4 @@
-/** Moves the cluster's time on by itself. docs/testing.md describes it for users. */
+/** Advances the cluster's time automatically. docs/testing.md describes it for users. */
 import type { ActivityTracker } from "../../../client/component/types.js";
 import type { Store } from "../../../storage/index.js";
 import { watchRelevantChanges } from "../changes.js";

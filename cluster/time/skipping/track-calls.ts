@@ -4,8 +4,8 @@ import { isSkipping } from "./clock.js";
 type AnyFunction = (...args: unknown[]) => unknown;
 
 /**
- * The same client or object. With a skipping clock, each call counts as a sign that a client waits, so that time does
- * not slow down.
+ * Wraps a client so that a skipping clock counts each call as a request and does not slow down. Has no effect with
+ * other clocks.
  */
 export const trackCalls = <T extends object>(clock: Clock, client: T): T =>
   isSkipping(clock) ? reportCalls(client, clock.clientTracker.noteRequest) : client;
