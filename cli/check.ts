@@ -15,7 +15,7 @@ interface CheckFlags extends ListFlags {
   readonly failOnWarnings?: boolean;
 }
 
-function duration(text: string): string {
+function parseDurationFlag(text: string): string {
   try {
     if (parseDuration(text) >= 0) return text;
   } catch (error) {
@@ -29,11 +29,11 @@ export function checkCommand(): Command {
     .description("wait for rollouts, then report what is wrong and what was not run")
     .option("-n, --namespace <name>", "check only this namespace")
     .addOption(new Option("-A, --all-namespaces", "check all namespaces, which is the default").conflicts("namespace"))
-    .option("--timeout <duration>", "how long to wait for rollouts and Jobs; 0 does not wait", duration, "60s")
+    .option("--timeout <duration>", "how long to wait for rollouts and Jobs; 0 does not wait", parseDurationFlag, "60s")
     .option(
       "--min-uptime <duration>",
       "within the timeout, also wait until each container has run this long",
-      duration,
+      parseDurationFlag,
       "3s",
     )
     .option("--fail-on-warnings", "exit with code 1 if there are warnings")
@@ -55,17 +55,17 @@ Examples:
     .action(check);
 }
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+const pluralize = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 function formatReport({ workloads, findings }: CheckReport, passed: boolean): string[] {
   const count = (severity: Finding["severity"]): string =>
-    counted(findings.filter((finding) => finding.severity === severity).length, severity);
+    pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
   return [
     // most containers of a chart get such a note, and all have the same fix
     ...findings.flatMap((finding) =>
       formatFinding(finding, inEnglish).slice(0, finding.code === NOT_RUN ? 1 : undefined),
     ),
-    `${passed ? green("passed") : red("failed")}: ${counted(workloads, "workload")}, ${count("error")}, ${count("warning")}, ${count("note")}`,
+    `${passed ? green("passed") : red("failed")}: ${pluralize(workloads, "workload")}, ${count("error")}, ${count("warning")}, ${count("note")}`,
   ];
 }
 

@@ -3,7 +3,7 @@ import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
-interface Stand {
+interface ClockStatus {
   /** RFC 3339. */
   readonly now: string;
   readonly clock: "manual" | "real" | "skipping";
@@ -15,20 +15,21 @@ export function clockCommand(): Command {
   const command = new Command("clock").description("show the cluster's time, or advance a manual clock");
   const now = new Command("now")
     .description("print the cluster's current time")
-    .action((flags: TargetFlags, self: Command) => tell(self, flags, "GET", "clock"));
+    .action((flags: TargetFlags, self: Command) => callClockRoute(self, flags, "GET", "clock"));
   const advance = new Command("advance")
     .description("advance the clock, running the probes, back-offs, leases and schedules that fall due on the way")
     .argument("<duration>", "how far to advance, such as 90s, 5m or 1h30m")
     .action((by: string, flags: TargetFlags, self: Command) =>
-      tell(self, flags, "POST", `clock/advance?by=${encodeURIComponent(by)}`),
+      callClockRoute(self, flags, "POST", `clock/advance?by=${encodeURIComponent(by)}`),
     );
   const settle = new Command("settle")
     .description("advance the clock until the cluster has no work left")
     .option("--within <duration>", "advance by at most this much, because a crashing container restarts forever", "1h")
     .action((flags: TargetFlags & { within: string }, self: Command) =>
-      tell(self, flags, "POST", `clock/settle?within=${encodeURIComponent(flags.within)}`),
+      callClockRoute(self, flags, "POST", `clock/settle?within=${encodeURIComponent(flags.within)}`),
     );
-  for (const one of [now, advance, settle]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const subcommand of [now, advance, settle])
+    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -40,12 +41,12 @@ Examples:
   $ mockube clock now
 `;
 
-async function tell(command: Command, flags: TargetFlags, method: string, route: string): Promise<void> {
+async function callClockRoute(command: Command, flags: TargetFlags, method: string, route: string): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
-  const { now, clock, movedMs, pending } = (await requireSuccess(api.ask(method, `/mockube/${route}`))) as Stand;
-  const how =
+  const { now, clock, movedMs, pending } = (await requireSuccess(api.ask(method, `/mockube/${route}`))) as ClockStatus;
+  const detail =
     movedMs === undefined
       ? `the clock is ${clock}`
       : `${movedMs / 1000} s passed, ${pending ? "more work is scheduled for later" : "nothing is left to do"}`;
-  print(`${now} (${how})`);
+  print(`${now} (${detail})`);
 }

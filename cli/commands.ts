@@ -97,10 +97,10 @@ function warnOfIgnoredFiles(command: Command): Command {
  * The command that the first word names, or all commands if it names none: the help and the error for a mistyped
  * command list them.
  */
-export async function commandsFor(word = ""): Promise<readonly Command[]> {
-  const named = COMMANDS.filter(({ name }) => name === word);
+export async function commandsFor(commandName = ""): Promise<readonly Command[]> {
+  const matching = COMMANDS.filter(({ name }) => name === commandName);
   return Promise.all(
-    (named.length > 0 ? named : COMMANDS).map(async ({ group, load }) =>
+    (matching.length > 0 ? matching : COMMANDS).map(async ({ group, load }) =>
       warnOfIgnoredFiles(await load())
         .helpGroup(group)
         .hook("preAction", refuseEmptyArguments),
@@ -109,14 +109,14 @@ export async function commandsFor(word = ""): Promise<readonly Command[]> {
 }
 
 /** The `mockube` program, with the commands for this first word. */
-export async function createProgram(word?: string): Promise<Command> {
+export async function createProgram(commandName?: string): Promise<Command> {
   const program = new Command("mockube")
     .description(
       "A Kubernetes control plane in one process: API server, controllers, volumes and DNS. It works offline.",
     )
     .version(process.env.MOCKUBE_VERSION ?? "0.1.0")
     .addHelpText("after", EXAMPLES);
-  for (const command of await commandsFor(word)) program.addCommand(command);
+  for (const command of await commandsFor(commandName)) program.addCommand(command);
   program.commandsGroup("Other commands:").helpCommand(true);
   for (const command of withSubcommands(program)) command.configureHelp(HELP_LAYOUT);
   return program;

@@ -1,6 +1,6 @@
 import { createInterface } from "node:readline/promises";
 import { UserError } from "../client/user-error.js";
-import { written } from "./print.js";
+import { sanitizeLine } from "./print.js";
 
 /** Whether there is a terminal where the user can answer. */
 export const isInteractive = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
@@ -11,7 +11,7 @@ export async function confirm(question: string, refusal = "nothing was written")
   // Ctrl-C is a no
   const answer = await new Promise<string>((resolve) => {
     terminal.on("close", () => resolve(""));
-    void terminal.question(written(`${question} [y/N] `)).then(resolve);
+    void terminal.question(sanitizeLine(`${question} [y/N] `)).then(resolve);
   });
   terminal.close();
   if (!/^y(es)?$/i.test(answer.trim())) throw new UserError(refusal);

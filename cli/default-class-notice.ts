@@ -28,11 +28,11 @@ export function watchForMissingDefaultClass(
       .find((claim) => claim && needsDefaultClass(claim, classes));
     if (!waiting) return;
     unwatch();
-    const inPlace = defaultClassCommand(classes);
+    const fixCommand = defaultClassCommand(classes);
     const fix =
       command === "up"
-        ? `Run: ${inPlace}`
-        : `Use mockube exec --environment kind${inPlace.startsWith("kubectl") ? `, or run: ${inPlace}` : ""}`;
+        ? `Run: ${fixCommand}`
+        : `Use mockube exec --environment kind${fixCommand.startsWith("kubectl") ? `, or run: ${fixCommand}` : ""}`;
     warn(`claim ${keyOf(waiting)} is waiting, because this cluster has no default StorageClass. ${fix}`);
   };
   const add = (claim: PersistentVolumeClaim): void => {

@@ -52,10 +52,10 @@ Examples:
 }
 
 async function exec(
-  words: string[],
-  given: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean },
+  argv: string[],
+  parsedFlags: ClusterFlags & AuditFlags & DataFlags & { readonly keepOnFailure?: boolean },
 ): Promise<void> {
-  const flags = await withPools(given);
+  const flags = await withPools(parsedFlags);
   warn(...anonymousAccessWarning(flags));
   if (flags.exportOnExit) await makeFolder(path.resolve(flags.exportOnExit));
   const audit = await openAuditLog(flags, warn);
@@ -90,7 +90,7 @@ async function exec(
     });
     try {
       const endWatch = watchForMissingDefaultClass(cluster.informers, "exec", warn);
-      process.exitCode = await runInTerminal(words, environmentFor(cluster, kubeconfig)).finally(endWatch);
+      process.exitCode = await runInTerminal(argv, environmentFor(cluster, kubeconfig)).finally(endWatch);
       isKept = keepOnFailure === true && process.exitCode !== 0;
       await exportOnExit(cluster, flags);
     } finally {
@@ -102,8 +102,8 @@ async function exec(
     else await removeFolder(folder);
   }
   if (!isKept) return;
-  const open = `mockube up --state ${quote(folder)}${clock === "real" ? "" : ` --clock ${clock}`}`;
-  warn(`the command failed. Its cluster is in ${folder}; to open it: ${open}`);
+  const openCommand = `mockube up --state ${quote(folder)}${clock === "real" ? "" : ` --clock ${clock}`}`;
+  warn(`the command failed. Its cluster is in ${folder}; to open it: ${openCommand}`);
 }
 
 /**

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
-import { print, printJson, tell } from "./print.js";
+import { print, printJson, printStderr } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
 
 interface FaultRow {
@@ -48,7 +48,8 @@ export function faultCommand(): Command {
     .description("remove faults")
     .argument("<id...>", "fault IDs from `mockube fault list`")
     .action(removeFaults);
-  for (const one of [add, list, remove]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const subcommand of [add, list, remove])
+    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -60,18 +61,18 @@ async function addFault(options: string[], flags: TargetFlags, self: Command): P
 }
 
 function split(option: string): [string, string] {
-  const at = option.indexOf("=");
-  return at < 0 ? [option, ""] : [option.slice(0, at), option.slice(at + 1)];
+  const index = option.indexOf("=");
+  return index < 0 ? [option, ""] : [option.slice(0, index), option.slice(index + 1)];
 }
 
 async function listFaults(flags: ListFlags, self: Command): Promise<void> {
   const api = await connect(kubeconfigOf(self, flags));
   const { faults } = (await requireSuccess(api.ask("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
   if (flags.json) return printJson(JSON.stringify(faults));
-  if (faults.length === 0) tell("there are no faults");
+  if (faults.length === 0) printStderr("there are no faults");
   for (const { id, hits, options } of faults) {
-    const words = Object.entries(options).flatMap(([name, value]) => [value].flat().map((one) => `${name}=${one}`));
-    print(`${id}  ${hits} hit${hits === 1 ? "" : "s"}  ${words.join(" ")}`);
+    const pairs = Object.entries(options).flatMap(([name, value]) => [value].flat().map((item) => `${name}=${item}`));
+    print(`${id}  ${hits} hit${hits === 1 ? "" : "s"}  ${pairs.join(" ")}`);
   }
 }
 

@@ -13,37 +13,39 @@ export function ignoredInMemory(command: Command): string[] {
 }
 
 /** Flags that only apply to a new cluster, if the existing one was made with other values. */
-export async function ignoredByOld(
+export async function ignoredByExistingCluster(
   command: Command,
   { client, made }: Cluster,
   flags: ClusterFlags & { readonly pools?: readonly NodePool[] },
 ): Promise<string[]> {
-  const given = (flag: string): boolean => !made && command.getOptionValueSource(flag) === "cli";
-  const found: string[] = [];
-  if (given("nodes")) {
+  const isSetForExisting = (flag: string): boolean => !made && command.getOptionValueSource(flag) === "cli";
+  const warnings: string[] = [];
+  if (isSetForExisting("nodes")) {
     const { items } = await client.resource(NODES).list("");
     if (items.length !== flags.nodes)
-      found.push(`--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`);
+      warnings.push(`--nodes ${flags.nodes} has no effect: the cluster already exists and has ${items.length} nodes`);
   }
-  if (given("nodePools")) {
+  if (isSetForExisting("nodePools")) {
     const { items } = await client.resource(NODES).list("");
     const there = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
     if (flags.pools?.some(({ name, count = 1 }) => there(name) !== count))
-      found.push(
+      warnings.push(
         `--node-pools ${flags.nodePools} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
       );
   }
-  if (given("environment")) {
+  if (isSetForExisting("environment")) {
     const { items } = await client.resource(STORAGE_CLASSES).list("");
-    const wanted = storageClassesFor(flags.environment);
-    const there = wanted.every((one) =>
-      items.some((item) => item.metadata.name === one.metadata.name && item.provisioner === one.provisioner),
+    const expected = storageClassesFor(flags.environment);
+    const there = expected.every((storageClass) =>
+      items.some(
+        (item) => item.metadata.name === storageClass.metadata.name && item.provisioner === storageClass.provisioner,
+      ),
     );
-    if (!there || (wanted.length === 0 && items.length > 0))
-      found.push(
+    if (!there || (expected.length === 0 && items.length > 0))
+      warnings.push(
         `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
       );
   }
-  if (found.length > 0) found.push("for a new cluster, use another folder: --state DIR");
-  return found;
+  if (warnings.length > 0) warnings.push("for a new cluster, use another folder: --state DIR");
+  return warnings;
 }

@@ -4,7 +4,7 @@ import { type ClusterApi, connect, requireSuccess } from "../client/remote/clust
 import { UserError } from "../client/user-error.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
-import { print, printJson, tell } from "./print.js";
+import { print, printJson, printStderr } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
@@ -36,7 +36,7 @@ export function imageCommand(): Command {
     .description("list the images on the nodes, whether loaded or pulled by pods")
     .option("--json", "print the list as JSON")
     .action(listImages);
-  for (const one of [load, list]) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const subcommand of [load, list]) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -49,22 +49,23 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
   const api = await connect(kubeconfigOf(self, flags));
-  const there = (await listOf<Node>(api, NODES)).filter(
+  const simulatedNodes = (await listOf<Node>(api, NODES)).filter(
     ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
   );
-  const asked = flags.nodes?.split(",").filter(Boolean) ?? there.map(({ metadata }) => metadata.name ?? "");
-  const missing = asked.find((name) => !there.some(({ metadata }) => metadata.name === name));
+  const nodeNames =
+    flags.nodes?.split(",").filter(Boolean) ?? simulatedNodes.map(({ metadata }) => metadata.name ?? "");
+  const missing = nodeNames.find((name) => !simulatedNodes.some(({ metadata }) => metadata.name === name));
   if (missing !== undefined) throw new UserError(`no simulated node ${missing}`);
-  if (asked.length === 0) throw new UserError("the cluster has no simulated nodes");
-  for (const node of asked) await loadInto(api, node, names);
+  if (nodeNames.length === 0) throw new UserError("the cluster has no simulated nodes");
+  for (const node of nodeNames) await loadInto(api, node, names);
   for (const name of names)
     print(
-      `image ${canonicalImage(name)} loaded on ${asked.length === 1 ? `node ${asked[0]}` : `${asked.length} nodes`}`,
+      `image ${canonicalImage(name)} loaded on ${nodeNames.length === 1 ? `node ${nodeNames[0]}` : `${nodeNames.length} nodes`}`,
     );
 }
 
 /** The maximum number of attempts when the status update of a node conflicts. */
-const TRIES = 5;
+const MAX_ATTEMPTS = 5;
 
 async function loadInto(api: ClusterApi, name: string, images: readonly string[]): Promise<void> {
   for (let i = 1; ; i++) {
@@ -77,14 +78,14 @@ async function loadInto(api: ClusterApi, name: string, images: readonly string[]
       ...added.map((image) => ({ names: [imageID(image), canonicalImage(image)], sizeBytes: imageSize(image) })),
     ];
     const patch = { metadata: { resourceVersion: metadata.resourceVersion }, status: { images: all } };
-    const answer = api.ask(
+    const response = api.ask(
       "PATCH",
       `${NODES}/${encodeURIComponent(name)}/status?fieldManager=mockube`,
       patch,
       "application/merge-patch+json",
     );
-    if ((await answer).code === 409 && i < TRIES) continue;
-    await requireSuccess(answer);
+    if ((await response).code === 409 && i < MAX_ATTEMPTS) continue;
+    await requireSuccess(response);
     return;
   }
 }
@@ -100,9 +101,11 @@ async function listImages(flags: ListFlags, self: Command): Promise<void> {
     for (const statuses of [status.initContainerStatuses, status.containerStatuses, status.ephemeralContainerStatuses])
       for (const { image, imageID: id } of statuses ?? [])
         if (image && id) add(canonicalImage(image), spec.nodeName ?? "");
-  const images = [...nodes].sort(([one], [other]) => (one < other ? -1 : 1));
-  if (flags.json) return printJson(JSON.stringify(images.map(([name, on]) => ({ name, nodes: [...on].sort() }))));
-  if (nodes.size === 0) tell("there are no images on the nodes");
+  const images = [...nodes].sort(([a], [b]) => (a < b ? -1 : 1));
+  if (flags.json)
+    return printJson(JSON.stringify(images.map(([name, imageNodes]) => ({ name, nodes: [...imageNodes].sort() }))));
+  if (nodes.size === 0) printStderr("there are no images on the nodes");
   const width = Math.max(...[...nodes.keys()].map(({ length }) => length));
-  for (const [image, on] of images) print(`${image.padEnd(width)}  ${on.size === 1 ? [...on][0] : `${on.size} nodes`}`);
+  for (const [image, imageNodes] of images)
+    print(`${image.padEnd(width)}  ${imageNodes.size === 1 ? [...imageNodes][0] : `${imageNodes.size} nodes`}`);
 }

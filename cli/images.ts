@@ -37,7 +37,7 @@ export const addImageFlag = (command: Command): Command =>
 const running = new Map<string, (error: unknown) => void>();
 const files = new Set<string>();
 /** Matches stack traces that contain code of mockube's. */
-const OURS = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
+const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
 /**
  * Ends the container whose module is in the stack of an uncaught error, which comes from a timer or a promise. Returns
@@ -47,16 +47,16 @@ export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
   const isIn = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const urls = [...running.keys()];
-  const own = urls.filter((url) => stack.includes(`${url}:`));
+  const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
   // its container has ended, as when a listener of `pod.signal` throws
-  if (own.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
+  if (sameContainer.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
   // all containers of an image share its CommonJS modules
-  const alike = own.length > 0 ? own : urls.filter((url) => isIn(url.replace(/\?.*/, "")));
+  const sameModule = sameContainer.length > 0 ? sameContainer : urls.filter((url) => isIn(url.replace(/\?.*/, "")));
   // code in a package that the module uses does not show the module's name
-  const guilty = alike.length > 0 || OURS.test(stack) ? alike : urls;
-  for (const url of guilty) running.get(url)?.(error);
+  const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
+  for (const url of culprits) running.get(url)?.(error);
   // an error from a container that has ended is ignored
-  return guilty.length > 0 || [...files].some(isIn);
+  return culprits.length > 0 || [...files].some(isIn);
 }
 
 const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgram | undefined)?.fetch === "function";
@@ -71,10 +71,10 @@ function programOf(file: string): PodProgram {
     const url = `${file}?container=${++containers}`;
     const failed = new Promise<never>((_, reject) => running.set(url, reject));
     const run = async () => {
-      const { default: given } = (await load(url)) as { readonly default?: unknown };
-      if (typeof given === "function") return (given as PodProgram)(process, pod);
+      const { default: exported } = (await load(url)) as { readonly default?: unknown };
+      if (typeof exported === "function") return (exported as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
-      if (isWeb(given)) return (await import("../containers/own/run.js")).serving(given)(process, pod);
+      if (isWeb(exported)) return (await import("../containers/own/run.js")).serving(exported)(process, pod);
       throw new TypeError(
         `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
       );

@@ -38,7 +38,7 @@ Examples:
     .action((flags: KubeconfigFlags, self: Command) => (flags.remove ? remove(flags, self) : show(flags)));
 }
 
-async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promise<void> {
+async function show({ state, path: pathOnly, kubeconfig }: KubeconfigFlags): Promise<void> {
   if (kubeconfig !== undefined) throw new UserError("--kubeconfig requires --remove");
   const file = path.resolve(state, "kubeconfig");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
@@ -47,29 +47,33 @@ async function show({ state, path: where, kubeconfig }: KubeconfigFlags): Promis
       `no kubeconfig in ${path.dirname(file)}: start a cluster there with \`mockube up --state ${quote(state)}\``,
     );
   });
-  if (where) print(file);
+  if (pathOnly) print(file);
   else printFile(text);
 }
 
 /** Whether this is the kubeconfig in a state folder, which only contains mockube's own context. */
-const isOwn = (file: string): boolean =>
+const isStateKubeconfig = (file: string): boolean =>
   path.basename(file) === "kubeconfig" && existsSync(path.join(path.dirname(file), "store.db"));
 
-async function remove({ state, path: where, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
-  if (where) throw new UserError("--path and --remove cannot be used together");
-  const only = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
+async function remove({ state, path: pathOnly, kubeconfig }: KubeconfigFlags, command: Command): Promise<void> {
+  if (pathOnly) throw new UserError("--path and --remove cannot be used together");
+  const onlyState = command.getOptionValueSource("state") === "cli" ? path.resolve(state) : undefined;
   const { cleanKubeconfig } = await import("../client/kubeconfig/index.js");
-  if (kubeconfig !== undefined && isOwn(kubeconfig))
+  if (kubeconfig !== undefined && isStateKubeconfig(kubeconfig))
     throw new UserError(
       `${kubeconfig} belongs to the cluster itself; to remove both, run \`mockube down --delete --state ${quote(path.dirname(kubeconfig))}\``,
     );
   const files =
-    kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isOwn(file)) : [kubeconfig];
+    kubeconfig === undefined
+      ? kubeconfigFiles(process.env.KUBECONFIG).filter((file) => !isStateKubeconfig(file))
+      : [kubeconfig];
   for (const file of files.length > 0 ? files : [path.join(os.homedir(), ".kube/config")]) {
-    const { contexts, current } = await cleanKubeconfig(file, only);
-    const now = current ? `the current context is ${current}` : "there is no current context";
+    const { contexts, current } = await cleanKubeconfig(file, onlyState);
+    const currentContext = current ? `the current context is ${current}` : "there is no current context";
     print(
-      contexts.length > 0 ? `removed ${contexts.join(", ")} from ${file}; ${now}` : `no mockube cluster in ${file}`,
+      contexts.length > 0
+        ? `removed ${contexts.join(", ")} from ${file}; ${currentContext}`
+        : `no mockube cluster in ${file}`,
     );
   }
 }

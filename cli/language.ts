@@ -1,10 +1,13 @@
 import { Option } from "commander";
 
 /** The language of the texts for this user: `ko` for ko_KR.UTF-8. The shell of a lab names the lab's language. */
-function spoken(): string {
+function systemLanguage(): string {
   const { MOCKUBE_LANGUAGE, LC_ALL, LC_MESSAGES, LANG } = process.env;
   return /^[a-z]{2}/.exec(MOCKUBE_LANGUAGE || LC_ALL || LC_MESSAGES || LANG || "")?.[0] ?? "en";
 }
 
 export const languageOption = (): Option =>
-  new Option("--language <code>", "output language, such as en or ko").default(spoken(), "your system's language");
+  new Option("--language <code>", "output language, such as en or ko").default(
+    systemLanguage(),
+    "your system's language",
+  );

@@ -3,7 +3,7 @@ import { UserError } from "../client/user-error.js";
 import { exitOnBrokenPipe } from "./broken-pipe.js";
 import { createProgram, withSubcommands } from "./commands.js";
 import { endFailedContainer } from "./images.js";
-import { print, tell, warn } from "./print.js";
+import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
 /** Loads the command that the first word names, with the settings that all commands share. */
@@ -28,17 +28,17 @@ async function main(): Promise<void> {
     process.exit(1);
   });
   // the two programs that envtest starts take Go's flags, which Commander cannot parse
-  const [, , name, ...words] = process.argv;
+  const [, , name, ...args] = process.argv;
   if (name === "kube-apiserver")
-    return (await import("../testing/envtest/apiserver.js")).runApiServer(words, { print, printError: tell });
+    return (await import("../testing/envtest/apiserver.js")).runApiServer(args, { print, printError: printStderr });
   if (name === "etcd") {
-    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(words, tell);
+    const etcd = await (await import("../testing/envtest/etcd.js")).beginEtcd(args, printStderr);
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
   exitOnBrokenPipe();
   // an incomplete command line must not be parsed
   if (name === "__complete")
-    return (await import("./completion/index.js")).printCandidates(await createProgram(words.slice(0, -1)[0]), words);
+    return (await import("./completion/index.js")).printCandidates(await createProgram(args.slice(0, -1)[0]), args);
   try {
     const program = await prepare();
     await program.parseAsync();

@@ -19,7 +19,7 @@ interface AddNodeFlags extends TargetFlags {
 }
 
 /** `cpu=4,memory=16Gi` */
-function amounts(text: string): Record<string, string> {
+function parseCapacity(text: string): Record<string, string> {
   const pairs = text.split(",").map((pair) => pair.split("="));
   if (pairs.some((pair) => pair.length !== 2 || pair.includes("")))
     throw new InvalidArgumentError("expected a list such as cpu=4,memory=16Gi.");
@@ -39,7 +39,7 @@ export const nodeAddCommand = (): Command =>
       new Option(
         "--capacity <resources>",
         "capacity of each node, such as cpu=4,memory=16Gi,nvidia.com/gpu=1",
-      ).argParser(amounts),
+      ).argParser(parseCapacity),
     )
     .action(addNodes);
 
@@ -50,20 +50,22 @@ interface NodeTemplate {
 }
 
 /** Taints that the control plane sets, and those of `kubectl cordon`. */
-const isPassing = (key: string): boolean =>
+const isTransientTaint = (key: string): boolean =>
   key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
 /** Labels that differ between the nodes of a pool. */
-const OWN = [HOSTNAME, ZONE, BETA_ZONE];
+const PER_NODE_LABELS = [HOSTNAME, ZONE, BETA_ZONE];
 
 /** Derives the template for new nodes from the pool's newest node. */
-function likeNewest(nodes: readonly Node[]): NodeTemplate {
+function templateFromNewest(nodes: readonly Node[]): NodeTemplate {
   const { metadata, spec, status } = nodes.reduce((newest, node) =>
     createdAt(node) > createdAt(newest) ? node : newest,
   );
-  const labels = Object.fromEntries(Object.entries(metadata.labels ?? {}).filter(([key]) => !OWN.includes(key)));
+  const labels = Object.fromEntries(
+    Object.entries(metadata.labels ?? {}).filter(([key]) => !PER_NODE_LABELS.includes(key)),
+  );
   const zones = [...new Set(nodes.map((node) => node.metadata.labels?.[ZONE] ?? ZONES[0]))].sort();
   return {
-    machine: { labels, taints: spec?.taints?.filter(({ key }) => !isPassing(key)), capacity: status?.capacity },
+    machine: { labels, taints: spec?.taints?.filter(({ key }) => !isTransientTaint(key)), capacity: status?.capacity },
     zones,
   };
 }
@@ -85,40 +87,41 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
   const pools = await readNodePools(file);
   const found = pools.find(({ name }) => name === pool);
   if (found) return fromFile(found);
-  const there = pools.map(({ name }) => name).join(", ");
+  const poolNames = pools.map(({ name }) => name).join(", ");
   throw new UserError(
     pool === undefined
-      ? `choose a pool from ${file} with --pool: ${there}`
-      : `${file} has no pool ${pool}; it has ${there || "none"}`,
+      ? `choose a pool from ${file} with --pool: ${poolNames}`
+      : `${file} has no pool ${pool}; it has ${poolNames || "none"}`,
   );
 }
 
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const { count, pool, nodePools, capacity } = flags;
   if (capacity) {
-    const { validateCapacity: capacityProblems } = await import("../cluster/options/node-pools.js");
-    const problems = [...capacityProblems(capacity, "--capacity ")];
+    const { validateCapacity: validateCapacity } = await import("../cluster/options/node-pools.js");
+    const problems = [...validateCapacity(capacity, "--capacity ")];
     if (problems.length > 0) throw new UserError(problems);
   }
-  const described = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
+  const fileTemplate = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
   const api = await connect(kubeconfigOf(command, flags));
-  const { items: all } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
-  const alike = all.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
-  if (pool !== undefined && alike.length === 0 && !described) {
-    const pools = [...new Set(all.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
+  const { items: existing } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
+  const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
+  if (pool !== undefined && poolNodes.length === 0 && !fileTemplate) {
+    const pools = [...new Set(existing.flatMap(({ metadata }) => metadata.labels?.[POOL] ?? []))].join(", ");
     throw new UserError(
       `no node is in a pool ${pool}${pools && `; there are ${pools}`}. If a file describes the pool, name it with --node-pools`,
     );
   }
-  const { machine, zones } = described ?? (pool === undefined ? { machine: {}, zones: ZONES } : likeNewest(alike));
-  const wanted = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
-  const taken = new Set(all.map(({ metadata }) => metadata.name));
+  const { machine, zones } =
+    fileTemplate ?? (pool === undefined ? { machine: {}, zones: ZONES } : templateFromNewest(poolNodes));
+  const nodeSpec = capacity ? { ...machine, capacity: { ...machine.capacity, ...capacity } } : machine;
+  const taken = new Set(existing.map(({ metadata }) => metadata.name));
   let next = 0;
   for (let i = 0; i < count; i++) {
     while (taken.has(`${pool ?? "node"}-${next}`) || (await hasPods(api, `${pool ?? "node"}-${next}`))) next++;
-    const node = nodeOf(`${pool ?? "node"}-${next++}`, emptiestZone(zones, alike), wanted);
+    const node = nodeOf(`${pool ?? "node"}-${next++}`, emptiestZone(zones, poolNodes), nodeSpec);
     await requireSuccess(api.ask("POST", `${NODES}?fieldManager=mockube`, node));
-    alike.push(node);
+    poolNodes.push(node);
     print(`node/${node.metadata.name} added`);
   }
 }

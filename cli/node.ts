@@ -17,18 +17,18 @@ export function nodeCommand(): Command {
       "stop the kubelet on nodes; they become NotReady within a minute, and their pods are evicted five minutes later",
     )
     .argument("<name...>", "node names")
-    .action((names: string[], flags: TargetFlags, self: Command) => change(self, flags, names, true));
+    .action((names: string[], flags: TargetFlags, self: Command) => setStopped(self, flags, names, true));
   const start = new Command("start")
     .description("restart the kubelet on stopped nodes; it terminates the pods that were deleted in the meantime")
     .argument("<name...>", "names of stopped nodes")
-    .action((names: string[], flags: TargetFlags, self: Command) => change(self, flags, names, false));
+    .action((names: string[], flags: TargetFlags, self: Command) => setStopped(self, flags, names, false));
   const remove = new Command("remove")
     .alias("rm")
     .description("remove nodes, as a cloud provider would; controllers replace their pods within a minute")
     .argument("<name...>", "node names")
     .action(removeNodes);
-  for (const one of [nodeAddCommand(), remove, stop, start])
-    command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const subcommand of [nodeAddCommand(), remove, stop, start])
+    command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -45,14 +45,19 @@ Examples:
   $ mockube node stop node-0 node-1 --kubeconfig ./kubeconfig
 `;
 
-async function change(command: Command, flags: TargetFlags, names: readonly string[], stopped: boolean): Promise<void> {
+async function setStopped(
+  command: Command,
+  flags: TargetFlags,
+  names: readonly string[],
+  stopped: boolean,
+): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   // all nodes are found before the first one is changed
   const nodes: Node[] = [];
-  for (const name of names) nodes.push(await find(api, name));
+  for (const name of names) nodes.push(await getNode(api, name));
   for (const { metadata } of nodes) {
-    const is = metadata.annotations?.[STOPPED] === "true";
-    if (is !== stopped) {
+    const isStopped = metadata.annotations?.[STOPPED] === "true";
+    if (isStopped !== stopped) {
       const patch = { metadata: { annotations: { [STOPPED]: stopped ? "true" : null } } };
       await requireSuccess(
         api.ask(
@@ -63,31 +68,31 @@ async function change(command: Command, flags: TargetFlags, names: readonly stri
         ),
       );
     }
-    const said = stopped ? (is ? "is already stopped" : "stopped") : is ? "started" : "is not stopped";
-    print(`node/${metadata.name} ${said}`);
+    const outcome = stopped ? (isStopped ? "is already stopped" : "stopped") : isStopped ? "started" : "is not stopped";
+    print(`node/${metadata.name} ${outcome}`);
   }
 }
 
 async function removeNodes(names: readonly string[], flags: TargetFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   // look up all nodes before deleting any
-  for (const name of names) await find(api, name);
+  for (const name of names) await getNode(api, name);
   for (const name of new Set(names)) {
     await requireSuccess(api.ask("DELETE", objectPath(NODES, name)));
     print(`node/${name} removed`);
   }
 }
 
-async function find(api: ClusterApi, name: string): Promise<Node> {
-  const answer = await api.ask("GET", objectPath(NODES, name));
-  if (answer.code === 404) {
+async function getNode(api: ClusterApi, name: string): Promise<Node> {
+  const response = await api.ask("GET", objectPath(NODES, name));
+  if (response.code === 404) {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
-    const there = items.map((node) => node.metadata.name ?? "");
+    const names = items.map((node) => node.metadata.name ?? "");
     throw new UserError(
-      `no node ${name}; ${there.length === 0 ? "there are none" : `there ${there.length === 1 ? "is" : "are"} ${shortened(there)}`}`,
+      `no node ${name}; ${names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${shortened(names)}`}`,
     );
   }
-  const node = (await requireSuccess(Promise.resolve(answer))) as Node;
+  const node = (await requireSuccess(Promise.resolve(response))) as Node;
   const image = node.status?.nodeInfo?.osImage;
   if (image !== undefined && image !== "mockube")
     throw new UserError(`node ${name} is not simulated by mockube (it runs ${image}), so mockube cannot control it`);

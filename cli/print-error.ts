@@ -2,10 +2,10 @@
 import { fileURLToPath } from "node:url";
 import { LinesError } from "../api/kinds/text.js";
 import { describeError } from "../client/user-error.js";
-import { linesOf, tell, warn } from "./print.js";
+import { linesOf, printStderr, warn } from "./print.js";
 
 /** Prints the error that ended a command. */
-export const printError = (error: unknown): void => tell(...errorLines(error));
+export const printError = (error: unknown): void => printStderr(...errorLines(error));
 
 export function errorLines(error: unknown): string[] {
   const [first = "", ...more] = error instanceof LinesError ? error.lines : [describeError(error)];
@@ -15,7 +15,7 @@ export function errorLines(error: unknown): string[] {
 /** Prints an error of the command line parser. A suggestion gets a line of its own. */
 export function printUsageError(text: string): void {
   const [, message = "", hint] = /^(.*?)(?:\n(\(Did you mean [^\n]*\?\)))?\n?$/s.exec(text) ?? [];
-  tell(message, ...(hint ? [hint] : []));
+  printStderr(message, ...(hint ? [hint] : []));
 }
 
 /** Prints an unexpected error and where it happened. */
@@ -26,5 +26,5 @@ export function printCrash(error: unknown): void {
   const located = stack.replace(/(?<=[ (])node_modules\/mockube\/dist\/bundle\/mockube\.cjs/g, () =>
     fileURLToPath(import.meta.url),
   );
-  tell(...linesOf(located).filter((line) => /^ +at /.test(line)));
+  printStderr(...linesOf(located).filter((line) => /^ +at /.test(line)));
 }

@@ -7,12 +7,12 @@ import pc from "picocolors";
 import { oneLine, quietJson } from "../api/kinds/text.js";
 
 /** A placeholder for the start of mockube's own escape codes. It is random, so untrusted text cannot contain it. */
-const CODE = pc.isColorSupported ? randomUUID() : undefined;
+const ESCAPE_PLACEHOLDER = pc.isColorSupported ? randomUUID() : undefined;
 
 const style =
   (on: number, off: number) =>
   (text: string): string =>
-    CODE ? `${CODE}${on}m${text}${CODE}${off}m` : text;
+    ESCAPE_PLACEHOLDER ? `${ESCAPE_PLACEHOLDER}${on}m${text}${ESCAPE_PLACEHOLDER}${off}m` : text;
 
 export const bold = style(1, 22);
 export const dim = style(2, 22);
@@ -21,20 +21,23 @@ export const green = style(32, 39);
 export const cyan = style(36, 39);
 
 /** Sanitizes a line for the terminal. */
-export const written = (line: string): string => (CODE ? oneLine(line).replaceAll(CODE, "\x1b[") : oneLine(line));
+export const sanitizeLine = (line: string): string =>
+  ESCAPE_PLACEHOLDER ? oneLine(line).replaceAll(ESCAPE_PLACEHOLDER, "\x1b[") : oneLine(line);
 
 const write = (stream: NodeJS.WriteStream, lines: readonly string[]): void =>
-  void stream.write(lines.map((line) => `${written(line)}\n`).join(""));
+  void stream.write(lines.map((line) => `${sanitizeLine(line)}\n`).join(""));
 
 /** Prints the result of a command on standard output. */
 export const print = (...lines: readonly string[]): void => write(process.stdout, lines);
 /** Prints diagnostics on standard error. */
-export const tell = (...lines: readonly string[]): void => write(process.stderr, lines);
-export const warn = (...lines: readonly string[]): void => tell(...lines.map((line) => `mockube: ${line}`));
+export const printStderr = (...lines: readonly string[]): void => write(process.stderr, lines);
+export const warn = (...lines: readonly string[]): void => printStderr(...lines.map((line) => `mockube: ${line}`));
 
 /** Overwrites the progress line if the output is a terminal. An empty text clears it. */
 export const progress = (text = ""): void =>
-  void (process.stderr.isTTY && process.stderr.write(`\r\x1b[K${written(text).slice(0, process.stderr.columns - 1)}`));
+  void (
+    process.stderr.isTTY && process.stderr.write(`\r\x1b[K${sanitizeLine(text).slice(0, process.stderr.columns - 1)}`)
+  );
 
 /** Splits a text that is meant to have several lines, such as that of a lab. */
 export const linesOf = (text: string): readonly string[] => text.split("\n");

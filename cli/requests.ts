@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { connect } from "../client/remote/cluster-api.js";
 import type { AuditEvent } from "../cluster/index.js";
-import { dim, green, print, printJson, red, tell } from "./print.js";
+import { dim, green, print, printJson, printStderr, red } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface RequestFlags extends TargetFlags {
@@ -46,14 +46,14 @@ Examples:
 async function requests(flags: RequestFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   // there is no output until a client sends a request
-  if (process.stdout.isTTY) tell(dim(`Requests to ${api.access.url}, until Ctrl-C:`));
+  if (process.stdout.isTTY) printStderr(dim(`Requests to ${api.access.url}, until Ctrl-C:`));
   const query = new URLSearchParams({
     objects: String(flags.objects === true),
     ...(flags.resource && { resource: flags.resource }),
   });
   for await (const line of api.lines(`/mockube/requests?${query}`)) {
     const event: AuditEvent = JSON.parse(line);
-    if (!isWanted(event, flags)) continue;
+    if (!matchesFilters(event, flags)) continue;
     if (flags.output === "json") printJson(line);
     else print(...formatRequest(event));
   }
@@ -62,7 +62,7 @@ async function requests(flags: RequestFlags, command: Command): Promise<void> {
 const READS = ["get", "list", "watch"];
 
 /** The filters that the command applies itself: the server only filters by resource. */
-export function isWanted(event: AuditEvent, flags: Omit<RequestFlags, "output" | "resource">): boolean {
+export function matchesFilters(event: AuditEvent, flags: Omit<RequestFlags, "output" | "resource">): boolean {
   const { verb, objectRef, responseStatus, sourceIPs, stage } = event;
   return (
     // controllers in the server's own process have no address
@@ -72,18 +72,18 @@ export function isWanted(event: AuditEvent, flags: Omit<RequestFlags, "output" |
     (!flags.user || userOf(event).endsWith(flags.user)) &&
     (!flags.namespace || objectRef?.namespace === flags.namespace) &&
     // a request without an end, such as a watch, is shown when it begins
-    (stage === "ResponseStarted" || !isEndless(event))
+    (stage === "ResponseStarted" || !isLongRunning(event))
   );
 }
 
-const isEndless = ({ verb, objectRef }: AuditEvent): boolean =>
+const isLongRunning = ({ verb, objectRef }: AuditEvent): boolean =>
   verb === "watch" || ["attach", "exec", "log", "portforward", "proxy"].includes(objectRef?.subresource ?? "");
 
 /**
  * The user and the program, as in `admin (kubectl)`: several programs may use one kubeconfig. mockube's own controllers
  * have users of their own.
  */
-function whoAsks(event: AuditEvent): string {
+function describeCaller(event: AuditEvent): string {
   const user = userOf(event);
   const [program] = event.userAgent?.split(/[/ ]/) ?? [];
   return program && !user.startsWith("system:") ? `${user} (${program})` : user;
@@ -105,21 +105,21 @@ export function formatRequest(event: AuditEvent): readonly string[] {
     stageTimestamp = "",
   } = event;
   const code = responseStatus?.code ?? 0;
-  const took = Date.parse(stageTimestamp) - Date.parse(requestReceivedTimestamp);
+  const durationMs = Date.parse(stageTimestamp) - Date.parse(requestReceivedTimestamp);
   const { resource, name, subresource, namespace } = objectRef ?? {};
-  const what = objectRef
+  const target = objectRef
     ? [resource, name, subresource].filter(Boolean).join("/") + (namespace ? ` -n ${namespace}` : "")
     : requestURI;
   const line = [
     requestReceivedTimestamp.slice(11, 23),
     (code >= 400 ? red : green)(String(code)),
-    `${took} ms`.padStart(7),
-    whoAsks(event),
-    `${verb} ${what}`,
+    `${durationMs} ms`.padStart(7),
+    describeCaller(event),
+    `${verb} ${target}`,
   ];
-  const more = [
+  const details = [
     code >= 400 ? responseStatus?.message : undefined,
     requestObject === undefined ? undefined : JSON.stringify(requestObject),
   ];
-  return [line.join("  "), ...more.flatMap((text) => (text ? [`              ${text}`] : []))];
+  return [line.join("  "), ...details.flatMap((text) => (text ? [`              ${text}`] : []))];
 }

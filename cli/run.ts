@@ -9,9 +9,9 @@ type RunFlags = TargetFlags & WorkloadRunOptions;
 
 /** `9443=19443`, or `6060` for the same number on both sides. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
-  const [, ofPod, ofMachine = ofPod] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
-  if (ofPod === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
-  return new Map([...before, [number(65535)(ofPod), number(65535)(ofMachine)]]);
+  const [, podPort, hostPort = podPort] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
+  if (podPort === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
+  return new Map([...before, [number(65535)(podPort), number(65535)(hostPort)]]);
 }
 
 export function runCommand(): Command {
@@ -51,11 +51,11 @@ Examples:
   $ mockube run deploy/shop-webhook -n shop-system --network pod -- ./webhook
 `,
     )
-    .action(async (workload: string, words: string[], flags: RunFlags, self: Command) => {
+    .action(async (workload: string, argv: string[], flags: RunFlags, self: Command) => {
       // without --, the program's options would be parsed as ours
       if (!process.argv.includes("--"))
         throw new UserError(`put the command after --: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");
-      process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, words, flags, warn);
+      process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, argv, flags, warn);
     });
 }

@@ -1,8 +1,8 @@
 import type { Command } from "commander";
 import type { ServiceAccountOptions } from "../cluster/identity/service-accounts.js";
 
-const several = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
-const list = (text: string, before: readonly string[] = []): readonly string[] => [...before, ...text.split(",")];
+const appendValue = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
+const appendList = (text: string, before: readonly string[] = []): readonly string[] => [...before, ...text.split(",")];
 
 /** Flags of kube-apiserver for service account tokens. */
 export function addServiceAccountFlags(command: Command): Command {
@@ -10,12 +10,12 @@ export function addServiceAccountFlags(command: Command): Command {
     .option(
       "--service-account-issuer <name>",
       "issuer of service account tokens; if repeated, the first issues tokens and all are accepted",
-      several,
+      appendValue,
     )
     .option(
       "--service-account-key-file <file>",
       "PEM file with keys that verify service account tokens; can be repeated",
-      several,
+      appendValue,
     )
     .option(
       "--service-account-signing-key-file <file>",
@@ -28,7 +28,7 @@ export function addServiceAccountFlags(command: Command): Command {
     .option(
       "--api-audiences <names>",
       "comma-separated audiences accepted in service account tokens (default: the issuers)",
-      list,
+      appendList,
     );
 }
 

@@ -1,6 +1,6 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
-import { print, printJson, tell } from "./print.js";
+import { print, printJson, printStderr } from "./print.js";
 import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
 
 interface SnapshotRow {
@@ -39,7 +39,7 @@ export function snapshotCommand(): Command {
         for (const name of names) await changeSnapshot(self, flags, REMOVE, name);
       }),
   ];
-  for (const one of all) command.addCommand(addTargetFlags(one).addHelpText("after", EXAMPLES));
+  for (const subcommand of all) command.addCommand(addTargetFlags(subcommand).addHelpText("after", EXAMPLES));
   return command.addHelpText("after", EXAMPLES);
 }
 
@@ -70,7 +70,7 @@ async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
     snapshots: readonly SnapshotRow[];
   };
   if (flags.json) return printJson(JSON.stringify(snapshots));
-  if (snapshots.length === 0) tell("there are no snapshots");
+  if (snapshots.length === 0) printStderr("there are no snapshots");
   const width = Math.max(...snapshots.map(({ name }) => name.length));
   for (const { name, created } of snapshots) print(`${name.padEnd(width)}  ${created.slice(0, 19)}Z`);
 }

@@ -1,4 +1,4 @@
-import { print, written } from "./print.js";
+import { print, sanitizeLine } from "./print.js";
 
 export interface Spinner {
   step(text: string): void;
@@ -13,9 +13,9 @@ export async function spinner(isQuiet = false): Promise<Spinner> {
   const spin = yoctoSpinner({ text: "Starting" }).start();
   return {
     step: (text) => {
-      spin.text = written(text);
+      spin.text = sanitizeLine(text);
     },
-    done: (text) => spin.success(written(text)),
+    done: (text) => spin.success(sanitizeLine(text)),
     fail: () => spin.stop(),
   };
 }

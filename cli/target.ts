@@ -52,15 +52,17 @@ function ownKubeconfig(): string[] {
  * the home folder. Some of the files that kubectl would read may be missing.
  */
 export function kubeconfigOf(command: Command, { kubeconfig, state = DEFAULT_STATE }: TargetFlags): readonly string[] {
-  const given = kubeconfig === undefined ? [] : [kubeconfig];
-  if (given.length === 0 && command.getOptionValueSource("state") !== "cli") {
+  const candidates = kubeconfig === undefined ? [] : [kubeconfig];
+  if (candidates.length === 0 && command.getOptionValueSource("state") !== "cli") {
     const variable = kubeconfigFiles(process.env.KUBECONFIG);
-    given.push(...(variable.length > 0 ? variable : ownKubeconfig()));
+    candidates.push(...(variable.length > 0 ? variable : ownKubeconfig()));
   }
-  const files = (given.length > 0 ? given : [path.join(state, "kubeconfig")]).map((file) => path.resolve(file));
+  const files = (candidates.length > 0 ? candidates : [path.join(state, "kubeconfig")]).map((file) =>
+    path.resolve(file),
+  );
   if (!files.some((file) => existsSync(file)))
     throw new UserError(
-      `no kubeconfig ${given.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
+      `no kubeconfig ${candidates.length > 0 ? `at ${files.join(" or ")}` : `in ${path.dirname(files[0])}`}: start a cluster with \`mockube up\`, or specify one with --kubeconfig or --state`,
     );
   return files;
 }

@@ -24,8 +24,8 @@ export function uiCommand(): Command {
 
 /** Failures are ignored: the command prints the address, too. */
 function openInBrowser(url: string): void {
-  const [program = "", ...words] = [...(OPENERS[process.platform] ?? ["xdg-open"]), url];
-  const child = spawn(program, words, { detached: true, stdio: "ignore" });
+  const [program = "", ...args] = [...(OPENERS[process.platform] ?? ["xdg-open"]), url];
+  const child = spawn(program, args, { detached: true, stdio: "ignore" });
   child.on("error", () => {});
   child.unref();
 }

@@ -41,13 +41,13 @@ import {
   names,
   number,
 } from "./flags.js";
-import { ignoredByOld, ignoredInMemory } from "./ignored-flags.js";
+import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { programsOf } from "./images.js";
 import { findLauncher, type Launcher, startDetached } from "./lifecycle/detach.js";
 import type { ClusterStatus, StartReport } from "./lifecycle/types.js";
 import { createLog, LEVELS } from "./log.js";
 import { withPools } from "./node-pools.js";
-import { dim, print, printJson, tell, warn } from "./print.js";
+import { dim, print, printJson, printStderr, warn } from "./print.js";
 import { addServiceAccountFlags, serviceAccountOptions } from "./serviceaccounts.js";
 import { untilSignal } from "./signals.js";
 import { type Spinner, spinner } from "./spinner.js";
@@ -202,24 +202,26 @@ function printReport({ status, summary }: StartReport, { json }: UpFlags, progre
   }
 }
 
-async function up(given: UpFlags, command: Command, launcher: Launcher | undefined): Promise<void> {
+async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | undefined): Promise<void> {
   const started = performance.now();
   // from the beginning, so that a Ctrl-C during the start stops the cluster cleanly, too
   const signalled = untilSignal();
   const parent = process.ppid;
-  const orphaned = new Promise<false>((resolve) => given.endWithParent && whenOrphaned(() => resolve(false), parent));
+  const orphaned = new Promise<false>(
+    (resolve) => parsedFlags.endWithParent && whenOrphaned(() => resolve(false), parent),
+  );
   const brokenPipe = untilBrokenPipe();
   const unsupportedNode = unsupportedNodeMessage(process.versions.node);
-  if (unsupportedNode) tell(`Warning: ${unsupportedNode}`);
-  const flags = await withPools(given);
+  if (unsupportedNode) printStderr(`Warning: ${unsupportedNode}`);
+  const flags = await withPools(parsedFlags);
   if (flags.memory) warn(...ignoredInMemory(command));
-  const wanted = [
+  const requiredFolders = [
     !flags.memory && flags.state,
     flags.exportOnExit,
     flags.kubeconfig && path.dirname(path.resolve(flags.kubeconfig)),
   ];
-  const made: string[] = [];
-  for (const folder of wanted) if (folder) made.unshift(...(await makeFolder(path.resolve(folder))));
+  const createdFolders: string[] = [];
+  for (const folder of requiredFolders) if (folder) createdFolders.unshift(...(await makeFolder(path.resolve(folder))));
   const audit = await openAuditLog(flags, warn);
   const progress = await spinner(flags.json);
   // loaded here, so that --help does not wait for it
@@ -246,9 +248,9 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
     },
   };
   const controllers = flags.controllers?.[0] === "none" ? false : flags.controllers;
-  const pageAt = { host: flags.pageHost, port: flags.pagePort };
+  const pageAddress = { host: flags.pageHost, port: flags.pagePort };
   try {
-    if (flags.page) await assertPortFree(pageAt);
+    if (flags.page) await assertPortFree(pageAddress);
     limitHeapGrowth();
     cluster = await startCluster({
       state: flags.memory ? undefined : flags.state,
@@ -263,7 +265,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
       fromSnapshot: flags.fromSnapshot,
       publishNodePorts: flags.publishNodeports && warn,
       publishIngress: ingressOf(flags),
-      dns: { ...dnsSettings(flags), print: (level, line) => tell(`[${level.toUpperCase()}] ${line}`) },
+      dns: { ...dnsSettings(flags), print: (level, line) => printStderr(`[${level.toUpperCase()}] ${line}`) },
       kubernetesVersion: flags.kubernetesVersion,
       environment: flags.environment,
       nodes: flags.nodes,
@@ -303,7 +305,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   } catch (error) {
     progress.fail();
     warn(...notices);
-    await removeEmpty(made);
+    await removeEmpty(createdFolders);
     if (error instanceof StorageError && error.code === "locked")
       throw new UserError(
         `${flags.state} is in use by ${describeLockHolder(flags.state)}: stop that one with \`${downCommandLine(flags)}\`, or give this one its own folder and ports: mockube up --state DIR --port 0 --dns-port 0`,
@@ -311,7 +313,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
     throw error;
   }
   if (flags.page)
-    page = await openPage(cluster, pageAt).catch(async (error: unknown) => {
+    page = await openPage(cluster, pageAddress).catch(async (error: unknown) => {
       await cluster.stop();
       throw error;
     });
@@ -320,7 +322,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   const report = { status, summary: await summary(cluster, flags, status) };
   if (!launcher) printReport(report, flags, progress, started);
   warn(...notices, ...anonymousAccessWarning(flags));
-  warn(...(await ignoredByOld(command, cluster, flags)));
+  warn(...(await ignoredByExistingCluster(command, cluster, flags)));
   if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
   if (createControllerFilter(controllers ?? true)("persistentvolume"))
     watchForMissingDefaultClass(cluster.informers, "up", warn);
@@ -328,7 +330,7 @@ async function up(given: UpFlags, command: Command, launcher: Launcher | undefin
   releaseMemoryWhenIdle();
   probePipe();
   const requested = Promise.race([signalled, stopRequest.promise, ...(launcher ? [launcher.abandoned] : [])]);
-  if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) tell("", "Stopping");
+  if (await Promise.race([requested.then(() => true), brokenPipe, orphaned])) printStderr("", "Stopping");
   try {
     if (stateLoss) throw stateLoss;
     await exportOnce();
@@ -374,26 +376,26 @@ function ingressOf({ publishIngress: port, publishIngressTls: tlsPort }: UpFlags
 
 async function summary(cluster: Cluster, flags: UpFlags, { page, log }: ClusterStatus): Promise<readonly string[]> {
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
-  const at = flags.host.includes(":") ? `[${flags.host}]` : flags.host;
-  const where = flags.memory ? "in memory" : flags.state;
+  const displayHost = flags.host.includes(":") ? `[${flags.host}]` : flags.host;
+  const stateLocation = flags.memory ? "in memory" : flags.state;
   return [
     line("API", cluster.url),
     ...(page ? [line("page", page)] : []),
-    line("DNS", `${at}:${cluster.dnsPort} (UDP and TCP)`),
+    line("DNS", `${displayHost}:${cluster.dnsPort} (UDP and TCP)`),
     ...(cluster.grpcPort
-      ? [line("", `${at}:${cluster.grpcPort} (gRPC${flags.grpcPlaintext ? ", plain text" : ""})`)]
+      ? [line("", `${displayHost}:${cluster.grpcPort} (gRPC${flags.grpcPlaintext ? ", plain text" : ""})`)]
       : []),
-    ...Object.entries(cluster.dnsExtra).map(([mode, port]) => line("", `${at}:${port} (pods ${mode})`)),
-    ...(cluster.controlPort ? [line("control", `${at}:${cluster.controlPort} (gRPC)`)] : []),
+    ...Object.entries(cluster.dnsExtra).map(([mode, port]) => line("", `${displayHost}:${port} (pods ${mode})`)),
+    ...(cluster.controlPort ? [line("control", `${displayHost}:${cluster.controlPort} (gRPC)`)] : []),
     ...(cluster.etcd
       ? [
-          line("etcd", `https://${at}:${cluster.etcd.port}`),
+          line("etcd", `https://${displayHost}:${cluster.etcd.port}`),
           line("", `for etcdctl: . ${quote(path.join(cluster.etcd.folder, "env"))}`),
         ]
       : []),
     ...(cluster.ingress ? [line("ingress", `http://localhost:${cluster.ingress.port}`)] : []),
     ...(cluster.ingress?.tlsPort ? [line("", `https://localhost:${cluster.ingress.tlsPort}`)] : []),
-    line("state", where),
+    line("state", stateLocation),
     ...(log ? [line("log", log), line("process", `${process.pid}, stop it with: ${downCommandLine(flags)}`)] : []),
     ...(flags.auditLogPath && flags.auditLogPath !== "-" ? [line("audit log", flags.auditLogPath)] : []),
     ...(!flags.memory && sqliteName() === "node:sqlite"
@@ -414,7 +416,8 @@ function kubeconfigLines(
   const file = path.resolve(flags.kubeconfig || path.join(flags.state, "kubeconfig"));
   const { context: name, previous } = context;
   // next to another mockube cluster, the command must name this one
-  const only = previous?.startsWith("mockube") && !flags.memory ? ` --state ${quote(path.resolve(flags.state))}` : "";
+  const stateFlag =
+    previous?.startsWith("mockube") && !flags.memory ? ` --state ${quote(path.resolve(flags.state))}` : "";
   return [
     line("kubeconfig", file),
     ...(previous || name !== "mockube" ? [line("context", `${name}${previous ? ` (${previous} before)` : ""}`)] : []),
@@ -423,15 +426,17 @@ function kubeconfigLines(
     ...(file.includes(path.delimiter)
       ? [`  kubectl --kubeconfig ${quote(file)}`]
       : setVariableCommands("KUBECONFIG", file).map((command) => `  ${command}`)),
-    ...(previous ? [`  mockube kubeconfig --remove${only} --kubeconfig ${quote(file)}   # back to ${previous}`] : []),
+    ...(previous
+      ? [`  mockube kubeconfig --remove${stateFlag} --kubeconfig ${quote(file)}   # back to ${previous}`]
+      : []),
   ];
 }
 
 /** What is in the cluster: from the flags if it is new, from its first start if it is not, or from imported files. */
 async function contents(cluster: Cluster, flags: UpFlags): Promise<string> {
-  const counted = (nodes: number): string => `${nodes} ${nodes === 1 ? "node" : "nodes"}`;
+  const formatNodeCount = (nodes: number): string => `${nodes} ${nodes === 1 ? "node" : "nodes"}`;
   if (cluster.made && flags.from === undefined)
-    return `${counted(flags.nodes)}, ${flags.environment === "none" ? "no storage classes" : `storage classes of ${flags.environment}`}`;
+    return `${formatNodeCount(flags.nodes)}, ${flags.environment === "none" ? "no storage classes" : `storage classes of ${flags.environment}`}`;
   const nodes = await cluster.client.resource(NODES).list("");
-  return `${cluster.made ? `from ${flags.from}` : "as it was"}, ${counted(nodes.items.length)}`;
+  return `${cluster.made ? `from ${flags.from}` : "as it was"}, ${formatNodeCount(nodes.items.length)}`;
 }

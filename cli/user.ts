@@ -8,7 +8,7 @@ import { type ClusterApi, connect, requireSuccess } from "../client/remote/clust
 import { UserError } from "../client/user-error.js";
 import type { UserCredential } from "../cluster/identity/users.js";
 import { quote } from "../testing/process/shell-quote.js";
-import { print, printFile, tell } from "./print.js";
+import { print, printFile, printStderr } from "./print.js";
 import { addTargetFlags, kubeconfigFiles, kubeconfigOf, type TargetFlags } from "./target.js";
 
 interface AddFlags extends TargetFlags {
@@ -58,16 +58,16 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
   const files = kubeconfigOf(command, flags);
   const api = await connect(files);
   // checked first, so that no user is created whose kubeconfig cannot be written
-  if (!flags.merge && output !== "-") await mayReplace(output, name);
+  if (!flags.merge && output !== "-") await assertReplaceable(output, name);
   const namespace = flags.namespace || api.namespace;
   if (flags.role !== undefined) await bind(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
   for (const group of flags.group ?? []) query.append("group", group);
   const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as UserCredential;
-  const where = flags.merge ? await merge(files, user, namespace) : await write(output, api, user, namespace);
+  const usageHint = flags.merge ? await merge(files, user, namespace) : await write(output, api, user, namespace);
   const until = user.expires.slice(0, 16).replace("T", " ");
-  const say = output === "-" && !flags.merge ? tell : print;
-  say(`${name} can log in until ${until} UTC: ${where}`, await rightsOf(api, user));
+  const report = output === "-" && !flags.merge ? printStderr : print;
+  report(`${name} can log in until ${until} UTC: ${usageHint}`, await describePermissions(api, user));
 }
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
@@ -82,24 +82,24 @@ async function bind(api: ClusterApi, name: string, role: string, namespace: stri
     roleRef: { apiGroup: "rbac.authorization.k8s.io", kind: "ClusterRole", name: role },
     subjects: [{ apiGroup: "rbac.authorization.k8s.io", kind: "User", name }],
   };
-  const answer = await api.ask("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
-  if (answer.code !== 409) await requireSuccess(Promise.resolve(answer));
+  const response = await api.ask("POST", `${objectPath(`${RBAC}/namespaces`, namespace)}/rolebindings`, binding);
+  if (response.code !== 409) await requireSuccess(Promise.resolve(response));
 }
 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
-async function mayReplace(file: string, name: string): Promise<void> {
-  const { contextName: contextOf } = await import("../client/kubeconfig/render.js");
+async function assertReplaceable(file: string, name: string): Promise<void> {
+  const { contextName: contextName } = await import("../client/kubeconfig/render.js");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";
     throw error;
   });
-  if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextOf(name, "mockube"))}\n`))
+  if (text.trim() !== "" && !text.includes(`\ncurrent-context: ${JSON.stringify(contextName(name, "mockube"))}\n`))
     throw new UserError(`${file} already exists with different content: choose another file with --output, or --merge`);
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
-  const { renderUserKubeconfig: userKubeconfig } = await import("../client/kubeconfig/render.js");
-  const text = userKubeconfig(
+  const { renderUserKubeconfig: renderUserKubeconfig } = await import("../client/kubeconfig/render.js");
+  const text = renderUserKubeconfig(
     { server: access.url, ca: access.insecure ? undefined : access.ca?.toString() },
     user,
     namespace,
@@ -114,14 +114,15 @@ async function merge(files: readonly string[], user: UserCredential, namespace: 
   const { addUser } = await import("../client/kubeconfig/index.js");
   const context = quote(await addUser(files, user, namespace));
   // kubectl does not know the context if KUBECONFIG is not set or names other files
-  const told = kubeconfigFiles(process.env.KUBECONFIG);
-  const known = told.length > 0 ? told.map((file) => path.resolve(file)) : [path.join(homedir(), ".kube/config")];
-  const file = files.every((one) => known.includes(one)) ? "" : ` --kubeconfig ${quote(files[0])}`;
+  const envFiles = kubeconfigFiles(process.env.KUBECONFIG);
+  const kubectlFiles =
+    envFiles.length > 0 ? envFiles.map((file) => path.resolve(file)) : [path.join(homedir(), ".kube/config")];
+  const file = files.every((candidate) => kubectlFiles.includes(candidate)) ? "" : ` --kubeconfig ${quote(files[0])}`;
   return `kubectl${file} --context ${context}`;
 }
 
 /** The user's permissions beyond those that every user has. */
-async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
+async function describePermissions(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = {
     user: name,
     groups: [...groups, "system:authenticated"],
@@ -133,12 +134,12 @@ async function rightsOf(api: ClusterApi, { name, groups }: UserCredential): Prom
     ["clusterrolebindings", "rolebindings"].map((list) => requireSuccess(api.ask("GET", `${RBAC}/${list}`))),
   );
   const bindings: RoleBinding[] = lists.flatMap(({ items }) => items);
-  const isTheirs = ({ kind, name: subject }: { kind: string; name: string }): boolean =>
+  const matchesUser = ({ kind, name: subject }: { kind: string; name: string }): boolean =>
     kind === "User" ? subject === name : kind === "Group" && groups.includes(subject);
   const roles = bindings
-    .filter(({ subjects }) => subjects?.some(isTheirs))
+    .filter(({ subjects }) => subjects?.some(matchesUser))
     .map(({ metadata, roleRef }) => `${roleRef.name}${metadata.namespace ? ` in ${metadata.namespace}` : ""}`);
   if (roles.length > 0) return `${name} has these roles: ${roles.join(", ")}`;
-  const [whom, kind] = groups[0] === undefined ? [name, "user"] : [groups[0], "group"];
-  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quote(bindingName(whom))} --clusterrole=edit --${kind}=${quote(whom)}`;
+  const [subjectName, kind] = groups[0] === undefined ? [name, "user"] : [groups[0], "group"];
+  return `${name} has no permissions yet. To grant some: kubectl create rolebinding ${quote(bindingName(subjectName))} --clusterrole=edit --${kind}=${quote(subjectName)}`;
 }

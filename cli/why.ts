@@ -36,11 +36,11 @@ Examples:
   $ mockube why pvc/data-web-0 -o json
 `,
     )
-    .action((words: string[], flags: WhyFlags, self: Command) => why(words, flags, self));
+    .action((args: string[], flags: WhyFlags, self: Command) => why(args, flags, self));
 }
 
-async function why(words: readonly string[], flags: WhyFlags, command: Command): Promise<void> {
-  const objects = parseTargetArguments(words);
+async function why(args: readonly string[], flags: WhyFlags, command: Command): Promise<void> {
+  const objects = parseTargetArguments(args);
   const file = kubeconfigOf(command, flags);
   const api = await connect(file);
   const namespace = flags.namespace || api.namespace;
@@ -52,7 +52,7 @@ async function why(words: readonly string[], flags: WhyFlags, command: Command):
     const query = new URLSearchParams({ object, namespace, language });
     explanations.push((await requireSuccess(api.ask("GET", `/mockube/why?${query}`))) as Explanation);
   }
-  if (flags.output === "text") print(...explanations.flatMap((one) => linesOf(one.text)));
+  if (flags.output === "text") print(...explanations.flatMap((explanation) => linesOf(explanation.text)));
   else
     printJson(
       JSON.stringify(

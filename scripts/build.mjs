@@ -7,16 +7,16 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import * as esbuild from "esbuild";
-import { tellBundled } from "./bundled.mjs";
+import { writeThirdPartyNotices } from "./bundled.mjs";
 import { stamp } from "./current.mjs";
 import { runners, writeTypes } from "./types.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
-const at = (file) => path.join(root, file);
+const fromRoot = (file) => path.join(root, file);
 const { values: flags } = parseArgs({
   options: { outdir: { type: "string" }, "no-types": { type: "boolean" }, sourcemap: { type: "boolean" } },
 });
-const target = path.resolve(flags.outdir ?? at("dist"));
+const target = path.resolve(flags.outdir ?? fromRoot("dist"));
 // The old files stay in place until the end, for a mockube that runs during the build.
 const outdir = `${target}.new`;
 rmSync(outdir, { recursive: true, force: true });
@@ -67,12 +67,12 @@ const cjs = {
 
 /** Options that make the bundled code independent of a test's fake timers. */
 const realTime = {
-  inject: [at("entry/real-time/globals.ts")],
+  inject: [fromRoot("entry/real-time/globals.ts")],
   plugins: [
     {
       name: "real-time",
       setup({ onResolve }) {
-        const own = at("entry/real-time/promises.ts");
+        const own = fromRoot("entry/real-time/promises.ts");
         onResolve({ filter: /^(node:)?timers\/promises$/ }, ({ importer }) =>
           importer === own ? undefined : { path: own },
         );
@@ -108,7 +108,7 @@ copyFileSync(
   fileURLToPath(import.meta.resolve("@sqlite.org/sqlite-wasm/sqlite3.wasm")),
   `${outdir}/bundle/sqlite3.wasm`,
 );
-copyFileSync(at("api/kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
+copyFileSync(fromRoot("api/kinds/schema/descriptions.json"), `${outdir}/bundle/descriptions.json`);
 
 // The entry points, which share one loader. An old Node must be able to run them as far as the version check.
 const OLDEST_NODE = "node12.22";
@@ -141,7 +141,7 @@ await build({
   ...esm,
   entryPoints: { "cluster/bundle": "entry/library.ts" },
   plugins: [
-    redirect(LOADER, { path: at("entry/load-static.ts") }),
+    redirect(LOADER, { path: fromRoot("entry/load-static.ts") }),
     redirect(/^\.\/mockube\.cjs$/, { path: "../bundle/mockube.cjs", external: true }),
   ],
 });
@@ -181,14 +181,14 @@ await build({
   format: "esm",
   target: "es2022",
 });
-copyFileSync(at("ui/index.html"), `${outdir}/ui/index.html`);
+copyFileSync(fromRoot("ui/index.html"), `${outdir}/ui/index.html`);
 
-tellBundled(metafiles, { root, outdir, beside: NATIVE });
+writeThirdPartyNotices(metafiles, { root, outdir, beside: NATIVE });
 
 // tsc runs in parallel with the recording of the code cache, which mostly waits.
 const types = flags["no-types"] ? undefined : writeTypes(outdir);
 try {
-  execFileSync(process.execPath, [at("scripts/code-cache.mjs"), outdir], { stdio: "inherit", cwd: root });
+  execFileSync(process.execPath, [fromRoot("scripts/code-cache.mjs"), outdir], { stdio: "inherit", cwd: root });
 } catch {
   // no cluster can start here, because there is no loopback or no SQLite
   console.warn("only a part of the compiled code was kept: starts will take longer");

@@ -36,7 +36,7 @@ function packageIn(folder) {
  * Finds a package that npm installs next to mockube. If npm has left it out on this machine, package-lock.json
  * describes it.
  */
-function packageBeside(name, root) {
+function externalPackage(name, root) {
   const folder = path.join(root, "node_modules", name);
   if (existsSync(folder)) return packageIn(folder);
   const { version, license } = JSON.parse(readFileSync(path.join(root, "package-lock.json"), "utf8")).packages[
@@ -55,12 +55,12 @@ const componentOf = ({ name, version, license, purl }) => ({
 });
 
 /** `beside`: packages that npm installs next to mockube, because they cannot be bundled. */
-export function tellBundled(metafiles, { root, outdir, beside }) {
-  const within = [...foldersOf(metafiles)]
+export function writeThirdPartyNotices(metafiles, { root, outdir, beside }) {
+  const bundledFolders = [...foldersOf(metafiles)]
     .map((folder) => path.join(root, folder))
     .filter((folder) => existsSync(folder));
-  const all = [...within.map(packageIn), ...beside.map((name) => packageBeside(name, root)), ...OTHERS].sort((a, b) =>
-    a.purl < b.purl ? -1 : 1,
+  const all = [...bundledFolders.map(packageIn), ...beside.map((name) => externalPackage(name, root)), ...OTHERS].sort(
+    (a, b) => (a.purl < b.purl ? -1 : 1),
   );
   const rule = "-".repeat(80);
   writeFileSync(

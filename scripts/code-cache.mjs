@@ -45,10 +45,10 @@ async function access() {
 }
 
 const { url, token } = await access();
-const ask = (method, what, body, type = "application/json", accept = "*/*") =>
+const send = (method, urlPath, body, type = "application/json", accept = "*/*") =>
   new Promise((resolve, reject) => {
     const headers = { authorization: `Bearer ${token}`, "content-type": type, accept };
-    const request = https.request(url + what, { method, rejectUnauthorized: false, headers }, (response) => {
+    const request = https.request(url + urlPath, { method, rejectUnauthorized: false, headers }, (response) => {
       let text = "";
       response.setEncoding("utf8").on("data", (chunk) => {
         text += chunk;
@@ -57,15 +57,15 @@ const ask = (method, what, body, type = "application/json", accept = "*/*") =>
     });
     request.on("error", reject).end(body && JSON.stringify(body));
   });
-for (const what of ["/readyz", "/api/v1/nodes", "/api/v1/namespaces/default", "/apis"]) await ask("GET", what);
+for (const urlPath of ["/readyz", "/api/v1/nodes", "/api/v1/namespaces/default", "/apis"]) await send("GET", urlPath);
 
 // the steps that the first pods of a cluster go through
 const labels = { app: "web" };
-await ask("POST", "/api/v1/namespaces/default/services", {
+await send("POST", "/api/v1/namespaces/default/services", {
   metadata: { name: "web" },
   spec: { clusterIP: "None", selector: labels, ports: [{ port: 80 }] },
 });
-await ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
+await send("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
   metadata: { name: "web" },
   spec: {
     serviceName: "web",
@@ -78,30 +78,30 @@ await ask("POST", "/apis/apps/v1/namespaces/default/statefulsets", {
   },
 });
 for (const until = Date.now() + 60_000; Date.now() < until; await new Promise((resolve) => setTimeout(resolve, 20)))
-  if (JSON.parse(await ask("GET", "/apis/apps/v1/namespaces/default/statefulsets/web")).status?.readyReplicas === 2)
+  if (JSON.parse(await send("GET", "/apis/apps/v1/namespaces/default/statefulsets/web")).status?.readyReplicas === 2)
     break;
 
 // the first requests of kubectl and of test suites
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json";
 const pods = "/api/v1/namespaces/default/pods";
 const maps = "/api/v1/namespaces/default/configmaps";
-await ask("GET", "/openapi/v3");
-await ask("GET", "/openapi/v3/apis/apps/v1");
-for (const what of [pods, "/apis/apps/v1/statefulsets", "/api/v1/events"])
-  await ask("GET", what, undefined, undefined, TABLE);
-await ask("GET", `${pods}?watch=1&timeoutSeconds=1`);
-await ask("PATCH", `${pods}/web-0`, { metadata: { annotations: { a: "b" } } }, "application/merge-patch+json");
-await ask("PATCH", `${pods}/web-0`, { metadata: { labels: { a: "b" } } }, "application/strategic-merge-patch+json");
-await ask(
+await send("GET", "/openapi/v3");
+await send("GET", "/openapi/v3/apis/apps/v1");
+for (const urlPath of [pods, "/apis/apps/v1/statefulsets", "/api/v1/events"])
+  await send("GET", urlPath, undefined, undefined, TABLE);
+await send("GET", `${pods}?watch=1&timeoutSeconds=1`);
+await send("PATCH", `${pods}/web-0`, { metadata: { annotations: { a: "b" } } }, "application/merge-patch+json");
+await send("PATCH", `${pods}/web-0`, { metadata: { labels: { a: "b" } } }, "application/strategic-merge-patch+json");
+await send(
   "PATCH",
   `${maps}/a?fieldManager=a`,
   { apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a: "b" } },
   "application/apply-patch+yaml",
 );
-const map = JSON.parse(await ask("GET", `${maps}/a`));
-await ask("PUT", `${maps}/a`, { ...map, data: { a: "c" } });
-await ask("DELETE", `${maps}/a`);
-await ask("DELETE", `${pods}/web-1`);
+const map = JSON.parse(await send("GET", `${maps}/a`));
+await send("PUT", `${maps}/a`, { ...map, data: { a: "c" } });
+await send("DELETE", `${maps}/a`);
+await send("DELETE", `${pods}/web-1`);
 
 // the first steps of a test with its own cluster
 const cluster = await load().library().startCluster();

@@ -6,7 +6,7 @@ import path from "node:path";
 /** Written at the end of a build. The code that V8 compiled for dist/ only fits one version of Node. */
 const STAMP = "node-version";
 /** The sources of dist/. Other files are ignored, because users run examples in a clone and leave files there. */
-export const MADE_OF = [
+export const SOURCES = [
   ...[
     "api",
     "cli",
@@ -31,11 +31,11 @@ export const MADE_OF = [
 export const stamp = (dist) => writeFileSync(path.join(dist, STAMP), process.version);
 
 /** The time of the last change, including that of a folder from which a file was deleted. */
-function changed(place) {
+function lastModified(file) {
   // lstat, because editors leave links without a target
-  const found = lstatSync(place);
-  const inside = found.isDirectory() ? readdirSync(place).map((name) => changed(path.join(place, name))) : [];
-  return Math.max(found.mtimeMs, ...inside);
+  const stats = lstatSync(file);
+  const childTimes = stats.isDirectory() ? readdirSync(file).map((name) => lastModified(path.join(file, name))) : [];
+  return Math.max(stats.mtimeMs, ...childTimes);
 }
 
 export function isCurrent(root) {
@@ -46,5 +46,5 @@ export function isCurrent(root) {
     return false;
   }
   const { mtimeMs } = statSync(file);
-  return readdirSync(root).every((name) => !MADE_OF.includes(name) || changed(path.join(root, name)) < mtimeMs);
+  return readdirSync(root).every((name) => !SOURCES.includes(name) || lastModified(path.join(root, name)) < mtimeMs);
 }

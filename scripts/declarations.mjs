@@ -15,10 +15,10 @@ export function statementsOf(text) {
   let depth = 0;
   for (let i = 0; i < text.length; i++) {
     STRING_OR_COMMENT.lastIndex = i;
-    const passed = STRING_OR_COMMENT.exec(text)?.[0];
-    if (passed) {
-      if (code < 0 && /^["'`]/.test(passed)) code = i;
-      i += passed.length - 1;
+    const skipped = STRING_OR_COMMENT.exec(text)?.[0];
+    if (skipped) {
+      if (code < 0 && /^["'`]/.test(skipped)) code = i;
+      i += skipped.length - 1;
       continue;
     }
     const char = text[i];
@@ -35,12 +35,12 @@ export function statementsOf(text) {
 
 const NAMED =
   /^(?:export )?(?:declare )?(?:abstract )?(?:interface|class|enum|type|const|let|function|namespace) ([\w$]+)/;
-const listed = (names) =>
+const parseSpecifiers = (names) =>
   names
     .split(",")
-    .map((one) => one.trim().replace(/^type /, ""))
+    .map((entry) => entry.trim().replace(/^type /, ""))
     .filter(Boolean)
-    .map((one) => one.split(" as "))
+    .map((entry) => entry.split(" as "))
     .map(([name, as = name]) => ({ name, as }));
 
 /** The declarations of a module, its imports and its exports. */
@@ -53,10 +53,11 @@ function moduleOf(file) {
     const space = /^(import|export) (?:type )?\*(?: as ([\w$]+))? from "([^"]+)"/.exec(code);
     const name = NAMED.exec(code)?.[1];
     if (names?.[1] === "import")
-      for (const one of listed(names[2])) module.taken.set(one.as, { file: to(names[3]), name: one.name });
+      for (const entry of parseSpecifiers(names[2]))
+        module.taken.set(entry.as, { file: to(names[3]), name: entry.name });
     else if (names)
-      for (const one of listed(names[2]))
-        module.handed.set(one.as, { file: names[3] ? to(names[3]) : file, name: one.name });
+      for (const entry of parseSpecifiers(names[2]))
+        module.handed.set(entry.as, { file: names[3] ? to(names[3]) : file, name: entry.name });
     else if (space?.[1] === "import") module.taken.set(space[2], { file: to(space[3]), name: "*" });
     else if (space) module.all.push(to(space[3]));
     // an overloaded function has several declarations
@@ -66,7 +67,7 @@ function moduleOf(file) {
 }
 
 /** Replacements for types of Node, so that users need not install these. */
-const STANDINS = { "Duplex of node:stream": "(NodeJS.ReadWriteStream & { destroy(): void })" };
+const SUBSTITUTES = { "Duplex of node:stream": "(NodeJS.ReadWriteStream & { destroy(): void })" };
 /** Global types from Node or from browsers. If the user has neither, they are empty. */
 const GLOBALS = ["AbortSignal", "Request", "RequestInit", "Response", "URL"];
 
@@ -91,47 +92,49 @@ export function collectDeclarations(entry) {
   const names = new Map();
   const used = new Set();
   const declarations = [];
-  const faults = [];
+  const errors = [];
 
-  const find = ({ file, name }, why) => {
-    const standin = STANDINS[`${name} of ${file}`];
+  const find = ({ file, name }, trail) => {
+    const standin = SUBSTITUTES[`${name} of ${file}`];
     if (standin) return { standin };
-    if (!path.isAbsolute(file)) return void faults.push(`${why} > ${name} of ${file}`);
+    if (!path.isAbsolute(file)) return void errors.push(`${trail} > ${name} of ${file}`);
     const { own, taken, handed, all } = read(file);
     if (own.has(name)) return { file, name };
     const next = handed.get(name) ?? taken.get(name);
-    if (next && !(next.file === file && next.name === name)) return find(next, why);
-    if (taken.has(name)) return find(taken.get(name), why);
+    if (next && !(next.file === file && next.name === name)) return find(next, trail);
+    if (taken.has(name)) return find(taken.get(name), trail);
     for (const other of all) {
-      const found = find({ file: other, name }, why);
+      const found = find({ file: other, name }, trail);
       if (found) return found;
     }
     return undefined;
   };
 
-  const include = (reference, why) => {
-    const place = find(reference, why);
-    if (!place) return "never";
-    if (place.standin) return place.standin;
-    const key = `${place.file} ${place.name}`;
+  const include = (reference, trail) => {
+    const location = find(reference, trail);
+    if (!location) return "never";
+    if (location.standin) return location.standin;
+    const key = `${location.file} ${location.name}`;
     if (names.has(key)) return names.get(key);
-    let name = place.name;
-    for (let i = 2; used.has(name); i++) name = `${place.name}${i}`;
+    let name = location.name;
+    for (let i = 2; used.has(name); i++) name = `${location.name}${i}`;
     used.add(name);
     names.set(key, name);
-    const module = read(place.file);
-    const declaration = { name, file: place.file, text: "" };
+    const module = read(location.file);
+    const declaration = { name, file: location.file, text: "" };
     declarations.push(declaration);
     declaration.text = module.own
-      .get(place.name)
-      .map(({ comment, code }) => `${comment ? `${comment}\n` : ""}${rewritten(code, module, place.name, name, why)}`)
+      .get(location.name)
+      .map(
+        ({ comment, code }) => `${comment ? `${comment}\n` : ""}${rewritten(code, module, location.name, name, trail)}`,
+      )
       .join("\n");
     return name;
   };
 
   /** A statement in which references use the names of the bundle. */
-  const rewritten = (code, module, was, is, above) => {
-    const why = `${above} > ${was}`;
+  const rewritten = (code, module, oldName, newName, parentTrail) => {
+    const trail = `${parentTrail} > ${oldName}`;
     const plain = code
       .replace(/^export /, "")
       .replace(/^(?=(?:abstract )?(?:class|enum|const|let|function|namespace) )/, "declare ")
@@ -143,7 +146,7 @@ export function collectDeclarations(entry) {
               : specifier,
             name,
           },
-          why,
+          trail,
         ),
       );
     const TOKEN =
@@ -151,12 +154,12 @@ export function collectDeclarations(entry) {
     return plain.replace(TOKEN, (all, ...groups) => {
       const [, dot, name, member, follows] = groups;
       if (!name || dot || (follows && !member)) return all;
-      if (name === was && module.own.has(name)) return all.replace(name, is);
+      if (name === oldName && module.own.has(name)) return all.replace(name, newName);
       if (module.taken.get(name)?.name === "*")
-        return include({ file: module.taken.get(name).file, name: member }, why);
+        return include({ file: module.taken.get(name).file, name: member }, trail);
       if (module.own.has(name) || module.taken.has(name))
-        return all.replace(name, include({ file: module.file, name }, why));
-      if (name === "Buffer" || name === "NodeJS") faults.push(`${why} > ${name}`);
+        return all.replace(name, include({ file: module.file, name }, trail));
+      if (name === "Buffer" || name === "NodeJS") errors.push(`${trail} > ${name}`);
       return all;
     });
   };
@@ -167,7 +170,7 @@ export function collectDeclarations(entry) {
     return [...handed.keys(), ...own.keys(), ...all.flatMap(exportsOf)];
   };
   for (const as of exportsOf(entry)) exported.push({ name: include({ file: entry, name: as }, "the library"), as });
-  if (faults.length > 0) throw new Error(`callers may not have these types:\n${faults.join("\n")}`);
+  if (errors.length > 0) throw new Error(`callers may not have these types:\n${errors.join("\n")}`);
   return { declarations, exported };
 }
 

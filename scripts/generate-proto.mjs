@@ -18,7 +18,7 @@ export function checksum() {
   const hash = createHash("sha256");
   for (const folder of [...SOURCES, OUTPUT]) {
     const names = readdirSync(path.join(root, folder), { recursive: true }).map((name) => name.replaceAll("\\", "/"));
-    for (const name of names.filter((one) => /\.(proto|ts)$/.test(one)).sort())
+    for (const name of names.filter((file) => /\.(proto|ts)$/.test(file)).sort())
       hash.update(`${name}\n${readFileSync(path.join(root, folder, name), "utf8").replaceAll("\r\n", "\n")}`);
   }
   return `${hash.digest("hex")}\n`;

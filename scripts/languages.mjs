@@ -13,7 +13,7 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const scratch = mkdtempSync(path.join(os.tmpdir(), "mockube-languages-"));
 const download = process.argv.includes("--download");
-const wanted = process.argv.slice(2).filter((word) => word !== "--download");
+const selected = process.argv.slice(2).filter((arg) => arg !== "--download");
 
 /** The virtual environment for Python packages. */
 const venv = path.join(scratch, "venv");
@@ -104,13 +104,13 @@ delete env.MOCKUBE_URL;
  * The error in a program's output: the line that begins with it, or else the last line. In Java, the stack trace
  * follows the error.
  */
-function complaint(text) {
+function errorLine(text) {
   const lines = text.split("\n").filter((line) => line.trim() && !/^\s+at /.test(line));
   return (lines.find((line) => line.startsWith("error: ")) ?? lines.at(-1))?.trim();
 }
 
 /** Why a project cannot run here. */
-function missing({ folder, needs, install = [] }) {
+function findSkipReason({ folder, needs, install = [] }) {
   for (const [command, ...args] of [...(download ? install : []), ...needs]) {
     const { error, status, stdout, stderr } = spawnSync(command, args, {
       cwd: path.join(root, folder),
@@ -119,7 +119,7 @@ function missing({ folder, needs, install = [] }) {
       maxBuffer: 2 ** 28,
     });
     if (error) return error.code === "ENOENT" ? `${command} is not installed` : error.message;
-    if (status !== 0) return complaint(stderr) ?? complaint(stdout) ?? `${command} ends with ${status}`;
+    if (status !== 0) return errorLine(stderr) ?? errorLine(stdout) ?? `${command} ends with ${status}`;
   }
 }
 
@@ -130,17 +130,17 @@ const succeeds = ({ folder, run }) =>
         .status === 0,
   );
 
-const unknown = wanted.filter((word) => !PROJECTS.some(({ name }) => name === word));
+const unknown = selected.filter((arg) => !PROJECTS.some(({ name }) => name === arg));
 if (unknown.length > 0) {
   console.error(`there is no ${unknown.join(", ")}, only ${PROJECTS.map(({ name }) => name).join(", ")}`);
   process.exit(2);
 }
 const results = [];
-for (const project of PROJECTS.filter(({ name }) => wanted.length === 0 || wanted.includes(name))) {
-  const why = missing(project);
+for (const project of PROJECTS.filter(({ name }) => selected.length === 0 || selected.includes(name))) {
+  const skipReason = findSkipReason(project);
   const from = performance.now();
-  const result = why
-    ? `NOT RUN, ${why}`
+  const result = skipReason
+    ? `NOT RUN, ${skipReason}`
     : `${succeeds(project) ? "ok" : "FAILED"} (${((performance.now() - from) / 1000).toFixed(1)} s)`;
   results.push(`${project.name} (${project.folder}): ${result}`);
 }

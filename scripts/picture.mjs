@@ -8,7 +8,7 @@ import { chromium } from "playwright-core";
 
 process.chdir(fileURLToPath(new URL("..", import.meta.url)));
 const WIDTH = 1240;
-const QUIET = [
+const OFFLINE_FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
@@ -39,7 +39,7 @@ for await (const line of createInterface({ input: cluster.stdout })) {
 }
 const browser = await chromium.launch({
   executablePath: process.env.MOCKUBE_CHROMIUM ?? "/usr/bin/chromium",
-  args: QUIET,
+  args: OFFLINE_FLAGS,
 });
 try {
   const page = await browser.newPage({

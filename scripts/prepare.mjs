@@ -10,14 +10,14 @@ import { isCurrent } from "./current.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 const { _PACOTE_NO_PREPARE_: inClone, npm_package_resolved: packing } = process.env;
 /** The time between two lines of progress, so that users see that the build is still running. */
-const WORD_MS = 8000;
+const PROGRESS_INTERVAL_MS = 8000;
 
 function build() {
   const from = Date.now();
   console.log("Building mockube");
   const timer = setInterval(
     () => console.log(`Still building mockube, for ${Math.round((Date.now() - from) / 1000)} s now`),
-    WORD_MS,
+    PROGRESS_INTERVAL_MS,
   );
   spawn(process.execPath, [`${root}scripts/build.mjs`], { stdio: "inherit" }).on("close", (code) => {
     clearInterval(timer);

@@ -13,7 +13,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { isCurrent } from "./current.mjs";
-import { FOLDER, makeModule, placeOf } from "./release/go-module.mjs";
+import { FOLDER, makeModule, modulePathOf } from "./release/go-module.mjs";
 import { makePackage, publicManifest, shipped } from "./release/npm.mjs";
 import { makeRepository } from "./release/repository.mjs";
 import { makeWheel } from "./release/wheel.mjs";
@@ -54,15 +54,15 @@ const dist = options.dist ? path.resolve(options.dist) : build();
 const manifest = JSON.parse(readFileSync(path.join(root, "package.json"), "utf8"));
 const { version } = manifest;
 // files that git does not track are left out
-const ours = git("ls-files").split("\n");
+const trackedFiles = git("ls-files").split("\n");
 // V8's compiled code differs after each build, and only fits one version of Node
 const built = filesIn(dist).filter((name) => !/\.cache$|^node-version$/.test(name));
 const files = new Map([
   ["package.json", publicManifest(JSON.stringify(manifest))],
-  ...contentOf(root, shipped(ours, manifest)),
+  ...contentOf(root, shipped(trackedFiles, manifest)),
   ...[...contentOf(dist, built)].map(([name, content]) => [`dist/${name}`, content]),
 ]);
-const below = (folder) =>
+const filesBelow = (folder) =>
   new Map(
     [...files].flatMap(([name, content]) =>
       name.startsWith(`${folder}/`) ? [[name.slice(folder.length + 1), content]] : [],
@@ -79,17 +79,25 @@ const write = (name, content) => {
   writeFileSync(path.join(out, name), content);
 };
 const commands = [];
-const wheel = makeWheel({ python: below("languages/python"), server: files, version });
+const wheel = makeWheel({ python: filesBelow("languages/python"), server: files, version });
 write(wheel.name, wheel.content);
 
-const made = await makePackage(files);
-write(made.name, made.content);
-commands.push(`npm publish ${path.join(out, made.name)}`, `python3 -m twine upload ${path.join(out, wheel.name)}`);
+const npmPackage = await makePackage(files);
+write(npmPackage.name, npmPackage.content);
+commands.push(
+  `npm publish ${path.join(out, npmPackage.name)}`,
+  `python3 -m twine upload ${path.join(out, wheel.name)}`,
+);
 
 const repository = options.repository ?? remote();
-const place = placeOf(repository);
-if (place) {
-  const { mod, files: served } = makeModule({ go: below(FOLDER), license: files.get("LICENSE"), place, version });
+const modulePath = modulePathOf(repository);
+if (modulePath) {
+  const { mod, files: served } = makeModule({
+    go: filesBelow(FOLDER),
+    license: files.get("LICENSE"),
+    place: modulePath,
+    version,
+  });
   for (const [name, content] of served) write(`go/${name}`, content);
   const folder = path.join(out, "mockube.git");
   const tags = [`v${version}`, `${FOLDER}/v${version}`];
@@ -116,7 +124,7 @@ const sums = filesIn(out)
 write("SHA256SUMS", sums.join(""));
 
 console.log(`${sums.join("")}\nTo publish them:\n${commands.map((command) => `  ${command}\n`).join("")}`);
-if (!place)
+if (!modulePath)
   console.log(
     "There is nothing for `go get` and `npm install git+URL`: say with --repository URL where people will find this repository.",
   );

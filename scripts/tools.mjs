@@ -6,10 +6,10 @@ import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
-import { openDesk } from "./tools/desk.mjs";
+import { createHarness } from "./tools/harness.mjs";
 import { withRows } from "./tools/table.mjs";
 
-const PAGE = path.resolve(import.meta.dirname, "../docs/tools.md");
+const DOCS_PAGE = path.resolve(import.meta.dirname, "../docs/tools.md");
 const RUNS = path.join(import.meta.dirname, "tools/runs");
 
 const { values: flags, positionals } = parseArgs({
@@ -32,30 +32,30 @@ if (unknown.length > 0) {
 }
 
 /** Repeats the tool's round until the time is over. Returns its row, or undefined if the tool is not there. */
-async function play(name) {
+async function runTool(name) {
   const { default: tool } = await import(path.join(RUNS, `${name}.mjs`));
-  const desk = openDesk(name, path.resolve(flags.from));
-  const missing = desk.missing(tool.needs);
+  const harness = createHarness(name, path.resolve(flags.from));
+  const missing = harness.missing(tool.needs);
   if (missing.length > 0) return void console.log(`${name}: NOT RUN, missing: ${missing.join(", ")}`);
   const row = { title: tool.title, version: "", does: tool.does, differs: tool.differs ?? "", rounds: 0 };
   try {
-    await desk.start(tool.cluster ?? []);
-    row.version = await tool.version(desk);
-    const kept = await tool.prepare?.(desk);
+    await harness.start(tool.cluster ?? []);
+    row.version = await tool.version(harness);
+    const state = await tool.prepare?.(harness);
     const from = Date.now();
     do {
       if (row.rounds > 0) await sleep(Number(flags.pause) * 1000);
-      await tool.round(desk, row.rounds + 1, kept);
+      await tool.round(harness, row.rounds + 1, state);
       row.rounds++;
     } while (Date.now() - from < Number(flags.minutes) * 60_000);
-    await desk.checkHealth();
+    await harness.checkHealth();
   } catch (error) {
     row.failure = error.message.split("\n")[0];
     console.log(`${name}: ${error.message}`);
   }
-  await desk.close();
+  await harness.close();
   console.log(
-    `${name}: ${row.failure ? "FAILED" : "ok"} after ${row.rounds} rounds; logs and pictures are in ${desk.folder}`,
+    `${name}: ${row.failure ? "FAILED" : "ok"} after ${row.rounds} rounds; logs and pictures are in ${harness.folder}`,
   );
   return row;
 }
@@ -63,9 +63,9 @@ async function play(name) {
 const waiting = positionals.length > 0 ? [...positionals] : [...known];
 async function work() {
   for (let name = waiting.shift(); name; name = waiting.shift()) {
-    const row = await play(name);
+    const row = await runTool(name);
     if (!row || row.failure) process.exitCode = 1;
-    if (row && !flags["no-write"]) writeFileSync(PAGE, withRows(readFileSync(PAGE, "utf8"), [row]));
+    if (row && !flags["no-write"]) writeFileSync(DOCS_PAGE, withRows(readFileSync(DOCS_PAGE, "utf8"), [row]));
   }
 }
 await Promise.all(Array.from({ length: Number(flags.jobs) }, work));

@@ -28,26 +28,26 @@ export async function emitDeclarations(folder) {
 }
 
 export async function writeTypes(outdir) {
-  const apart = mkdtempSync(path.join(os.tmpdir(), "mockube-types-"));
+  const tempFolder = mkdtempSync(path.join(os.tmpdir(), "mockube-types-"));
   try {
-    await emitDeclarations(apart);
-    const text = bundleDeclarations(path.join(apart, "cluster/index.d.ts"));
+    await emitDeclarations(tempFolder);
+    const text = bundleDeclarations(path.join(tempFolder, "cluster/index.d.ts"));
     for (const file of ["index.d.ts", "index.d.cts"]) writeFileSync(path.join(outdir, "cluster", file), text);
     for (const name of [...runners, "per-test", "failure-report"]) {
-      const own = readFileSync(path.join(apart, `testing/runners/${name}.d.ts`), "utf8");
+      const declarations = readFileSync(path.join(tempFolder, `testing/runners/${name}.d.ts`), "utf8");
       for (const [type, extension] of [
         [".d.ts", ".js"],
         [".d.cts", ".cjs"],
       ])
         writeFileSync(
           path.join(outdir, "runners", name + type),
-          own
+          declarations
             .replaceAll('"mockube"', JSON.stringify(library(extension)))
             .replace(/(?<="\.\/(?:per-test|failure-report))\.js/g, extension),
         );
     }
   } finally {
-    rmSync(apart, { recursive: true, force: true });
+    rmSync(tempFolder, { recursive: true, force: true });
   }
 }
 

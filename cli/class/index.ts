@@ -5,10 +5,10 @@ import { DEFAULT_STATE, host, names, number } from "../flags.js";
 import { languageOption } from "../language.js";
 import type { ClassFlags } from "./start.js";
 
-const MOST = 200;
+const MAX_LEARNERS = 200;
 
-function learners(text: string): number {
-  const count = number(MOST)(text);
+function parseLearnerCount(text: string): number {
+  const count = number(MAX_LEARNERS)(text);
   if (count === 0) throw new InvalidArgumentError("there must be at least one learner.");
   return count;
 }
@@ -20,8 +20,8 @@ export function classCommand(): Command {
       "start a cluster, a lab and a web UI for each learner, and a progress board for the teacher. Stop with Ctrl-C, and run it again to resume",
     )
     .addOption(
-      new Option("--learners <count>", `number of learners, up to ${MOST}`)
-        .argParser(learners)
+      new Option("--learners <count>", `number of learners, up to ${MAX_LEARNERS}`)
+        .argParser(parseLearnerCount)
         .conflicts(["names", "namesFile"]),
     )
     .addOption(new Option("--names <names>", "comma-separated learner names").argParser(names).conflicts("namesFile"))

@@ -15,7 +15,7 @@ import { sandboxFor } from "../../labs/class/sandbox/index.js";
 import type { OpenSandbox } from "../../labs/class/terminal/laptop.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { findProgram } from "../find-program.js";
-import { dim, print, tell, warn } from "../print.js";
+import { dim, print, printStderr, warn } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";
 
@@ -39,7 +39,7 @@ async function namesInFile(file: string, columns: readonly string[] | undefined)
   const { names, headings } = readClassList(text, file, columns);
   const details = [...(headings.length > 0 ? [`column ${headings.join(" + ")}`] : []), ...(guessed ? [guessed] : [])];
   const source = details.length > 0 ? `${file} (${details.join(", ")})` : file;
-  tell(`Read ${names.length} ${names.length === 1 ? "name" : "names"} from ${source}: ${names.join("; ")}`);
+  printStderr(`Read ${names.length} ${names.length === 1 ? "name" : "names"} from ${source}: ${names.join("; ")}`);
   return names;
 }
 
@@ -56,43 +56,44 @@ async function namesOf({
 
 export async function startClass(flags: ClassFlags): Promise<void> {
   requirePosixShell("mockube class");
-  const began = performance.now();
+  const startedAt = performance.now();
   const signalled = untilSignal();
   const folder = path.resolve(flags.state);
   const address = addressOf(flags.host);
   const { lab, again, port, language, isLanguageSet, pace } = flags;
   const names = await namesOf(flags);
   const progress = await spinner();
-  const onProgress = (ready: number, all: number): void =>
-    progress.step(`Starting: ${ready} of ${all} clusters are ready`);
-  const sandbox = await sandboxHere();
-  const opened = await openClass({
+  const onProgress = (ready: number, total: number): void =>
+    progress.step(`Starting: ${ready} of ${total} clusters are ready`);
+  const sandbox = await localSandbox();
+  const labClass = await openClass({
     ...{ folder, address, names, lab, again, port, language, isLanguageSet, pace, onProgress },
     ...(typeof sandbox === "string" ? {} : { sandbox }),
   }).finally(() => progress.fail());
   try {
-    const handouts = await writeHandouts(folder, opened.learners);
-    const seconds = ((performance.now() - began) / 1000).toFixed(1);
-    print(...table(opened.learners), "", ...summary(opened, handouts, seconds));
-    for (const { name, error } of opened.failed) warn(`the cluster of ${name} did not start: ${describeError(error)}`);
+    const handouts = await writeHandouts(folder, labClass.learners);
+    const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
+    print(...table(labClass.learners), "", ...summary(labClass, handouts, seconds));
+    for (const { name, error } of labClass.failed)
+      warn(`the cluster of ${name} did not start: ${describeError(error)}`);
     if (typeof sandbox === "string")
       warn(`the web UI has no terminal, so learners need kubectl on their own machines: ${sandbox}`);
-    if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${hostsToChoose()}`);
+    if (isLocal(address)) warn(`only this machine can open these links. To share them, use ${suggestHostFlags()}`);
     releaseMemoryWhenIdle();
     await signalled;
-    tell("", "Stopping");
+    printStderr("", "Stopping");
   } finally {
-    await opened.stop();
+    await labClass.stop();
   }
 }
 
 /** Returns a sandbox factory for the local kubectl, or the reason why sandboxes are unavailable. */
-async function sandboxHere(): Promise<OpenSandbox | string> {
+async function localSandbox(): Promise<OpenSandbox | string> {
   const kubectl = await findProgram("kubectl");
   return kubectl === undefined ? "kubectl is not installed on this machine" : sandboxFor(kubectl);
 }
 
-const hostsToChoose = (): string =>
+const suggestHostFlags = (): string =>
   ownAddresses()
     .map((address) => `--host ${address}`)
     .join(" or ") || "--host ADDRESS";

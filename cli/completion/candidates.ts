@@ -25,7 +25,7 @@ function candidatesAfter(program: Command, before: readonly string[], current: s
   /** The option whose value comes next. */
   let pending: Option | undefined;
   for (const word of before) {
-    const subcommand = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
+    const subcommand = command.commands.find((child) => [child.name(), ...child.aliases()].includes(word));
     if (pending) pending = undefined;
     else if (word.startsWith("-")) pending = [findOption(command, word)].find((option) => option?.required);
     else if (subcommand) command = subcommand;
@@ -39,7 +39,7 @@ function candidatesAfter(program: Command, before: readonly string[], current: s
     return help.visibleOptions(command).flatMap(({ long, description }) => (long ? { word: long, description } : []));
   const subcommands = position === 0 ? help.visibleCommands(command) : [];
   return [
-    ...subcommands.map((one) => ({ word: one.name(), description: one.description() })),
+    ...subcommands.map((child) => ({ word: child.name(), description: child.description() })),
     ...choices(command.registeredArguments[position]?.argChoices),
   ];
 }

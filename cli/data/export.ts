@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
 import { print } from "../print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
-import { mustBeMockube } from "./mockube-only.js";
+import { assertMockube } from "./mockube-only.js";
 import { describeExport } from "./summary.js";
 
 interface ExportFlags extends TargetFlags {
@@ -31,12 +31,14 @@ Examples:
 
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
-  await mustBeMockube(api, `mockube record ${folder}`);
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
-  const wire = wireTo(api.access);
+  await assertMockube(api, `mockube record ${folder}`);
+  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
+    "../../cluster/copies/import-export/index.js"
+  );
+  const client = createJsonApiClient(api.access);
   try {
-    print(...describeExport(await exportTo(folder, wire, { all: flags.all })));
+    print(...describeExport(await exportTo(folder, client, { all: flags.all })));
   } finally {
-    wire.close();
+    client.close();
   }
 }

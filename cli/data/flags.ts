@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import type { Cluster } from "../../cluster/index.js";
-import { tell } from "../print.js";
+import { printStderr } from "../print.js";
 import { describeExport } from "./summary.js";
 
 /** Objects that a cluster starts with, and where they are written when it stops. */
@@ -19,11 +19,13 @@ export const addDataFlags = (command: Command): Command =>
 
 export async function exportOnExit({ url, ca, token }: Cluster, { exportOnExit: folder }: DataFlags): Promise<void> {
   if (folder === undefined) return;
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
-  const wire = wireTo({ url, ca, token });
+  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
+    "../../cluster/copies/import-export/index.js"
+  );
+  const client = createJsonApiClient({ url, ca, token });
   try {
-    tell(...describeExport(await exportTo(folder, wire)));
+    printStderr(...describeExport(await exportTo(folder, client)));
   } finally {
-    wire.close();
+    client.close();
   }
 }

@@ -3,7 +3,7 @@ import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { print } from "../print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
-import { mustBeMockube } from "./mockube-only.js";
+import { assertMockube } from "./mockube-only.js";
 import { formatCount } from "./summary.js";
 
 interface ImportFlags extends TargetFlags {
@@ -29,30 +29,30 @@ Examples:
 
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
-  await mustBeMockube(api, `kubectl apply -R -f ${paths[0]}`);
+  await assertMockube(api, `kubectl apply -R -f ${paths[0]}`);
   const {
     importInto,
     readObjects,
     readPath,
-    createJsonApiClient: wireTo,
+    createJsonApiClient: createJsonApiClient,
   } = await import("../../cluster/copies/import-export/index.js");
-  const found = [];
+  const manifests = [];
   for (const path of paths)
-    found.push(path === "-" ? await readObjects(await input(), "standard input") : await readPath(path));
-  const wire = wireTo(api.access);
+    manifests.push(path === "-" ? await readObjects(await readStdin(), "standard input") : await readPath(path));
+  const client = createJsonApiClient(api.access);
   try {
-    const { created, changed, unchanged, namespaces, refused } = await importInto(wire, found.flat(), {
+    const { created, changed, unchanged, namespaces, refused } = await importInto(client, manifests.flat(), {
       namespace: flags.namespace || api.namespace,
     });
     for (const name of namespaces) print(`created namespace ${name}, which no file defines`);
     print(`${formatCount(created, "object")} created, ${changed} changed, ${unchanged} unchanged`);
     if (refused.length > 0) throw new UserError([`${formatCount(refused.length, "object")} refused:`, ...refused]);
   } finally {
-    wire.close();
+    client.close();
   }
 }
 
-async function input(): Promise<Buffer> {
+async function readStdin(): Promise<Buffer> {
   const chunks: Buffer[] = [];
   for await (const chunk of process.stdin) chunks.push(chunk);
   return Buffer.concat(chunks);

@@ -43,22 +43,24 @@ Examples:
 }
 
 async function record(folder: string, flags: RecordFlags): Promise<void> {
-  const given = flags.kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG) : [flags.kubeconfig];
-  const files = given.length > 0 ? given : [path.join(os.homedir(), ".kube/config")];
+  const explicitFiles = flags.kubeconfig === undefined ? kubeconfigFiles(process.env.KUBECONFIG) : [flags.kubeconfig];
+  const files = explicitFiles.length > 0 ? explicitFiles : [path.join(os.homedir(), ".kube/config")];
   const { readKubeconfig } = await import("../../client/kubeconfig/server-access.js");
   const access = await readKubeconfig(files, flags.context).catch((error: Error) => {
     throw prefixError(`${files.join(", ")} cannot be read as a kubeconfig`, error);
   });
-  const { exportTo, createJsonApiClient: wireTo } = await import("../../cluster/copies/import-export/index.js");
-  const wire = wireTo(access);
+  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
+    "../../cluster/copies/import-export/index.js"
+  );
+  const client = createJsonApiClient(access);
   try {
-    const done = await exportTo(folder, wire, {
+    const result = await exportTo(folder, client, {
       all: flags.all,
       secrets: flags.secrets === true,
       namespaces: flags.namespace,
     });
-    print(...describeExport(done), ...(flags.secrets ? [] : ["Secrets were skipped: use --secrets to include them"]));
+    print(...describeExport(result), ...(flags.secrets ? [] : ["Secrets were skipped: use --secrets to include them"]));
   } finally {
-    wire.close();
+    client.close();
   }
 }

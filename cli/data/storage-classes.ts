@@ -23,24 +23,24 @@ interface StorageObjects {
  * find them by its name.
  */
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
-  const there = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
-  const wanted = new Map<string, string>();
-  const note = (claim: PersistentVolumeClaim, who: string): void =>
-    void (wanted.has(classOf(claim)) || wanted.set(classOf(claim), who));
-  for (const claim of claims) note(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
+  const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);
+  const usersByClass = new Map<string, string>();
+  const record = (claim: PersistentVolumeClaim, user: string): void =>
+    void (usersByClass.has(classOf(claim)) || usersByClass.set(classOf(claim), user));
+  for (const claim of claims) record(claim, `claim ${claim.metadata.namespace}/${claim.metadata.name}`);
   for (const { metadata, spec } of sets)
     for (const template of spec?.volumeClaimTemplates ?? [])
-      note(template, `StatefulSet ${metadata.namespace}/${metadata.name}`);
+      record(template, `StatefulSet ${metadata.namespace}/${metadata.name}`);
   const names = classes.map(
     (storageClass) => `${storageClass.metadata.name}${isDefaultClass(storageClass) ? " (default)" : ""}`,
   );
-  const choice =
+  const available =
     names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${names.join(", ")}`;
-  return [...wanted]
-    .filter(([name]) => !there.has(name))
+  return [...usersByClass]
+    .filter(([name]) => !existing.has(name))
     .map(
-      ([name, who]) =>
-        `${who} is waiting for storage class ${name}, which does not exist: ${choice}. Use --environment for other classes`,
+      ([name, user]) =>
+        `${user} is waiting for storage class ${name}, which does not exist: ${available}. Use --environment for other classes`,
     );
 }
 

@@ -1,13 +1,13 @@
 import type { ExportResult } from "../../cluster/copies/import-export/index.js";
 
-export const formatCount = (count: number, one: string, many = `${one}s`): string =>
-  `${count} ${count === 1 ? one : many}`;
+export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>
+  `${count} ${count === 1 ? singular : plural}`;
 
 /** Summarizes an export for the terminal. */
 export function describeExport({ files, changed, removed, kept, unread }: ExportResult): readonly string[] {
   return [
     `${formatCount(files, "object")}: ${formatCount(changed, "file")} written, ${removed} removed`,
-    ...kept.map((place) => `kept ${place}: its object is gone, but the file was edited`),
+    ...kept.map((file) => `kept ${file}: its object is gone, but the file was edited`),
     ...unread.map(({ what, why }) => `skipped ${what}: ${why}`),
   ];
 }

@@ -9,26 +9,27 @@ export interface MachineFiles {
 }
 
 /** Undefined for a resolver that mockube cannot configure. */
-export function resolverOf(platform: string, files: MachineFiles): ResolverName | undefined {
+export function detectResolver(platform: string, files: MachineFiles): ResolverName | undefined {
   if (platform === "darwin") return "macos";
   // made by the running service, not by the package
   if (files.list("/run/systemd").includes("resolve")) return "systemd-resolved";
-  return networkManagerHasOne(files) ||
+  return networkManagerUsesDnsmasq(files) ||
     files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d")
     ? "dnsmasq"
     : undefined;
 }
 
 /** The first version of systemd that reads delegate files. */
-const DELEGATES = 258;
+const MIN_DELEGATE_SYSTEMD_VERSION = 258;
 
 /** Detects how this machine's resolver is configured, or what the user must fix first. */
-export function wayOf(resolver: ResolverName, files: MachineFiles): ResolverChoice | { readonly fault: string } {
-  if (resolver === "macos") return { way: "macos" };
-  if (resolver === "systemd-resolved") return { way: (systemdVersion(files) ?? 0) >= DELEGATES ? "delegate" : "link" };
-  if (networkManagerHasOne(files)) return { way: "networkmanager" };
+export function detectMethod(resolver: ResolverName, files: MachineFiles): ResolverChoice | { readonly fault: string } {
+  if (resolver === "macos") return { method: "macos" };
+  if (resolver === "systemd-resolved")
+    return { method: (systemdVersion(files) ?? 0) >= MIN_DELEGATE_SYSTEMD_VERSION ? "delegate" : "link" };
+  if (networkManagerUsesDnsmasq(files)) return { method: "networkmanager" };
   const folder = dnsmasqFolder(files);
-  if (folder !== undefined) return { way: "dnsmasq", folder };
+  if (folder !== undefined) return { method: "dnsmasq", folder };
   return {
     fault:
       "dnsmasq has no configuration folder: add the line conf-dir=/etc/dnsmasq.d/,*.conf to /etc/dnsmasq.conf, and run this again",
@@ -37,19 +38,19 @@ export function wayOf(resolver: ResolverName, files: MachineFiles): ResolverChoi
 
 /** The version is in the name of a library that all programs of systemd share. */
 function systemdVersion({ list }: MachineFiles): number | undefined {
-  const beside = list("/usr/lib").filter((name) => name.includes("-linux-"));
+  const multiarchFolders = list("/usr/lib").filter((name) => name.includes("-linux-"));
   const folders = [
     "/usr/lib/systemd",
     "/usr/lib64/systemd",
     "/lib/systemd",
-    ...beside.map((name) => `/usr/lib/${name}/systemd`),
+    ...multiarchFolders.map((name) => `/usr/lib/${name}/systemd`),
   ];
   const version = folders.flatMap(list).flatMap((name) => /^libsystemd-shared-(\d+)/.exec(name)?.[1] ?? []);
   return version.length > 0 ? Math.max(...version.map(Number)) : undefined;
 }
 
 /** Source: NetworkManager.conf(5). */
-function networkManagerHasOne({ read, list }: MachineFiles): boolean {
+function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
   const folders = ["/usr/lib/NetworkManager/conf.d", "/etc/NetworkManager/conf.d"];
   const all = [
     ...folders.flatMap((folder) => list(folder).map((name) => `${folder}/${name}`)),
@@ -64,21 +65,23 @@ function networkManagerHasOne({ read, list }: MachineFiles): boolean {
  * file gets the usual folder.
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
-  const [own, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];
-  if (own === undefined && service === undefined) return "/etc/dnsmasq.d";
+  const [config, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];
+  if (config === undefined && service === undefined) return "/etc/dnsmasq.d";
   const found = [
-    ...(own ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
+    ...(config ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
     ...(service ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
   ];
-  const folders = found.map(([, value = ""]) => value.split(",")).filter(([, ...endings]) => isRead(endings));
+  const folders = found
+    .map(([, value = ""]) => value.split(","))
+    .filter(([, ...suffixes]) => includesOurFile(suffixes));
   return folders[0]?.[0]?.replace(/\/+$/, "");
 }
 
-function isRead(endings: readonly string[]): boolean {
-  const wanted = endings.filter((ending) => ending.startsWith("*")).map((ending) => ending.slice(1));
-  const left = endings.filter((ending) => !ending.startsWith("*"));
+function includesOurFile(suffixes: readonly string[]): boolean {
+  const included = suffixes.filter((suffix) => suffix.startsWith("*")).map((suffix) => suffix.slice(1));
+  const excluded = suffixes.filter((suffix) => !suffix.startsWith("*"));
   return (
-    (wanted.length === 0 || wanted.some((ending) => "mockube.conf".endsWith(ending))) &&
-    !left.some((ending) => ending && "mockube.conf".endsWith(ending))
+    (included.length === 0 || included.some((suffix) => "mockube.conf".endsWith(suffix))) &&
+    !excluded.some((suffix) => suffix && "mockube.conf".endsWith(suffix))
   );
 }

@@ -15,11 +15,11 @@ export interface ResolverMachine extends MachineFiles {
 
 /** Files are read and written below `root`; commands run only if `root` is the machine's own. */
 export function machineAt(root: string): ResolverMachine {
-  const at = (file: string): string => path.join(root, file);
+  const underRoot = (file: string): string => path.join(root, file);
   return {
     read: (file) => {
       try {
-        return readFileSync(at(file), "utf8");
+        return readFileSync(underRoot(file), "utf8");
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
         throw error;
@@ -27,16 +27,16 @@ export function machineAt(root: string): ResolverMachine {
     },
     list: (folder) => {
       try {
-        return readdirSync(at(folder));
+        return readdirSync(underRoot(folder));
       } catch {
         return [];
       }
     },
     write: (file, text) => {
-      mkdirSync(path.dirname(at(file)), { recursive: true });
-      writeFileSync(at(file), text, { mode: 0o644 });
+      mkdirSync(path.dirname(underRoot(file)), { recursive: true });
+      writeFileSync(underRoot(file), text, { mode: 0o644 });
     },
-    remove: (file) => rmSync(at(file)),
+    remove: (file) => rmSync(underRoot(file)),
     run: ([command, ...args]) => {
       if (root !== "/") return;
       const { error, status, stderr } = spawnSync(command, args, { encoding: "utf8" });
@@ -52,14 +52,14 @@ const DENIED = new Set(["EACCES", "EPERM"]);
 /**
  * Changes one file. Where the system denies it, the error tells how to do it with sudo: `again` is that command line.
  */
-function change(what: string, file: string, again: string, action: () => void): void {
+function changeFile(verb: string, file: string, retryCommand: string, action: () => void): void {
   try {
     action();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code && DENIED.has(code))
-      throw new UserError(`cannot ${what} ${file}: permission denied; run with sudo: sudo ${again}`);
-    throw new UserError(`cannot ${what} ${file}: ${message}`);
+      throw new UserError(`cannot ${verb} ${file}: permission denied; run with sudo: sudo ${retryCommand}`);
+    throw new UserError(`cannot ${verb} ${file}: ${message}`);
   }
 }
 
@@ -78,8 +78,8 @@ function runAll(machine: ResolverMachine, commands: CommandLines, done: string):
 /** Refuses to replace a file that mockube did not write. */
 export function refuseForeign(machine: ResolverMachine, { files }: Pick<ResolverSetup, "files">): void {
   for (const { file, text } of files) {
-    const there = machine.read(file);
-    if (there === undefined || isOurs(there)) continue;
+    const existing = machine.read(file);
+    if (existing === undefined || isOurs(existing)) continue;
     const lines = text.split("\n").slice(1).filter(Boolean);
     throw new UserError(
       `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: ${lines.join("; ")}`,
@@ -90,21 +90,24 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
 /**
  * Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: UserError.
  */
-export function install(machine: ResolverMachine, setup: ResolverSetup, again: string): string[] {
+export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
   refuseForeign(machine, setup);
   const missing = files.filter(({ file, text }) => machine.read(file) !== text);
   if (missing.length === 0) return files.map(({ file }) => `${file} is up to date`);
-  for (const { file, text } of missing) change("write", file, again, () => machine.write(file, text));
+  for (const { file, text } of missing) changeFile("write", file, retryCommand, () => machine.write(file, text));
   const written = missing.map(({ file }) => file).join(" and ");
   return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${written}`)];
 }
 
 /** The locations that contain files written by mockube, each with only those files. */
-export function oursAmong(machine: ResolverMachine, places: readonly ResolverRemoval[]): readonly ResolverRemoval[] {
-  const isThere = (file: string): boolean => isOurs(machine.read(file) ?? "");
-  return places
-    .map((place) => ({ ...place, files: place.files.filter(isThere) }))
+export function findInstalled(
+  machine: ResolverMachine,
+  locations: readonly ResolverRemoval[],
+): readonly ResolverRemoval[] {
+  const isInstalled = (file: string): boolean => isOurs(machine.read(file) ?? "");
+  return locations
+    .map((location) => ({ ...location, files: location.files.filter(isInstalled) }))
     .filter(({ files }) => files.length > 0);
 }
 
@@ -115,10 +118,10 @@ export function oursAmong(machine: ResolverMachine, places: readonly ResolverRem
 export function remove(
   machine: ResolverMachine,
   { files, stop, removed }: Omit<ResolverRemoval, "resolver">,
-  again: string,
+  retryCommand: string,
 ): string[] {
-  const stopped = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${again})`);
-  for (const file of files) change("remove", file, again, () => machine.remove(file));
+  const stopped = runAll(machine, stop, `nothing was removed (this may need sudo: sudo ${retryCommand})`);
+  for (const file of files) changeFile("remove", file, retryCommand, () => machine.remove(file));
   return [
     ...stopped,
     ...files.map((file) => `removed ${file}`),

@@ -28,7 +28,7 @@ export interface ResolverSetup {
 }
 
 /** The first line of every file that mockube writes; `#` begins a comment in all of their formats. */
-const MARK = '# mockube: made by "mockube dns install", taken away by "mockube dns remove"';
+const FILE_HEADER = '# mockube: made by "mockube dns install", taken away by "mockube dns remove"';
 
 /** Whether the text of a file is one that `mockube dns install` wrote. */
 export const isOurs = (text: string): boolean => text.startsWith("# mockube:");
@@ -36,7 +36,7 @@ export const isOurs = (text: string): boolean => text.startsWith("# mockube:");
 /** One way to configure a resolver. systemd-resolved and dnsmasq have two; detect.ts chooses. */
 interface ResolverMethod {
   readonly resolver: ResolverName;
-  readonly files: (at: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;
+  readonly files: (responder: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;
   readonly commands: CommandLines;
   readonly stop?: CommandLines;
   readonly removed?: CommandLines;
@@ -53,12 +53,16 @@ const LINK_ADDRESS = "192.0.2.53/32";
 
 const server = ({ address, port }: Responder): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
-const WAYS = {
+const RESOLVER_METHODS = {
   // systemd.dns-delegate(5): names below the domain, and no others
   delegate: {
     resolver: "systemd-resolved",
-    files: (at) => ({
-      "/etc/systemd/dns-delegate.d/mockube.dns-delegate": ["[Delegate]", `DNS=${server(at)}`, `Domains=~${at.domain}`],
+    files: (responder) => ({
+      "/etc/systemd/dns-delegate.d/mockube.dns-delegate": [
+        "[Delegate]",
+        `DNS=${server(responder)}`,
+        `Domains=~${responder.domain}`,
+      ],
     }),
     commands: RESTART_RESOLVED,
   },
@@ -67,10 +71,10 @@ const WAYS = {
   // such a link whenever systemd-resolved starts.
   link: {
     resolver: "systemd-resolved",
-    files: (at) => ({
+    files: (responder) => ({
       [`/etc/systemd/system/${SERVICE}`]: [
         "[Unit]",
-        `Description=${at.domain} is asked of mockube`,
+        `Description=${responder.domain} is asked of mockube`,
         "After=systemd-resolved.service",
         "PartOf=systemd-resolved.service",
         "",
@@ -82,9 +86,9 @@ const WAYS = {
         `ExecStart=-sh -c "nmcli device set ${LINK} managed no"`,
         `ExecStart=ip address add ${LINK_ADDRESS} dev ${LINK}`,
         `ExecStart=ip link set ${LINK} up`,
-        `ExecStart=resolvectl dns ${LINK} ${server(at)}`,
+        `ExecStart=resolvectl dns ${LINK} ${server(responder)}`,
         `ExecStart=resolvectl dnssec ${LINK} no`,
-        `ExecStart=resolvectl domain ${LINK} ~${at.domain}`,
+        `ExecStart=resolvectl domain ${LINK} ~${responder.domain}`,
         `ExecStopPost=-ip link delete ${LINK}`,
       ],
       "/etc/systemd/system/systemd-resolved.service.d/mockube.conf": ["[Unit]", `Wants=${SERVICE}`],
@@ -127,28 +131,30 @@ const WAYS = {
     commands: [["nmcli", "general", "reload", "dns-full"]],
   },
 } as const satisfies Readonly<Record<string, ResolverMethod>>;
-export type WayName = keyof typeof WAYS;
+export type ResolverMethodName = keyof typeof RESOLVER_METHODS;
 
 /** `folder`: where dnsmasq reads its files. */
 export interface ResolverChoice {
-  readonly way: WayName;
+  readonly method: ResolverMethodName;
   readonly folder?: string;
 }
 
 /** All locations that may hold mockube's files, including dnsmasq's default folder, which may have older ones. */
-export function placesOf(domain: string, folder?: string): readonly ResolverRemoval[] {
-  const at = { address: "", port: 0, domain };
-  return Object.values<ResolverMethod>(WAYS).map(({ resolver, files, commands, stop = [], removed = commands }) => {
-    return { resolver, files: Object.keys({ ...files(at, folder), ...files(at) }), stop, removed };
-  });
+export function installLocations(domain: string, folder?: string): readonly ResolverRemoval[] {
+  const responder = { address: "", port: 0, domain };
+  return Object.values<ResolverMethod>(RESOLVER_METHODS).map(
+    ({ resolver, files, commands, stop = [], removed = commands }) => {
+      return { resolver, files: Object.keys({ ...files(responder, folder), ...files(responder) }), stop, removed };
+    },
+  );
 }
 
 /** The setup that sends only queries for the cluster's domain to the cluster. */
-export function setupOf({ way, folder }: ResolverChoice, at: Responder): ResolverSetup {
-  const { resolver, files, commands }: ResolverMethod = WAYS[way];
-  const texts = Object.entries(files(at, folder)).map(([file, lines]) => ({
+export function setupOf({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
+  const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
+  const texts = Object.entries(files(responder, folder)).map(([file, lines]) => ({
     file,
-    text: `${[MARK, ...lines].join("\n")}\n`,
+    text: `${[FILE_HEADER, ...lines].join("\n")}\n`,
   }));
   return { resolver, files: texts, commands };
 }

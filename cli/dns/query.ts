@@ -35,10 +35,10 @@ Examples:
 async function doQuery(name: string, type: string, flags: QueryFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace });
-  const found = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
-  if (flags.output === "json") printJson(JSON.stringify(found, undefined, 2));
-  else print(...formatDnsQuery(found));
-  if (found.answers.length === 0) process.exitCode = 1;
+  const result = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
+  if (flags.output === "json") printJson(JSON.stringify(result, undefined, 2));
+  else print(...formatDnsQuery(result));
+  if (result.answers.length === 0) process.exitCode = 1;
 }
 
 /** The answer as text for a terminal. */
@@ -63,7 +63,7 @@ export function formatDnsQuery({
     ...lines("search", [from.search.join(" ") || "none"]),
     ...lines(
       "tried",
-      tried.map((one) => `${one.name}. ${outcome(one)}`),
+      tried.map((attempt) => `${attempt.name}. ${outcome(attempt)}`),
     ),
     ...lines("answer", answers),
     ...lines("with", additionals),

@@ -4,14 +4,14 @@ import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
 import { number } from "../flags.js";
-import { print, printFile, tell } from "../print.js";
+import { print, printFile, printStderr } from "../print.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
-import { dnsmasqFolder, resolverOf, wayOf } from "./detect.js";
-import { install, machineAt, oursAmong, refuseForeign, remove } from "./install.js";
+import { detectMethod, detectResolver, dnsmasqFolder } from "./detect.js";
+import { findInstalled, install, machineAt, refuseForeign, remove } from "./install.js";
 import {
+  installLocations,
   installScript,
   isOurs,
-  placesOf,
   RESOLVERS,
   type ResolverName,
   type Responder,
@@ -81,29 +81,32 @@ const rootOf = ({ root }: SetupFlags): string => path.resolve(root);
 
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);
-  const at = await responderOf(command, flags);
+  const responder = await responderOf(command, flags);
   const machine = machineAt(root);
-  const resolver = flags.for ?? resolverOf(process.platform, machine);
+  const resolver = flags.for ?? detectResolver(process.platform, machine);
   if (!resolver) {
     throw new UserError(
-      `found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query ${at.address} port ${at.port} for ${at.domain}`,
+      `found neither systemd-resolved nor dnsmasq: specify the resolver with --for, or configure yours to query ${responder.address} port ${responder.port} for ${responder.domain}`,
     );
   }
-  const chosen = wayOf(resolver, machine);
+  const chosen = detectMethod(resolver, machine);
   if ("fault" in chosen) throw new UserError(chosen.fault);
-  const setup = setupOf(chosen, at);
+  const setup = setupOf(chosen, responder);
   refuseForeign(machine, setup);
   // remove files left by another method or an older mockube
-  const wanted = new Set(setup.files.map(({ file }) => file));
-  const old = oursAmong(machine, placesOf(at.domain, chosen.folder)).filter(
-    (place) => place.resolver === resolver && !place.files.some((file) => wanted.has(file)),
+  const newFiles = new Set(setup.files.map(({ file }) => file));
+  const old = findInstalled(machine, installLocations(responder.domain, chosen.folder)).filter(
+    (location) => location.resolver === resolver && !location.files.some((file) => newFiles.has(file)),
   );
   if (!flags.yes) {
     for (const script of [...old.map(removeScript), installScript(setup)]) printFile(script);
     return;
   }
-  const again = `mockube dns install --yes --for ${resolver} --dns-port ${at.port}${root === "/" ? "" : ` --root ${root}`}`;
-  const done = [...old.flatMap((place) => remove(machine, place, again)), ...install(machine, setup, again)];
+  const retryCommand = `mockube dns install --yes --for ${resolver} --dns-port ${responder.port}${root === "/" ? "" : ` --root ${root}`}`;
+  const done = [
+    ...old.flatMap((location) => remove(machine, location, retryCommand)),
+    ...install(machine, setup, retryCommand),
+  ];
   print(...done);
 }
 
@@ -121,16 +124,17 @@ async function responderOf(command: Command, flags: InstallFlags): Promise<Respo
 function doRemove(flags: SetupFlags): void {
   const root = rootOf(flags);
   const machine = machineAt(root);
-  const places = placesOf(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
+  const locations = installLocations(DEFAULT_COREFILE.domain, dnsmasqFolder(machine)).filter(
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
-  for (const file of places.flatMap(({ files }) => files))
-    if (!isOurs(machine.read(file) ?? "# mockube:")) tell(`${file} was not created by mockube and is left unchanged`);
-  const ours = oursAmong(machine, places);
-  if (ours.length === 0) tell("there is nothing to remove");
-  for (const place of ours) {
-    const again = `mockube dns remove --yes${root === "/" ? "" : ` --root ${root}`}`;
-    if (flags.yes) print(...remove(machine, place, again));
-    else printFile(removeScript(place));
+  for (const file of locations.flatMap(({ files }) => files))
+    if (!isOurs(machine.read(file) ?? "# mockube:"))
+      printStderr(`${file} was not created by mockube and is left unchanged`);
+  const installed = findInstalled(machine, locations);
+  if (installed.length === 0) printStderr("there is nothing to remove");
+  for (const location of installed) {
+    const retryCommand = `mockube dns remove --yes${root === "/" ? "" : ` --root ${root}`}`;
+    if (flags.yes) print(...remove(machine, location, retryCommand));
+    else printFile(removeScript(location));
   }
 }

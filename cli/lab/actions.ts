@@ -109,10 +109,10 @@ export async function finish(session: LabSession): Promise<void> {
 }
 
 export async function reset(session: LabSession): Promise<void> {
-  const begun = await restartStep(session);
+  const restarted = await restartStep(session);
   // an exam's task with a namespace of its own leaves other containers alone
-  print(...(stepAt(begun)?.namespace ? [] : readable(phrasesFor(begun.progress).isReset)));
-  await show(begun);
+  print(...(stepAt(restarted)?.namespace ? [] : readable(phrasesFor(restarted.progress).isReset)));
+  await show(restarted);
 }
 
 export async function newLab(folder: string): Promise<void> {
@@ -126,12 +126,12 @@ export async function testLabs(names: readonly string[], isQuick: boolean): Prom
   requirePosixShell("mockube lab test");
   const labs = names.length > 0 ? await Promise.all(names.map(findLab)) : await builtInLabs();
   let failed = 0;
-  for (const [i, played] of playAll(labs, { isQuick }).entries()) {
-    const problems = await played;
+  for (const [i, result] of playAll(labs, { isQuick }).entries()) {
+    const problems = await result;
     failed += Number(problems.length > 0);
     print(
       `${problems.length > 0 ? "✗" : "✓"} ${labs[i].name}`,
-      ...problems.flatMap((one) => linesOf(one).map((line) => `    ${line}`)),
+      ...problems.flatMap((problem) => linesOf(problem).map((line) => `    ${line}`)),
     );
   }
   if (failed > 0) throw new UserError(`${failed} of ${labs.length} labs failed`);

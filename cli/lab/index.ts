@@ -15,7 +15,10 @@ Examples:
 `;
 
 /** A command for the lab that has begun in the current cluster. */
-const within = (name: "check" | "hint" | "solution" | "next" | "reset" | "finish", description: string): Command =>
+const sessionCommand = (
+  name: "check" | "hint" | "solution" | "next" | "reset" | "finish",
+  description: string,
+): Command =>
   addTargetFlags(new Command(name).description(description)).action(
     async (flags: TargetFlags & { readonly anyway?: boolean }, self: Command) => {
       const { sessionOf, ...all } = await actions();
@@ -41,24 +44,27 @@ export function labCommand(): Command {
         new Option("--page-port <port>", "port of the web UI (default: 6480, or a free port)").argParser(number(65535)),
       )
       .addOption(languageOption())
-      .action(async (name: string, words: string[], flags: StartFlags, self: Command) =>
-        (await actions()).startLab(name, words, {
+      .action(async (name: string, argv: string[], flags: StartFlags, self: Command) =>
+        (await actions()).startLab(name, argv, {
           ...flags,
           isLanguageChosen: self.getOptionValueSource("language") === "cli",
         }),
       ),
-    within("check", "check the current step, and show what is missing"),
-    within("hint", "show a hint; repeat for more"),
-    within("solution", "show the commands that solve the step"),
-    within("next", "go to the next step").option("--anyway", "if the current step is not done, let mockube solve it"),
-    within("reset", "reset the cluster to the start of the step"),
+    sessionCommand("check", "check the current step, and show what is missing"),
+    sessionCommand("hint", "show a hint; repeat for more"),
+    sessionCommand("solution", "show the commands that solve the step"),
+    sessionCommand("next", "go to the next step").option(
+      "--anyway",
+      "if the current step is not done, let mockube solve it",
+    ),
+    sessionCommand("reset", "reset the cluster to the start of the step"),
     addTargetFlags(
       new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
     ).action(async (task: string, flags: TargetFlags, self: Command) => {
       const { sessionOf, step } = await actions();
       await step(await sessionOf(flags, self), { number: Number(task) });
     }),
-    within("finish", "finish an exam and show your score"),
+    sessionCommand("finish", "finish an exam and show your score"),
     new Command("new")
       .description("for authors: create a small lab to use as a template")
       .argument("<folder>", "folder to create; it must not exist")
@@ -73,6 +79,6 @@ export function labCommand(): Command {
         (await actions()).testLabs(names, solutions === true),
       ),
   ];
-  for (const one of all) command.addCommand(one);
+  for (const subcommand of all) command.addCommand(subcommand);
   return command.addHelpText("after", EXAMPLES);
 }

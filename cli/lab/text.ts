@@ -20,13 +20,13 @@ export function readable(markdown: string): readonly string[] {
     if (line.startsWith("```")) {
       const code = lines.slice(i + 1, lines.indexOf("```", i + 1));
       // indenting would change the meaning of a here-document or YAML
-      const isExact = code.some((one) => one.startsWith(" ") || one.includes("<<"));
+      const isExact = code.some((text) => text.startsWith(" ") || text.includes("<<"));
       indent = indent === undefined ? (isExact ? "" : "    ") : undefined;
       return [];
     }
     if (indent !== undefined) return [indent + cyan(line)];
-    return wrap(line, columns()).map((one) =>
-      one.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)),
+    return wrap(line, columns()).map((text) =>
+      text.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)),
     );
   });
 }
@@ -40,9 +40,9 @@ export const codeText = (commands: string): readonly string[] => readable(`\`\`\
 
 /** The present step. `after`: the lab that follows, for a learner who has done the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
-  const words = textsAt(lab, progress);
+  const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
-  if (!words) {
+  if (!texts) {
     const { title } = inLanguage(lab, progress.language);
     const next = after ? readable(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
     return [
@@ -53,14 +53,14 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
       ...readable(phrases.again(labReference(lab))),
     ];
   }
-  const isOver = progress.finished > 0;
-  const time = lab.exam ? `, ${isOver ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
-  const commands = lab.exam ? (isOver ? AFTER_EXAM : IN_EXAM) : COMMANDS;
+  const isFinished = progress.finished > 0;
+  const time = lab.exam ? `, ${isFinished ? phrases.isOver : `${minutesLeft(lab, progress)} min`}` : "";
+  const commands = lab.exam ? (isFinished ? AFTER_EXAM : IN_EXAM) : COMMANDS;
   return [
     "",
-    `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(words.title)}`,
+    `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(texts.title)}`,
     "",
-    ...readable(words.text),
+    ...readable(texts.text),
     "",
     dim(commands),
   ];
@@ -69,19 +69,21 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
 /** What a learner can do after the last task of an exam. */
 export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   const phrases = phrasesFor(progress);
-  const left = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
-  return readable([phrases.lastTask, ...(left.length > 0 ? [phrases.neverBegun(left.join(", "))] : [])].join("\n"));
+  const unstarted = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
+  return readable(
+    [phrases.lastTask, ...(unstarted.length > 0 ? [phrases.neverBegun(unstarted.join(", "))] : [])].join("\n"),
+  );
 }
 
 /** Describes why a step's check failed, with the cluster's explanation. */
 export function failureText(
   { check, found }: CheckFailure,
-  words: StepTexts | undefined,
+  texts: StepTexts | undefined,
   why: string | undefined,
 ): readonly string[] {
-  const [first = "", ...more] = readable(words?.missing.get(check.name) ?? check.name);
+  const [first = "", ...rest] = readable(texts?.missing.get(check.name) ?? check.name);
   const details = [found, why].flatMap((detail) => (detail ? linesOf(detail) : []));
-  return [`${red("✗")} ${first}`, ...more, ...details.map((line) => `    ${dim(line)}`)];
+  return [`${red("✗")} ${first}`, ...rest, ...details.map((line) => `    ${dim(line)}`)];
 }
 
 /** The labs that teach what was missing, each once. */
@@ -99,8 +101,8 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
   return [
     ...steps.flatMap(({ title, points: reached, of, missing, isNotBegun }) => [
       `${reached === of ? green("✓") : red("✗")} ${reached}/${of}  ${title}`,
-      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((one) =>
-        readable(one).map((line) => `       ${dim(line)}`),
+      ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((text) =>
+        readable(text).map((line) => `       ${dim(line)}`),
       ),
     ]),
     ...lessonsOf(steps, phrases),

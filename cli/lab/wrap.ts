@@ -12,13 +12,13 @@ export function wrap(line: string, width: number): readonly string[] {
   if (widthOf(line) <= width) return [line];
   const indent = " ".repeat(/^ *(?:[-*]|\d+\.) +|^ */.exec(line)?.[0].length ?? 0);
   const lines: string[] = [];
-  let present = line.slice(0, indent.length);
+  let current = line.slice(0, indent.length);
   for (const word of line.slice(indent.length).match(/(?:`[^`]*`|[^\s`])+/g) ?? []) {
-    const isFirst = present.length <= indent.length;
-    if (!isFirst && widthOf(present) + 1 + widthOf(word) > width) {
-      lines.push(present);
-      present = indent + word;
-    } else present += isFirst ? word : ` ${word}`;
+    const isFirst = current.length <= indent.length;
+    if (!isFirst && widthOf(current) + 1 + widthOf(word) > width) {
+      lines.push(current);
+      current = indent + word;
+    } else current += isFirst ? word : ` ${word}`;
   }
-  return [...lines, present];
+  return [...lines, current];
 }

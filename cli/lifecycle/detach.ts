@@ -9,7 +9,7 @@ import os from "node:os";
 import path from "node:path";
 import { LOG_FILE } from "../../cluster/state/cleanup.js";
 import { makeFolder, removeEmpty } from "../../cluster/state/make-folder.js";
-import { linesOf, tell, warn, written } from "../print.js";
+import { linesOf, printStderr, sanitizeLine, warn } from "../print.js";
 import { errorLines } from "../print-error.js";
 import { untilSignal } from "../signals.js";
 import type { StartReport } from "./types.js";
@@ -66,7 +66,7 @@ export function findLauncher(): Launcher | undefined {
  * code if it did not start. `state` is undefined for a cluster in memory. `onEnd` is called before anything is printed.
  */
 export async function startDetached(state: string | undefined, onEnd: () => void): Promise<StartReport | number> {
-  const made = state === undefined ? [] : await makeFolder(state);
+  const createdFolders = state === undefined ? [] : await makeFolder(state);
   // A log of its own until the cluster is ready, because another cluster may be running in the folder.
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
@@ -78,12 +78,12 @@ export async function startDetached(state: string | undefined, onEnd: () => void
   });
   onEnd();
   const text = existsSync(startLog) ? readFileSync(startLog, "utf8").trim() : "";
-  if (text) tell(...linesOf(text));
+  if (text) printStderr(...linesOf(text));
   if (typeof result === "number") {
-    tell(...errors.filter((line) => !text.includes(written(line).trim())));
+    printStderr(...errors.filter((line) => !text.includes(sanitizeLine(line).trim())));
     closeSync(output);
     rmSync(startLog, { force: true });
-    await removeEmpty(made);
+    await removeEmpty(createdFolders);
     return result;
   }
   try {

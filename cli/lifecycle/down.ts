@@ -8,7 +8,7 @@ import { readProcessFile } from "../../cluster/state/process-file.js";
 import { confirm, isInteractive } from "../confirm.js";
 import { print } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
-import { askCluster, type FoundCluster, findAt, findCluster, isFolderInUse } from "./find.js";
+import { controlRequest, type FoundCluster, findAt, findCluster, isFolderInUse } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
 
 interface DownFlags extends LifecycleFlags {
@@ -71,7 +71,7 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
         ? `${name} belongs to a lab, a program or an older mockube: stop that instead`
         : `${name} does not respond: end its process yourself`,
     );
-  const { code, body } = await askCluster(access, "POST", "stop");
+  const { code, body } = await controlRequest(access, "POST", "stop");
   if (code !== 200) throw new UserError(`${name} is still running: ${body.message ?? `it responded with ${code}`}`);
   const hasStopped = async (): Promise<boolean> => {
     if (state === undefined) return (await findAt(access).catch(() => undefined))?.status.status === "stopped";
@@ -88,10 +88,10 @@ async function stop({ status: { status, pid, state, url }, access }: FoundCluste
 async function remove(state: string): Promise<void> {
   const { deleteCluster } = await import("../../cluster/state/delete.js");
   // older versions do not remember which kubeconfigs they have written to
-  const usual = [...kubeconfigFiles(process.env.KUBECONFIG), path.join(homedir(), ".kube/config")];
+  const defaultKubeconfigs = [...kubeconfigFiles(process.env.KUBECONFIG), path.join(homedir(), ".kube/config")];
   const { kubeconfigs, kept } = await deleteCluster(
     state,
-    usual.map((file) => path.resolve(file)),
+    defaultKubeconfigs.map((file) => path.resolve(file)),
   );
   print(
     ...kubeconfigs.map(({ file, contexts }) => `removed ${contexts.join(", ")} from ${file}`),

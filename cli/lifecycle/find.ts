@@ -28,7 +28,7 @@ interface ControlResponse {
 }
 
 /** Sends a request to the control API. Rejects if there is no response. */
-export async function askCluster(
+export async function controlRequest(
   access: ServerAccess,
   method: string,
   route: string,
@@ -43,8 +43,8 @@ export async function askCluster(
   }
 }
 
-const askStatus = (access: ServerAccess): Promise<ControlResponse> =>
-  askCluster(access, "GET", "status", STATUS_TIMEOUT_MS);
+const requestStatus = (access: ServerAccess): Promise<ControlResponse> =>
+  controlRequest(access, "GET", "status", STATUS_TIMEOUT_MS);
 
 export async function findCluster(command: Command, flags: LifecycleFlags): Promise<FoundCluster> {
   if (flags.kubeconfig === undefined) return findInFolder(path.resolve(flags.state));
@@ -57,7 +57,7 @@ export async function findCluster(command: Command, flags: LifecycleFlags): Prom
 
 export async function findAt(access: ServerAccess): Promise<FoundCluster> {
   const { url } = access;
-  const response = await askStatus(access).catch((error: NodeJS.ErrnoException) => error);
+  const response = await requestStatus(access).catch((error: NodeJS.ErrnoException) => error);
   if (response instanceof Error)
     return { status: { status: response.code === "ECONNREFUSED" ? "stopped" : "unresponsive", url } };
   if (response.code === 200) return { status: response.body as ClusterStatus, access };
@@ -69,7 +69,7 @@ export async function findInFolder(state: string): Promise<FoundCluster> {
   if (!existsSync(path.join(state, "store.db"))) return { status: { status: "absent", state } };
   const record = readProcessFile(state);
   const access = await accessTo(state, record?.url);
-  const response = access && (await askStatus(access).catch(() => undefined));
+  const response = access && (await requestStatus(access).catch(() => undefined));
   const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
   // a copy of a state folder has the address and the credentials of the original
   if (reported?.state !== undefined && isSameFolder(reported.state, state)) return { status: reported, access };

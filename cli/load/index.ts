@@ -3,7 +3,7 @@ import { type ClusterApi, connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
 import { formatCount } from "../data/summary.js";
-import { print, printJson, progress, tell } from "../print.js";
+import { print, printJson, printStderr, progress } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
 import { formatSummary } from "./summary.js";
@@ -91,28 +91,28 @@ async function run(
   const pods = await watchPods(api, server, source.namespaces);
   const report = new LoadReport((warning) => {
     progress();
-    tell(`Warning: ${warning}`);
+    printStderr(`Warning: ${warning}`);
   });
-  const began = performance.now();
-  const seconds = (): number => (performance.now() - began) / 1000;
+  const startedAt = performance.now();
+  const seconds = (): number => (performance.now() - startedAt) / 1000;
   const show = (): void =>
     progress(
       `${seconds().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : ""}`,
     );
-  const showing = setInterval(show, REFRESH_MS);
+  const progressTimer = setInterval(show, REFRESH_MS);
   try {
     await play(source.requests, { server, report, signal, prepare: source.prepare, created: source.created });
-    const took = seconds();
+    const elapsedSeconds = seconds();
     await pods?.settled(signal);
-    const summary = report.summary(took, pods?.times);
+    const summary = report.summary(elapsedSeconds, pods?.times);
     pods?.close();
-    clearInterval(showing);
+    clearInterval(progressTimer);
     progress();
     if (json) printJson(JSON.stringify(summary));
     else print(...formatSummary(summary));
-    tell(...source.notes());
+    printStderr(...source.notes());
   } finally {
-    clearInterval(showing);
+    clearInterval(progressTimer);
     progress();
     if (clean) {
       progress("deleting the objects that this run created");
@@ -123,7 +123,7 @@ async function run(
         signal.aborted ? new AbortController().signal : signal,
       );
       progress();
-      tell(`deleted ${formatCount(count, "object")} that this run created, and everything in its namespaces`);
+      printStderr(`deleted ${formatCount(count, "object")} that this run created, and everything in its namespaces`);
     }
     server.close();
   }

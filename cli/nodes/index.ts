@@ -8,14 +8,14 @@ import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/inde
 import { type ClusterFlags, containersOption, DEFAULT_STATE, number } from "../flags.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
-import { dim, print, tell } from "../print.js";
+import { dim, print, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
 import { spinner } from "../spinner.js";
 import { taintFlag } from "./taint.js";
-import { connectTo, mustAgreeWith, removeNodes } from "./target.js";
+import { confirmRealNodes, connectTo, removeNodes } from "./target.js";
 
 /** Node counts are printed once they have been stable for this long. */
-const LOOK_MS = 3000;
+const POLL_INTERVAL_MS = 3000;
 
 interface NodesFlags extends ImageFlags {
   readonly kubeconfig?: string;
@@ -109,7 +109,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
   const pools = await poolsOf(flags);
   const target = await connectTo(flags.kubeconfig, flags.context);
   if (flags.remove) return print(`${await removeNodes(target)} simulated nodes removed`);
-  await mustAgreeWith(target, flags.yes === true);
+  await confirmRealNodes(target, flags.yes === true);
   const progress = await spinner();
   // loaded here, so that --help does not wait for it
   const { joinCluster } = await import("../../cluster/remote-nodes/index.js");
@@ -132,23 +132,24 @@ async function nodes(flags: NodesFlags): Promise<void> {
     throw error;
   });
   const line = (name: string, value: string): string => `  ${dim(name.padEnd(12))}${value}`;
-  const share = (): string => `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
-  let told = share();
-  progress.done(`${told} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
+  const describeShare = (): string =>
+    `${joined.count().own} of ${joined.count().all} simulated nodes run in this process`;
+  let printed = describeShare();
+  progress.done(`${printed} (${((performance.now() - started) / 1000).toFixed(2)} s)`);
   print(line("cluster", target.access.url), line("kubelets", `at ${joined.address}`), line("state", joined.folder));
   releaseMemoryWhenIdle();
   // the counts change as other processes join and leave
-  let last = told;
-  const looking = setInterval(() => {
-    const now = share();
-    if (now === last && now !== told) {
-      told = now;
-      print(now);
+  let last = printed;
+  const pollTimer = setInterval(() => {
+    const current = describeShare();
+    if (current === last && current !== printed) {
+      printed = current;
+      print(current);
     }
-    last = now;
-  }, LOOK_MS);
+    last = current;
+  }, POLL_INTERVAL_MS);
   await signalled;
-  clearInterval(looking);
-  tell("", "Stopping. The Node objects stay: `mockube nodes --remove` removes them");
+  clearInterval(pollTimer);
+  printStderr("", "Stopping. The Node objects stay: `mockube nodes --remove` removes them");
   await joined.stop();
 }

@@ -34,32 +34,32 @@ export async function connectTo(kubeconfig: string | undefined, context: string 
 }
 
 /** Asks for confirmation before writing to a cluster that has real nodes. */
-export async function mustAgreeWith(
+export async function confirmRealNodes(
   { access, nodes }: NodesTarget,
-  hasAgreed: boolean,
+  isConfirmed: boolean,
   hasTerminal = isInteractive(),
 ): Promise<void> {
   const { isReal } = await import("../../cluster/remote-nodes/simulated.js");
   const real = nodes.filter(isReal).map(({ metadata }) => metadata.name);
-  if (hasAgreed || real.length === 0) return;
-  const few = real.length > 3 ? `${real.slice(0, 3).join(", ")} and ${real.length - 3} more` : real.join(", ");
-  const fact = `${access.url} has ${real.length === 1 ? "a node that is" : "nodes that are"} not simulated: ${few}`;
+  if (isConfirmed || real.length === 0) return;
+  const shownNames = real.length > 3 ? `${real.slice(0, 3).join(", ")} and ${real.length - 3} more` : real.join(", ");
+  const fact = `${access.url} has ${real.length === 1 ? "a node that is" : "nodes that are"} not simulated: ${shownNames}`;
   if (!hasTerminal) throw new UserError(`${fact}. Add --yes to join simulated nodes to it`);
   await confirm(`${fact}. Join simulated nodes to it?`);
 }
 
 /** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
-  const [{ isSimulated }, { forEachConcurrently: forAll }] = await Promise.all([
+  const [{ isSimulated }, { forEachConcurrently: forEachConcurrently }] = await Promise.all([
     import("../../cluster/remote-nodes/simulated.js"),
     import("../../client/concurrently.js"),
   ]);
-  const ours = nodes.filter(isSimulated);
-  await forAll(ours, async ({ metadata }) => {
+  const simulated = nodes.filter(isSimulated);
+  await forEachConcurrently(simulated, async ({ metadata }) => {
     const { code, body } = await ask("DELETE", `${NODES}/${metadata.name}`);
     // a gateway's 404 does not mean that the node is gone
     if (code >= 300 && body?.reason !== "NotFound")
       throw new UserError(body?.message ?? `the server responded with ${code}`);
   });
-  return ours.length;
+  return simulated.length;
 }

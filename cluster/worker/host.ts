@@ -6,11 +6,11 @@ import type { UserOptions } from "../identity/users.js";
 import type { ClusterOptions } from "../options/index.js";
 import { startCluster } from "../start.js";
 import {
-  ANSWERED,
   type CallbackRequest,
   type CallbackResult,
   ENDED,
   isCallbackHandle,
+  REPLY_READY,
   serializeError,
   type ThreadCall,
   type ThreadPorts,
@@ -160,8 +160,8 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       } catch (error) {
         now.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
       }
-      Atomics.store(signal, ANSWERED, 1);
-      Atomics.notify(signal, ANSWERED);
+      Atomics.store(signal, REPLY_READY, 1);
+      Atomics.notify(signal, REPLY_READY);
       return;
     }
     // an error that is thrown synchronously must reject, too
@@ -172,7 +172,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   });
   process.once("exit", () => {
     Atomics.store(signal, ENDED, 1);
-    Atomics.store(signal, ANSWERED, 1);
-    Atomics.notify(signal, ANSWERED);
+    Atomics.store(signal, REPLY_READY, 1);
+    Atomics.notify(signal, REPLY_READY);
   });
 }

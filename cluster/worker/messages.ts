@@ -16,7 +16,7 @@ export interface ThreadPorts {
    */
   readonly signal: Int32Array;
 }
-export const ANSWERED = 0;
+export const REPLY_READY = 0;
 export const ENDED = 1;
 
 /** `cluster`: the number of the cluster in the thread. */

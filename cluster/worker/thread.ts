@@ -4,12 +4,12 @@ import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from "
 import { clusterStoppedError } from "../copies/fork/child-forks.js";
 import { removeFolder, temporaryFolder } from "../state/temporary/index.js";
 import {
-  ANSWERED,
   type CallbackHandle,
   type CallbackRequest,
   type CallbackResult,
   deserializeError,
   ENDED,
+  REPLY_READY,
   type ThreadCall,
   type ThreadPorts,
   type ThreadReply,
@@ -37,25 +37,25 @@ export class WorkerThread {
   readonly #signal = new Int32Array(new SharedArrayBuffer(8));
   readonly #worker: Worker;
   readonly #port: MessagePort;
-  readonly #now: MessagePort;
+  readonly #syncPort: MessagePort;
   readonly #pendingCalls = new Map<number, OutstandingCall>();
   readonly #callbacks = new Map<number, RegisteredCallback>();
   readonly #ended: Promise<void>;
-  #last = 0;
-  #why: string | undefined;
+  #lastId = 0;
+  #exitReason: string | undefined;
   /** The thread was ended on purpose, because its last cluster has stopped. */
   #wasStopped = false;
   /** The number of clusters in the thread. */
   #clusters = 0;
 
   constructor() {
-    const [main, now] = [new MessageChannel(), new MessageChannel()];
+    const [main, sync] = [new MessageChannel(), new MessageChannel()];
     this.#port = main.port1;
-    this.#now = now.port1;
-    const surroundings: ThreadPorts = { port: main.port2, now: now.port2, signal: this.#signal };
+    this.#syncPort = sync.port1;
+    const ports: ThreadPorts = { port: main.port2, now: sync.port2, signal: this.#signal };
     this.#worker = new Worker(fileURLToPath(new URL(MAIN, import.meta.url)), {
-      workerData: surroundings,
-      transferList: [main.port2, now.port2],
+      workerData: ports,
+      transferList: [main.port2, sync.port2],
       // modules that the user preloads are not meant for this thread
       execArgv: [],
       // a worker thread is not told when its process ends, so its temporary folders are inside one that the main thread
@@ -66,7 +66,7 @@ export class WorkerThread {
       "invocationId" in message ? void this.#runCallback(message) : this.#settle(message),
     );
     this.#worker.on("error", (error) => {
-      this.#why = error instanceof Error ? error.message : String(error);
+      this.#exitReason = error instanceof Error ? error.message : String(error);
     });
     this.#ended = new Promise((resolve) => {
       this.#worker.once("exit", () => {
@@ -87,7 +87,7 @@ export class WorkerThread {
 
   #exitMessage(): string {
     if (this.#wasStopped) return clusterStoppedError().message;
-    return `the cluster's thread has exited${this.#why ? `: ${this.#why}` : ""}`;
+    return `the cluster's thread has exited${this.#exitReason ? `: ${this.#exitReason}` : ""}`;
   }
 
   #createCall(
@@ -96,17 +96,17 @@ export class WorkerThread {
     args: readonly unknown[],
     functions: RegisteredCallback[],
   ): ThreadCall {
-    const clones = args.map((one) => {
-      if (typeof one !== "function") return one;
+    const clones = args.map((arg) => {
+      if (typeof arg !== "function") return arg;
       const registered: RegisteredCallback = {
-        callbackId: ++this.#last,
-        callback: one as RegisteredCallback["callback"],
+        callbackId: ++this.#lastId,
+        callback: arg as RegisteredCallback["callback"],
       };
       functions.push(registered);
       this.#callbacks.set(registered.callbackId, registered);
       return { callbackId: registered.callbackId } satisfies CallbackHandle;
     });
-    return { id: ++this.#last, cluster, operation, args: clones };
+    return { id: ++this.#lastId, cluster, operation, args: clones };
   }
 
   /** Sends a call to the thread and resolves to its result. `caller`: has the stack for errors. */
@@ -124,13 +124,17 @@ export class WorkerThread {
   /** Sends a call to the thread and blocks until the result arrives. */
   callSync<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): T {
     const request = this.#createCall(cluster, operation, args, []);
-    Atomics.store(this.#signal, ANSWERED, 0);
+    Atomics.store(this.#signal, REPLY_READY, 0);
     if (!this.hasEnded) {
       this.#port.postMessage({ ...request, now: true } satisfies ThreadCall);
-      Atomics.wait(this.#signal, ANSWERED, 0, SYNC_CALL_TIMEOUT_MS);
+      Atomics.wait(this.#signal, REPLY_READY, 0, SYNC_CALL_TIMEOUT_MS);
     }
-    for (let got = receiveMessageOnPort(this.#now); got; got = receiveMessageOnPort(this.#now)) {
-      const { id, value, error } = got.message as ThreadReply;
+    for (
+      let received = receiveMessageOnPort(this.#syncPort);
+      received;
+      received = receiveMessageOnPort(this.#syncPort)
+    ) {
+      const { id, value, error } = received.message as ThreadReply;
       if (id !== request.id) continue;
       if (error) throw deserializeError(error, caller);
       return (value === undefined ? undefined : JSON.parse(value)) as T;
@@ -148,7 +152,7 @@ export class WorkerThread {
     if (!pending) return;
     const { caller, functions, resolve, reject } = pending;
     for (const { callbackId } of functions) this.#callbacks.delete(callbackId);
-    const threw = functions.find((one) => one.threw)?.threw;
+    const threw = functions.find((registered) => registered.threw)?.threw;
     if (!error) resolve(value === undefined ? undefined : JSON.parse(value));
     else reject(threw ? threw.error : deserializeError(error, caller));
   }

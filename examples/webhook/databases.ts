@@ -15,11 +15,11 @@ interface DatabaseV1 extends KubernetesObject {
  * volume.
  */
 export function defaults({ spec }: Database, classes: readonly V1StorageClass[]): object[] {
-  const usual = classes.find(
+  const defaultClass = classes.find(
     ({ metadata }) => metadata?.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true",
   );
-  if (spec.volume.storageClassName !== undefined || !usual) return [];
-  return [{ op: "add", path: "/spec/volume/storageClassName", value: usual.metadata?.name }];
+  if (spec.volume.storageClassName !== undefined || !defaultClass) return [];
+  return [{ op: "add", path: "/spec/volume/storageClassName", value: defaultClass.metadata?.name }];
 }
 
 /** What speaks against a Database, and what its user should know. */
@@ -31,7 +31,7 @@ export function check(
   const { storageClassName } = spec.volume;
   if (!storageClassName)
     return { refusal: "spec.volume.storageClassName: the cluster has no default storage class", warnings: [] };
-  if (!classes.some((one) => one.metadata?.name === storageClassName))
+  if (!classes.some((storageClass) => storageClass.metadata?.name === storageClassName))
     return { refusal: `spec.volume.storageClassName: there is no storage class "${storageClassName}"`, warnings: [] };
   const pods = Array.from({ length: old?.spec.replicas ?? 0 }, (_, ordinal) => `${metadata?.name}-${ordinal}`);
   return {

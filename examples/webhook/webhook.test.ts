@@ -4,7 +4,7 @@ import { type Cluster, startCluster } from "mockube";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { install, startWebhooks, type Webhooks } from "./webhook.js";
 
-const where = { group: "data.example.com", namespace: "default", plural: "databases" };
+const resource = { group: "data.example.com", namespace: "default", plural: "databases" };
 const orders = (version: string, spec: object) => ({
   apiVersion: `data.example.com/${version}`,
   kind: "Database",
@@ -33,31 +33,33 @@ afterAll(async () => {
 });
 
 describe.runIf(hasOpenssl)("a Database", () => {
-  afterEach(() => databases.deleteNamespacedCustomObject({ ...where, version: "v2", name: "orders" }).catch(() => {}));
+  afterEach(() =>
+    databases.deleteNamespacedCustomObject({ ...resource, version: "v2", name: "orders" }).catch(() => {}),
+  );
 
   it("gets the default storage class", async () => {
-    const made = await databases.createNamespacedCustomObject({
-      ...where,
+    const created = await databases.createNamespacedCustomObject({
+      ...resource,
       version: "v2",
       body: orders("v2", { volume: { size: "10Gi" } }),
     });
-    expect(made.spec).toEqual({ replicas: 1, volume: { size: "10Gi", storageClassName: "standard" } });
+    expect(created.spec).toEqual({ replicas: 1, volume: { size: "10Gi", storageClassName: "standard" } });
   });
 
   it("is rejected if its storage class does not exist", async () => {
     const body = orders("v2", { volume: { size: "10Gi", storageClassName: "fast" } });
-    await expect(databases.createNamespacedCustomObject({ ...where, version: "v2", body })).rejects.toThrow(
+    await expect(databases.createNamespacedCustomObject({ ...resource, version: "v2", body })).rejects.toThrow(
       "there is no storage class",
     );
   });
 
   it("can be written in v1 and read in v2", async () => {
     await databases.createNamespacedCustomObject({
-      ...where,
+      ...resource,
       version: "v1",
       body: orders("v1", { storage: "5Gi", replicas: 2 }),
     });
-    const { spec } = await databases.getNamespacedCustomObject({ ...where, version: "v2", name: "orders" });
+    const { spec } = await databases.getNamespacedCustomObject({ ...resource, version: "v2", name: "orders" });
     expect(spec).toEqual({ replicas: 2, volume: { size: "5Gi", storageClassName: "standard" } });
   });
 });

@@ -20,7 +20,7 @@ export interface Webhooks {
 }
 
 /** What an AdmissionReview or a ConversionReview asks. */
-interface Question {
+interface WebhookReviewRequest {
   readonly object: Database;
   readonly oldObject: Database | null;
   readonly objects: readonly Database[];
@@ -31,7 +31,7 @@ interface Question {
 export async function startWebhooks(config: KubeConfig, port: number): Promise<Webhooks> {
   const storage = config.makeApiClient(StorageV1Api);
 
-  const answers: Record<string, (question: Question) => Promise<object>> = {
+  const handlers: Record<string, (reviewRequest: WebhookReviewRequest) => Promise<object>> = {
     async "/default"({ object }) {
       const { items } = await storage.listStorageClass();
       return {
@@ -56,11 +56,11 @@ export async function startWebhooks(config: KubeConfig, port: number): Promise<W
   const certificate = makeCertificate("databases.default.svc");
   const server = createServer(certificate, async (request, response) => {
     try {
-      const { request: question, ...review } = JSON.parse((await request.toArray()).join(""));
-      const answer = await answers[new URL(request.url ?? "", "https://localhost").pathname](question);
+      const { request: reviewRequest, ...review } = JSON.parse((await request.toArray()).join(""));
+      const result = await handlers[new URL(request.url ?? "", "https://localhost").pathname](reviewRequest);
       response
         .setHeader("content-type", "application/json")
-        .end(JSON.stringify({ ...review, response: { uid: question.uid, ...answer } }));
+        .end(JSON.stringify({ ...review, response: { uid: reviewRequest.uid, ...result } }));
     } catch (error) {
       response.writeHead(500).end(String(error));
     }

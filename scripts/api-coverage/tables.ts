@@ -21,7 +21,10 @@ export interface CoverageRow extends UpstreamResource {
 const VIEW_VERBS = ["get", "patch", "update"];
 
 /** The verbs of a resource or subresource. Undefined if the registry does not have it. */
-function verbsHere(kinds: readonly Kind[], { group, version, name }: UpstreamResource): readonly string[] | undefined {
+function servedVerbs(
+  kinds: readonly Kind[],
+  { group, version, name }: UpstreamResource,
+): readonly string[] | undefined {
   const [resource, sub] = name.split("/");
   const kind = kinds.find((k) => k.group === group && k.version === version && k.resource === resource);
   if (!kind || !sub) return kind && (kind.verbs ?? ALL_VERBS);
@@ -35,7 +38,7 @@ export function rowsOf(kinds: readonly Kind[]): CoverageRow[] {
   return upstreamResources().map((upstream) => {
     const groupVersion = upstream.group ? `${upstream.group}/${upstream.version}` : upstream.version;
     const id = `${groupVersion} ${upstream.name}`;
-    const verbs = verbsHere(kinds, upstream);
+    const verbs = servedVerbs(kinds, upstream);
     const served = verbs !== undefined;
     return {
       ...upstream,

@@ -8,12 +8,12 @@ export type BenchDocument = any;
 export const bytesOf = (body: unknown): Buffer => (Buffer.isBuffer(body) ? body : Buffer.from(JSON.stringify(body)));
 
 /** Splits the chunks of a watch into lines. */
-export function byLine(take: (line: string) => void): (chunk: Buffer) => void {
+export function byLine(onLine: (line: string) => void): (chunk: Buffer) => void {
   let rest = "";
   return (chunk) => {
     const lines = (rest + chunk.toString()).split("\n");
     rest = lines.pop() ?? "";
-    for (const line of lines) take(line);
+    for (const line of lines) onLine(line);
   };
 }
 
@@ -24,7 +24,7 @@ export class BenchApi {
   constructor(readonly access: ServerAccess) {}
 
   /** Returns any answer; rejects when the connection breaks. */
-  async ask(method: string, path: string, body?: unknown, type?: string): Promise<BenchReply> {
+  async request(method: string, path: string, body?: unknown, type?: string): Promise<BenchReply> {
     let connection = this.#idle.pop();
     while (connection?.isClosed) connection = this.#idle.pop();
     connection ??= await BenchConnection.open(this.access);
@@ -35,12 +35,12 @@ export class BenchApi {
 
   /** A successful answer as JSON; throws an Error that quotes any other. */
   async json(method: string, path: string, body?: unknown, type?: string): Promise<BenchDocument> {
-    return JSON.parse((await this.must(method, path, body, type)).toString());
+    return JSON.parse((await this.requestOk(method, path, body, type)).toString());
   }
 
   /** The bytes of a successful answer; throws an Error that quotes any other. */
-  async must(method: string, path: string, body?: unknown, type?: string): Promise<Buffer> {
-    const reply = await this.ask(method, path, body, type);
+  async requestOk(method: string, path: string, body?: unknown, type?: string): Promise<Buffer> {
+    const reply = await this.request(method, path, body, type);
     if (reply.code < 200 || reply.code > 299)
       throw new Error(`${method} ${path}: ${reply.code} ${reply.body.toString().slice(0, 400)}`);
     return reply.body;
@@ -69,30 +69,30 @@ export class BenchApi {
     collection: string,
     name: string,
     version: string,
-    enough: (object: BenchDocument) => boolean,
-    within = 120_000,
+    predicate: (object: BenchDocument) => boolean,
+    timeoutMs = 120_000,
   ): Promise<number> {
     const path = `${collection}?watch=1&fieldSelector=metadata.name%3D${name}&resourceVersion=${version}`;
     return new Promise((resolve, reject) => {
       let last = "";
       let stop: (() => void) | undefined;
       const end = (settle: () => void): void => {
-        clearTimeout(limit);
+        clearTimeout(timer);
         stop?.();
         settle();
       };
-      const limit = setTimeout(
+      const timer = setTimeout(
         () =>
           end(() =>
             reject(
-              new Error(`${collection}/${name} did not get there in ${within / 1000} s; last: ${last.slice(-400)}`),
+              new Error(`${collection}/${name} did not get there in ${timeoutMs / 1000} s; last: ${last.slice(-400)}`),
             ),
           ),
-        within,
+        timeoutMs,
       );
       const onLine = (line: string): void => {
         last = line;
-        if (!enough(JSON.parse(line).object)) return;
+        if (!predicate(JSON.parse(line).object)) return;
         const at = performance.now();
         end(() => resolve(at));
       };

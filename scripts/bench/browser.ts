@@ -6,7 +6,7 @@ import { findProgram } from "./program.js";
 /** The names of the program in different distributions. */
 const NAMES = ["chromium", "chromium-browser", "google-chrome"];
 /** Stops Chromium from connecting to anything outside this machine. */
-const QUIET = [
+const OFFLINE_FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
@@ -18,7 +18,7 @@ const QUIET = [
  * Features that ask servers elsewhere, or hold back pages. Playwright turns them off, too, but Chromium takes only the
  * last list: ours.
  */
-const UNUSED = [
+const DISABLED_FEATURES = [
   "MediaRouter",
   "OptimizationHints",
   "NetworkTimeServiceQuerying",
@@ -40,6 +40,6 @@ export async function openChromium(): Promise<Browser> {
   const { chromium } = createRequire(import.meta.url)("playwright-core") as typeof import("playwright-core");
   return chromium.launch({
     executablePath: CHROMIUM,
-    args: [...QUIET, `--disable-features=${[...UNUSED, ...POPUPS]}`],
+    args: [...OFFLINE_FLAGS, `--disable-features=${[...DISABLED_FEATURES, ...POPUPS]}`],
   });
 }

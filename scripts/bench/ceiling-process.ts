@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import type { ServerAccess } from "../../client/kubeconfig/server-access.js";
 import { BenchApi } from "./api.js";
-import { cpuOf, end, rssOf } from "./server.js";
+import { cpuOf, rssOf, terminate } from "./server.js";
 import type { MeasuredServer } from "./types.js";
 
 /** Starts the built ceiling.js; resolves when it listens. */
@@ -19,7 +19,7 @@ export async function startCeiling(file: string): Promise<MeasuredServer & { sto
     cpu: () => cpuOf(child.pid as number),
     stop: async () => {
       api.close();
-      await end(child);
+      await terminate(child);
     },
   };
 }

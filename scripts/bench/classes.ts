@@ -3,7 +3,7 @@ import { mkdtemp, rm } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
-import { end, freePort } from "./server.js";
+import { freePort, terminate } from "./server.js";
 
 const CLI = fileURLToPath(new URL("../cli/main.js", import.meta.url));
 
@@ -36,7 +36,7 @@ export async function withClass<T>(learners: number, work: (started: StartedClas
     });
     return await work({ pid: child.pid as number, startMs: performance.now() - started, folder });
   } finally {
-    await end(child);
+    await terminate(child);
     await rm(folder, { recursive: true, force: true });
   }
 }

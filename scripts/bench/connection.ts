@@ -28,10 +28,10 @@ const HEAD_END = Buffer.from("\r\n\r\n");
 export class BenchConnection {
   readonly #socket: Socket;
   readonly #head: string;
-  #waiting: PendingReply | undefined;
+  #pending: PendingReply | undefined;
   #buffered: Buffer = Buffer.alloc(0);
   /** The missing bytes of the body or chunk; undefined: the headers or the length of a chunk come next. */
-  #left: number | undefined;
+  #remaining: number | undefined;
   #code = 0;
   #chunked = false;
   #inBody = false;
@@ -40,10 +40,10 @@ export class BenchConnection {
   private constructor(socket: Socket, { host }: URL, headers: Awaited<ReturnType<RestTransport["headers"]>>) {
     this.#socket = socket;
     const lines = Object.entries({ Host: host, ...headers }).flatMap(([name, value]) =>
-      [value].flat().map((one) => `${name}: ${one}\r\n`),
+      [value].flat().map((item) => `${name}: ${item}\r\n`),
     );
     this.#head = lines.join("");
-    socket.on("data", (chunk: Buffer) => this.#take(chunk));
+    socket.on("data", (chunk: Buffer) => this.#onData(chunk));
     socket.on("error", (error) => this.#fail(error));
     socket.on("close", () => this.#fail(new Error("the server closed the connection")));
   }
@@ -67,8 +67,8 @@ export class BenchConnection {
   ): Promise<BenchReply> {
     return new Promise((resolve, reject) => {
       if (this.#socket.destroyed) return reject(new Error("the connection is closed"));
-      if (this.#waiting) return reject(new Error("a request is in flight already"));
-      this.#waiting = { resolve, reject, onData };
+      if (this.#pending) return reject(new Error("a request is in flight already"));
+      this.#pending = { resolve, reject, onData };
       // without a body, the type is that of the answer
       const typed = body
         ? `Accept: ${JSON_TYPE}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n`
@@ -86,22 +86,22 @@ export class BenchConnection {
     return this.#socket.destroyed || this.#socket.readableEnded;
   }
 
-  #take(chunk: Buffer): void {
+  #onData(chunk: Buffer): void {
     this.#buffered = this.#buffered.length ? Buffer.concat([this.#buffered, chunk]) : chunk;
-    while (this.#waiting && this.#step());
+    while (this.#pending && this.#step());
   }
 
   /** Reads the next part if enough bytes are there. */
   #step(): boolean {
     if (!this.#inBody) return this.#readHead();
-    if (this.#left === undefined) return this.#readChunkLength();
+    if (this.#remaining === undefined) return this.#readChunkLength();
     // a line end follows each chunk
-    if (this.#left === 0) return this.#chunked ? this.#skipLineEnd() : this.#finish();
+    if (this.#remaining === 0) return this.#chunked ? this.#skipLineEnd() : this.#finish();
     if (this.#buffered.length === 0) return false;
-    const piece = this.#buffered.subarray(0, this.#left);
+    const piece = this.#buffered.subarray(0, this.#remaining);
     this.#buffered = this.#buffered.subarray(piece.length);
-    this.#left -= piece.length;
-    if (this.#waiting?.onData) this.#waiting.onData(piece);
+    this.#remaining -= piece.length;
+    if (this.#pending?.onData) this.#pending.onData(piece);
     else this.#parts.push(piece);
     return true;
   }
@@ -113,7 +113,7 @@ export class BenchConnection {
     this.#buffered = this.#buffered.subarray(end + 4);
     this.#code = Number(head.slice(9, 12));
     this.#chunked = /\r\ntransfer-encoding: *chunked/i.test(head);
-    this.#left = this.#chunked ? undefined : Number(/\r\ncontent-length: *(\d+)/i.exec(head)?.[1] ?? 0);
+    this.#remaining = this.#chunked ? undefined : Number(/\r\ncontent-length: *(\d+)/i.exec(head)?.[1] ?? 0);
     this.#inBody = true;
     return true;
   }
@@ -129,31 +129,31 @@ export class BenchConnection {
       return this.#finish();
     }
     this.#buffered = this.#buffered.subarray(end + 2);
-    this.#left = length;
+    this.#remaining = length;
     return true;
   }
 
   #skipLineEnd(): boolean {
     if (this.#buffered.length < 2) return false;
     this.#buffered = this.#buffered.subarray(2);
-    this.#left = undefined;
+    this.#remaining = undefined;
     return true;
   }
 
   #finish(): boolean {
-    const waiting = this.#waiting;
+    const waiting = this.#pending;
     const reply = { code: this.#code, body: this.#parts.length === 1 ? this.#parts[0] : Buffer.concat(this.#parts) };
     this.#parts = [];
     this.#inBody = false;
-    this.#left = undefined;
-    this.#waiting = undefined;
+    this.#remaining = undefined;
+    this.#pending = undefined;
     waiting?.resolve(reply);
     return false;
   }
 
   #fail(error: Error): void {
     this.#socket.destroy();
-    this.#waiting?.reject(error);
-    this.#waiting = undefined;
+    this.#pending?.reject(error);
+    this.#pending = undefined;
   }
 }

@@ -10,8 +10,8 @@ export class ConfigMapFollower {
   #version: string;
   #count = 0;
   #connection: BenchConnection | undefined;
-  #isOver = false;
-  fault: string | undefined;
+  #isStopped = false;
+  error: string | undefined;
 
   /** `list`: the path of the collection with a selector. */
   constructor(
@@ -24,32 +24,32 @@ export class ConfigMapFollower {
 
   /** Runs until it is stopped or finds an error. */
   async follow(): Promise<void> {
-    while (!this.#isOver && !this.fault) {
+    while (!this.#isStopped && !this.error) {
       try {
         this.#connection = await BenchConnection.open(this.api.access);
-        const take = byLine((line) => this.#take(JSON.parse(line)));
+        const onChunk = byLine((line) => this.#onEvent(JSON.parse(line)));
         // servers end a watch after some time, and the next one continues at the same revision
         await this.#connection.request(
           "GET",
           `${this.list}&watch=1&resourceVersion=${this.#version}`,
           undefined,
           undefined,
-          take,
+          onChunk,
         );
       } catch (error) {
-        if (!this.#isOver) this.fault ??= `a watch was cut off: ${(error as Error).message}`;
+        if (!this.#isStopped) this.error ??= `a watch was cut off: ${(error as Error).message}`;
       }
       this.#connection?.close();
     }
   }
   stop(): void {
-    this.#isOver = true;
+    this.#isStopped = true;
     this.#connection?.close();
   }
 
-  #take({ type, object }: { readonly type: string; readonly object: BenchDocument }): void {
+  #onEvent({ type, object }: { readonly type: string; readonly object: BenchDocument }): void {
     if (type === "ERROR") {
-      this.fault ??= `a watch ended with ${object.message}`;
+      this.error ??= `a watch ended with ${object.message}`;
       return;
     }
     const { name, resourceVersion } = object.metadata;
@@ -57,6 +57,6 @@ export class ConfigMapFollower {
     if (type === "DELETED") this.known.delete(name);
     else this.known.set(name, object.data.b);
     if (name === "counter" && Number(object.data.b) !== ++this.#count)
-      this.fault ??= `a watch showed the counter at ${object.data.b} instead of ${this.#count}`;
+      this.error ??= `a watch showed the counter at ${object.data.b} instead of ${this.#count}`;
   }
 }

@@ -25,7 +25,7 @@ export async function withCpu<T>(
 }
 
 /** Runs and times `one(0)` … `one(total - 1)`, `workers` of them at a time. */
-export async function load(workers: number, total: number, one: (index: number) => Promise<unknown>): Promise<Load> {
+export async function load(workers: number, total: number, task: (index: number) => Promise<unknown>): Promise<Load> {
   const times: number[] = [];
   let next = 0;
   const start = performance.now();
@@ -33,7 +33,7 @@ export async function load(workers: number, total: number, one: (index: number) 
     Array.from({ length: Math.min(workers, total) }, async () => {
       for (let index = next++; index < total; index = next++) {
         const from = performance.now();
-        await one(index);
+        await task(index);
         times.push(performance.now() - from);
       }
     }),

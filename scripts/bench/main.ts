@@ -2,9 +2,9 @@
 import { writeFile } from "node:fs/promises";
 import { fileURLToPath } from "node:url";
 import { Command, InvalidArgumentError } from "commander";
-import { compareWithUpstream } from "./beside/compare.js";
+import { compareWithUpstream } from "./compare/compare.js";
 import { MEASUREMENTS, run } from "./run.js";
-import { besideTable, loadTable, table } from "./table.js";
+import { comparisonTable, loadTable, table } from "./table.js";
 
 const built = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const NAMES = MEASUREMENTS.map((m) => m.name);
@@ -18,10 +18,10 @@ function positive(text: string): number {
 const counts = (text: string): number[] => text.split(",").map(positive);
 
 function names(text: string): string[] {
-  const wanted = text.split(",");
-  const unknown = wanted.filter((name) => !NAMES.includes(name));
+  const selected = text.split(",");
+  const unknown = selected.filter((name) => !NAMES.includes(name));
   if (unknown.length) throw new InvalidArgumentError(`unknown: ${unknown.join(", ")}; there are ${NAMES.join(", ")}.`);
-  return wanted;
+  return selected;
 }
 
 const program = new Command("bench")
@@ -80,36 +80,36 @@ const flags = program.opts<{
   seed: number;
 }>();
 /** Prints the figures as text, or as JSON for `--json -`. Any other value of `--json` is a file for the JSON. */
-async function tell(figures: unknown, shown: string): Promise<void> {
+async function printResults(figures: unknown, text: string): Promise<void> {
   const json = `${JSON.stringify(figures, undefined, 2)}\n`;
-  process.stdout.write(flags.json === "-" ? json : `${shown}\n`);
+  process.stdout.write(flags.json === "-" ? json : `${text}\n`);
   if (flags.json && flags.json !== "-") await writeFile(flags.json, json);
 }
 
 if (flags.dnsperf && !flags.coredns) program.error("error: --dnsperf needs --coredns, which it measures beside");
 if (flags.dnsperf && flags.coredns) {
-  const { compareUnderLoad } = await import("./beside/dnsperf.js");
+  const { compareUnderLoad } = await import("./compare/dnsperf.js");
   const figures = await compareUnderLoad({
     ...flags,
     coredns: flags.coredns,
     dnsperf: flags.dnsperf,
     cli: built("../cli/main.js"),
-    onProgress: (what) => process.stderr.write(`${what} …\n`),
+    onProgress: (step) => process.stderr.write(`${step} …\n`),
   });
-  await tell(figures, loadTable(figures));
+  await printResults(figures, loadTable(figures));
   process.exit();
 }
 if (flags.coredns) {
-  const { compareWithCoreDns } = await import("./beside/coredns.js");
+  const { compareWithCoreDns } = await import("./compare/coredns.js");
   const agreements = await compareWithCoreDns({
     program: flags.coredns,
     questions: Math.round(1000 * flags.scale),
     seed: flags.seed,
-    onProgress: (what) => process.stderr.write(`${what} …\n`),
+    onProgress: (step) => process.stderr.write(`${step} …\n`),
   });
   for (const { options, questions, differences } of agreements) {
     process.stdout.write(
-      `${options}: ${questions - differences.length} of ${questions} answers are the same\n${differences.map((one) => `${one}\n`).join("")}`,
+      `${options}: ${questions - differences.length} of ${questions} answers are the same\n${differences.map((difference) => `${difference}\n`).join("")}`,
     );
   }
   process.exit(agreements.some(({ differences }) => differences.length > 0) ? 1 : 0);
@@ -120,9 +120,9 @@ if (flags.beside) {
     cli: built("../cli/main.js"),
     upstream: flags.beside,
     sources: built("../../bench/go"),
-    onProgress: (what) => process.stderr.write(`${what} …\n`),
+    onProgress: (step) => process.stderr.write(`${step} …\n`),
   });
-  await tell(ratios, besideTable(ratios));
+  await printResults(ratios, comparisonTable(ratios));
   process.exit();
 }
 const report = await run({
@@ -131,5 +131,5 @@ const report = await run({
   ceiling: flags.ceiling ? built("ceiling.js") : undefined,
   onProgress: (name) => process.stderr.write(`${name} …\n`),
 });
-await tell(report, table(report));
+await printResults(report, table(report));
 if (report.figures.some((figure) => figure.value === null)) process.exitCode = 1;

@@ -101,11 +101,11 @@ export function statefulSet({ replicas, policy = "OrderedReady", claims, name }:
 }
 
 /** Makes a namespace, and waits for its service account. */
-export async function madeNamespace(api: BenchApi, namespace: string): Promise<void> {
+export async function createNamespace(api: BenchApi, namespace: string): Promise<void> {
   await api.json("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
   for (
     let tries = 0;
-    (await api.ask("GET", `/api/v1/namespaces/${namespace}/serviceaccounts/default`)).code !== 200;
+    (await api.request("GET", `/api/v1/namespaces/${namespace}/serviceaccounts/default`)).code !== 200;
     tries++
   ) {
     if (tries === 500) throw new Error(`namespace ${namespace} got no default service account in 10 s`);
@@ -116,10 +116,10 @@ export async function madeNamespace(api: BenchApi, namespace: string): Promise<v
 /** Makes a namespace, runs a function in it, and deletes it. */
 export async function inNamespace<T>(api: BenchApi, name: string, run: (namespace: string) => Promise<T>): Promise<T> {
   const namespace = `bench-${name}-${Math.random().toString(36).slice(2, 8)}`;
-  await madeNamespace(api, namespace);
+  await createNamespace(api, namespace);
   try {
     return await run(namespace);
   } finally {
-    await api.ask("DELETE", `/api/v1/namespaces/${namespace}`).catch(() => {});
+    await api.request("DELETE", `/api/v1/namespaces/${namespace}`).catch(() => {});
   }
 }

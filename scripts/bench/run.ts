@@ -79,7 +79,7 @@ export async function run(options: RunOptions): Promise<BenchReport> {
   const bench: Bench = {
     ...settings,
     withSubject: (work, nodes) => (target ? withTarget(target, options.pid, work) : withOwn(options.cli, nodes, work)),
-    coldStart: target ? undefined : () => once(options.cli),
+    coldStart: target ? undefined : () => timeColdStart(options.cli),
     start: target ? undefined : (nodes, folder) => startServer(options.cli, nodes, [], folder),
     restarted: target ? undefined : (fill) => restarted(options.cli, fill),
     ceiling: options.ceiling === undefined ? undefined : () => startCeiling(options.ceiling as string),
@@ -97,7 +97,7 @@ export async function run(options: RunOptions): Promise<BenchReport> {
   return { target: target ?? "mockube", node: process.versions.node, cpus: cpus().length, settings, figures };
 }
 
-async function once(cli: string): Promise<number> {
+async function timeColdStart(cli: string): Promise<number> {
   const server = await startServer(cli);
   await server.stop();
   return server.startMs;
@@ -140,9 +140,9 @@ async function sum(
 ): Promise<number | undefined> {
   let total = 0;
   for (const pid of pids) {
-    const one = await measure(pid);
-    if (one === undefined) return undefined;
-    total += one;
+    const value = await measure(pid);
+    if (value === undefined) return undefined;
+    total += value;
   }
   return total;
 }

@@ -19,11 +19,11 @@ export interface BenchServer {
 }
 
 /** The pause between two checks of a starting server, in milliseconds. */
-const LOOK_MS = 4;
+const POLL_INTERVAL_MS = 4;
 /** A state folder with the largest cluster takes this long on a slow machine. */
-const START_LIMIT_MS = 120_000;
+const START_TIMEOUT_MS = 120_000;
 /** How long an idle server takes to give unused memory back, in milliseconds (cluster/gc-tuning.ts). */
-export const REST_MS = 21_000;
+export const MEMORY_RELEASE_MS = 21_000;
 
 /**
  * Starts a server. `cli`: the path of the built cli/main.js; `more`: further flags of `up`. A simulated node takes
@@ -32,7 +32,7 @@ export const REST_MS = 21_000;
 export async function startServer(
   cli: string,
   nodes = 3,
-  more: readonly string[] = [],
+  extraFlags: readonly string[] = [],
   folder?: string,
 ): Promise<BenchServer> {
   const isKept = folder === "keep";
@@ -51,25 +51,25 @@ export async function startServer(
     String(nodes),
     "--pace",
     "instant",
-    ...more,
+    ...extraFlags,
   ];
   const started = performance.now();
   const child = spawn(process.execPath, [cli, "up", ...flags], { stdio: ["ignore", "ignore", "pipe"] });
-  let complaint = "";
+  let stderr = "";
   child.stderr.on("data", (chunk: Buffer) => {
-    complaint = (complaint + chunk.toString()).slice(-2000);
+    stderr = (stderr + chunk.toString()).slice(-2000);
   });
   const stop = async (): Promise<void> => {
-    await end(child);
+    await terminate(child);
     if (!isKept) await rm(state, { recursive: true, force: true });
   };
   try {
-    await ready({ url: `https://127.0.0.1:${port}`, insecure: true }, () => {
-      if (child.exitCode !== null) throw new Error(`the server ended before it was ready: ${complaint}`);
+    await waitForReadyz({ url: `https://127.0.0.1:${port}`, insecure: true }, () => {
+      if (child.exitCode !== null) throw new Error(`the server ended before it was ready: ${stderr}`);
     });
     const startMs = performance.now() - started;
     const kubeconfig = path.join(state, "kubeconfig");
-    while (!(await readFile(kubeconfig, "utf8").catch(() => ""))) await pause(LOOK_MS);
+    while (!(await readFile(kubeconfig, "utf8").catch(() => ""))) await pause(POLL_INTERVAL_MS);
     return { access: await readKubeconfig(kubeconfig), kubeconfig, pid: child.pid as number, startMs, state, stop };
   } catch (error) {
     await stop();
@@ -78,28 +78,28 @@ export async function startServer(
 }
 
 /** Resolves at the first 200 on /readyz. */
-export async function ready(access: ServerAccess, check: () => void): Promise<void> {
-  const limit = performance.now() + START_LIMIT_MS;
+export async function waitForReadyz(access: ServerAccess, check: () => void): Promise<void> {
+  const limit = performance.now() + START_TIMEOUT_MS;
   let connection: BenchConnection | undefined;
   for (;;) {
     check();
-    if (performance.now() > limit) throw new Error(`the server was not ready in ${START_LIMIT_MS / 1000} s`);
+    if (performance.now() > limit) throw new Error(`the server was not ready in ${START_TIMEOUT_MS / 1000} s`);
     try {
       connection ??= await BenchConnection.open(access);
       if ((await connection.request("GET", "/readyz")).code === 200) return connection.close();
     } catch {
       connection = undefined;
     }
-    await pause(LOOK_MS);
+    await pause(POLL_INTERVAL_MS);
   }
 }
 
-export async function end(child: ChildProcess): Promise<void> {
+export async function terminate(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
-  const gone = new Promise((resolve) => child.once("exit", resolve));
+  const exited = new Promise((resolve) => child.once("exit", resolve));
   child.kill("SIGTERM");
   const limit = setTimeout(() => child.kill("SIGKILL"), 5000);
-  await gone;
+  await exited;
   clearTimeout(limit);
 }
 

@@ -1,5 +1,5 @@
-import type { UpstreamRatio } from "./beside/compare.js";
-import type { DnsperfReport, UnderLoad } from "./beside/dnsperf.js";
+import type { UpstreamRatio } from "./compare/compare.js";
+import type { DnsLoadComparison, DnsperfReport } from "./compare/dnsperf.js";
 import type { BenchReport, Figure } from "./types.js";
 
 const DIGITS = new Intl.NumberFormat("en-US", { maximumFractionDigits: 0 });
@@ -39,7 +39,7 @@ export function table(report: BenchReport): string {
 }
 
 /** The comparison of mockube with kube-apiserver and etcd as a text table. */
-export function besideTable(ratios: readonly UpstreamRatio[]): string {
+export function comparisonTable(ratios: readonly UpstreamRatio[]): string {
   const rows = ratios.map(({ name, unit, mockube, upstream, times, cpuMs, client }) => [
     name,
     show(mockube, unit),
@@ -56,9 +56,9 @@ export function besideTable(ratios: readonly UpstreamRatio[]): string {
 }
 
 /** The comparison of mockube's DNS with CoreDNS under load as a text table. */
-export function loadTable(figures: readonly UnderLoad[]): string {
-  const both = (of: (one: DnsperfReport) => string, { mockube, coredns }: UnderLoad): string =>
-    `${of(mockube)} / ${of(coredns)}`;
+export function loadTable(figures: readonly DnsLoadComparison[]): string {
+  const both = (format: (report: DnsperfReport) => string, { mockube, coredns }: DnsLoadComparison): string =>
+    `${format(mockube)} / ${format(coredns)}`;
   const rows = figures.map((figure) => [
     figure.name,
     both(({ perSecond }) => DIGITS.format(perSecond), figure),

@@ -3,7 +3,7 @@ import { spawn, spawnSync } from "node:child_process";
 import { appendFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { focusOf, isAlone, LISTS, namesIn, verdictOf } from "./tests.mjs";
+import { focusOf, isSerial, LISTS, namesIn, verdictOf } from "./tests.mjs";
 
 const HELP = `Usage: node scripts/e2e/run.mjs PROGRAM KUBECONFIG [options]
 
@@ -31,16 +31,16 @@ const OPTIONS = {
   help: { type: "boolean", short: "h", default: false },
 };
 
-function stop(message) {
+function fail(message) {
   process.stderr.write(`${message}\n`);
   process.exit(2);
 }
 
-function readWords() {
+function parseCommandLine() {
   try {
     return parseArgs({ options: OPTIONS, allowPositionals: true });
   } catch (error) {
-    return stop(error.message);
+    return fail(error.message);
   }
 }
 
@@ -48,34 +48,36 @@ function countOf(values, option) {
   const count = Number(values[option]);
   return Number.isInteger(count) && count > 0
     ? count
-    : stop(`--${option} needs a number above 0, not "${values[option]}"`);
+    : fail(`--${option} needs a number above 0, not "${values[option]}"`);
 }
 
 /** All names of the program that the options choose. */
-function chosen(program, { list, focus }) {
+function selectTests(program, { list, focus }) {
   let matches;
   try {
     matches = new RegExp(focus);
   } catch (error) {
-    return stop(`--focus: ${error.message}`);
+    return fail(`--focus: ${error.message}`);
   }
   const isKnown = Object.hasOwn(LISTS, list);
-  if (!isKnown && !existsSync(list)) return stop(`--list: there is neither a list nor a file ${list}`);
-  const asked = spawnSync(program, ["--list-tests"], { encoding: "utf8", maxBuffer: 1e9 });
-  if (asked.error || asked.status !== 0)
-    return stop(`${program} does not list its tests: ${asked.error?.message ?? asked.stderr.trim()}`);
-  const wanted = isKnown
+  if (!isKnown && !existsSync(list)) return fail(`--list: there is neither a list nor a file ${list}`);
+  const listing = spawnSync(program, ["--list-tests"], { encoding: "utf8", maxBuffer: 1e9 });
+  if (listing.error || listing.status !== 0)
+    return fail(`${program} does not list its tests: ${listing.error?.message ?? listing.stderr.trim()}`);
+  const listedNames = isKnown
     ? undefined
     : new Set(
         readFileSync(list, "utf8")
           .split("\n")
           .map((line) => line.trim()),
       );
-  return namesIn(asked.stdout).filter((name) => (wanted ? wanted.has(name) : LISTS[list](name)) && matches.test(name));
+  return namesIn(listing.stdout).filter(
+    (name) => (listedNames ? listedNames.has(name) : LISTS[list](name)) && matches.test(name),
+  );
 }
 
 /** How long a test may clean up after its limit, in seconds. */
-const GRACE = 60;
+const GRACE_SECONDS = 60;
 
 function run(program, kubeconfig, name, { limit, kubectl }) {
   const flags = [
@@ -101,7 +103,7 @@ function run(program, kubeconfig, name, { limit, kubectl }) {
         isLate = true;
         child.kill("SIGKILL");
       },
-      (limit + GRACE) * 1000,
+      (limit + GRACE_SECONDS) * 1000,
     );
     for (const stream of [child.stdout, child.stderr]) stream.on("data", (chunk) => chunks.push(chunk));
     child.on("error", (error) => chunks.push(Buffer.from(error.message)));
@@ -124,9 +126,9 @@ const readRows = (file) =>
 async function runAll(program, kubeconfig, { names, left, verdicts, results, limits, atOnce }) {
   const work = async (queue) => {
     for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
-      const began = Date.now();
+      const startedAt = Date.now();
       const { verdict, why, output } = await run(program, kubeconfig, name, limits);
-      const seconds = Math.round((Date.now() - began) / 1000);
+      const seconds = Math.round((Date.now() - startedAt) / 1000);
       verdicts.set(name, verdict);
       appendFileSync(results, `${[verdict, seconds, name, why.replaceAll("\t", " ").slice(0, 200)].join("\t")}\n`);
       process.stdout.write(`${verdict.padEnd(8)}${String(seconds).padStart(4)} s  ${name}\n`);
@@ -135,9 +137,9 @@ async function runAll(program, kubeconfig, { names, left, verdicts, results, lim
       writeFileSync(path.join(`${results}.logs`, `${name.replace(/\W+/g, "-").slice(0, 150)}.log`), output);
     }
   };
-  const together = left.filter((name) => !isAlone(name));
-  await Promise.all(Array.from({ length: atOnce }, () => work(together)));
-  await work(left.filter(isAlone));
+  const parallel = left.filter((name) => !isSerial(name));
+  await Promise.all(Array.from({ length: atOnce }, () => work(parallel)));
+  await work(left.filter(isSerial));
   const counts = new Map();
   for (const name of names) counts.set(verdicts.get(name), (counts.get(verdicts.get(name)) ?? 0) + 1);
   process.stdout.write(
@@ -147,17 +149,17 @@ async function runAll(program, kubeconfig, { names, left, verdicts, results, lim
 }
 
 async function main() {
-  const { values, positionals } = readWords();
+  const { values, positionals } = parseCommandLine();
   if (values.help) return void process.stdout.write(HELP);
-  if (positionals.length !== 2) return stop(HELP);
+  if (positionals.length !== 2) return fail(HELP);
   const [program, kubeconfig] = positionals.map((file) => path.resolve(file));
-  if (!existsSync(kubeconfig)) return stop(`there is no kubeconfig ${kubeconfig}`);
+  if (!existsSync(kubeconfig)) return fail(`there is no kubeconfig ${kubeconfig}`);
   const limits = { limit: countOf(values, "limit"), kubectl: values.kubectl };
   const atOnce = countOf(values, "at-once");
   const { results } = values;
   const rows = readRows(results);
   const verdicts = new Map(rows.map((row) => [row.split("\t")[2], row.split("\t")[0]]));
-  const names = chosen(program, values);
+  const names = selectTests(program, values);
   const left = names.filter((name) => !verdicts.has(name) || (values.again && verdicts.get(name) !== "passed"));
   if (values["dry-run"]) return void process.stdout.write(left.map((name) => `${name}\n`).join(""));
   // a test that runs again gets a new row

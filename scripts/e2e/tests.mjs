@@ -19,7 +19,7 @@ export const namesIn = (output) => [
 ];
 
 /** Whether no other test may run meanwhile. */
-export const isAlone = (name) => name.includes("[Serial]") || name.includes("Preemption");
+export const isSerial = (name) => name.includes("[Serial]") || name.includes("Preemption");
 
 /** The regular expression, in Go's syntax, that selects one test. */
 export const focusOf = (name) => `${name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}$`;

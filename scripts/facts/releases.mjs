@@ -58,24 +58,29 @@ function read(version) {
     ].map(([, beginning]) => beginning),
     resources: groups.flatMap(({ metadata, versions }) =>
       versions
-        .filter((one) => /^v\d$/.test(one.version))
-        .flatMap((one) => one.resources.map(({ resource }) => `${metadata.name}/${one.version}/${resource}`)),
+        .filter((groupVersion) => /^v\d$/.test(groupVersion.version))
+        .flatMap((groupVersion) =>
+          groupVersion.resources.map(({ resource }) => `${metadata.name}/${groupVersion.version}/${resource}`),
+        ),
     ),
   };
 }
 
-/** The fields for which `isMeant` holds, by their structs. */
-const fieldsWhere = (isMeant) =>
+/** The fields for which `predicate` holds, by their structs. */
+const fieldsWhere = (predicate) =>
   Object.fromEntries(
     Object.entries(structs)
-      .map(([struct, { fields }]) => [struct, fields.filter((field) => isMeant(struct, field)).map(({ name }) => name)])
+      .map(([struct, { fields }]) => [
+        struct,
+        fields.filter((field) => predicate(struct, field)).map(({ name }) => name),
+      ])
       .filter(([, names]) => names.length > 0),
   );
 
-const now = read(newest);
+const newestFacts = read(newest);
 
 function differencesOf(version) {
-  const then = read(version);
+  const olderFacts = read(version);
   const comments = commentsOf(version);
   const has = ({ definitions }, struct, name) => definitions[struct]?.properties?.[name] !== undefined;
   const known = parse(
@@ -84,21 +89,22 @@ function differencesOf(version) {
   // a gate that the older version does not have yet guards something that it lacks, unless the gate was made to switch
   // off what had always been there
   const isNew = (gate) => known.find(({ name }) => name === gate).versionedSpecs[0].version !== "1.0";
-  const off = now.gates.filter((gate) => !then.gates.includes(gate) && isNew(gate));
+  const off = newestFacts.gates.filter((gate) => !olderFacts.gates.includes(gate) && isNew(gate));
   const commentOf = (struct, { name, inlineOf = struct }) =>
     comments.get(`${inlineOf.replace("io.k8s.api.", "")}.${name}`);
   return {
     gitVersion: version,
-    goVersion: `go${then.go}`,
-    missingResources: now.resources.filter((resource) => !then.resources.includes(resource)),
+    goVersion: `go${olderFacts.go}`,
+    missingResources: newestFacts.resources.filter((resource) => !olderFacts.resources.includes(resource)),
     unknownFields: fieldsWhere(
-      (struct, { name }) => struct in then.definitions && has(now, struct, name) && !has(then, struct, name),
+      (struct, { name }) =>
+        struct in olderFacts.definitions && has(newestFacts, struct, name) && !has(olderFacts, struct, name),
     ),
     disabledFields: fieldsWhere(
       (struct, field) =>
-        has(then, struct, field.name) && gatesIn(commentOf(struct, field)).some((gate) => off.includes(gate)),
+        has(olderFacts, struct, field.name) && gatesIn(commentOf(struct, field)).some((gate) => off.includes(gate)),
     ),
-    missingWarnings: now.warnings.filter((warning) => !then.warnings.includes(warning)),
+    missingWarnings: newestFacts.warnings.filter((warning) => !olderFacts.warnings.includes(warning)),
     disabledGates: off,
   };
 }

@@ -10,7 +10,7 @@ const { structs, version } = JSON.parse(readFileSync(new URL("facts.json", schem
  * `io.k8s.api.core.v1.Pod` → file `core.v1`, `…meta.v1.ObjectMeta` → `meta.v1`, `…api.networking.v1.Ingress` →
  * `networking.v1`.
  */
-const place = (name) => {
+const locateType = (name) => {
   const parts = name.replace("pod-security-admission.admission.api", "podsecurity").split(".");
   const type = parts.pop();
   return { file: parts.slice(-2).join("."), type };
@@ -37,12 +37,12 @@ const REFINED = {
 
 const files = new Map();
 for (const name of Object.keys(structs).sort()) {
-  const { file, type } = place(name);
+  const { file, type } = locateType(name);
   if (!files.has(file)) files.set(file, { imports: new Set(), body: [] });
   const target = files.get(file);
 
   const refer = (definition) => {
-    const to = place(definition);
+    const to = locateType(definition);
     if (to.file === file) return to.type;
     target.imports.add(to.file);
     return `${alias(to.file)}.${to.type}`;

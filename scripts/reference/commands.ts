@@ -61,7 +61,7 @@ function section(command: Command): string {
     fence("text", help.commandUsage(command)),
     table(
       ["Arguments", "Description"],
-      command.registeredArguments.map((one) => [code(one.name()), prose(help.argumentDescription(one))]),
+      command.registeredArguments.map((argument) => [code(argument.name()), prose(help.argumentDescription(argument))]),
     ),
     ...groupedTables(
       options,

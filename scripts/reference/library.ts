@@ -41,7 +41,9 @@ export function membersOf(api: Api, item: Item | undefined): Item[] {
   const isOverridden = (member: Item): boolean => own.some(({ name }) => name === member.name);
   return [
     ...own,
-    ...inherited.flatMap((base) => membersOf(api, api.items.get(base.replace(/<\w>$/, "")))).filter((member) => !isOverridden(member)),
+    ...inherited
+      .flatMap((base) => membersOf(api, api.items.get(base.replace(/<\w>$/, ""))))
+      .filter((member) => !isOverridden(member)),
   ];
 }
 
@@ -78,7 +80,7 @@ function seeAlso(api: Api, type: string, except = ""): string {
   const headings = mentioned(type)
     .filter((name) => name !== except)
     .map((name) => headingOf(api, name));
-  return headings.length > 0 ? `See ${headings.map((one) => link(code(one), one)).join(", ")}.` : "";
+  return headings.length > 0 ? `See ${headings.map((heading) => link(code(heading), heading)).join(", ")}.` : "";
 }
 
 /** Puts the parameters of a long signature on separate lines. */

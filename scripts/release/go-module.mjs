@@ -5,31 +5,31 @@ import { zip } from "./archives.mjs";
 export const FOLDER = "languages/go";
 
 /** The repository as a Go module path, such as github.com/OWNER/mockube. undefined: Go cannot find it there. */
-export function placeOf(url) {
+export function modulePathOf(url) {
   const [, host, folder] =
     /^(?:\w+:\/\/)?(?:[^@/]+@)?([^:/]+\.[^:/]+)(?::\d+)?[:/]\/*(.+?)(?:\.git)?\/*$/.exec(url) ?? [];
   return host && `${host}/${folder}`;
 }
 
-const named = (mod, module) => mod.toString().replace(/^module .*$/m, `module ${module}`);
+const withModulePath = (mod, module) => mod.toString().replace(/^module .*$/m, `module ${module}`);
 
 /** The files of a Go module proxy: `files` by their path below the proxy's address. */
 export function makeModule({ go, license, place, version }) {
   const module = `${place}/${FOLDER}`;
-  const mod = named(go.get("go.mod"), module);
+  const mod = withModulePath(go.get("go.mod"), module);
   const files = new Map([[`${module}@v${version}/LICENSE`, license]]);
   // the example is a separate module
   for (const [name, content] of go)
     if (!name.startsWith("example/")) files.set(`${module}@v${version}/${name}`, name === "go.mod" ? mod : content);
   // proxies may use file systems that ignore case
-  const at = `${module.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`)}/@v`;
+  const versionsPath = `${module.replace(/[A-Z]/g, (letter) => `!${letter.toLowerCase()}`)}/@v`;
   return {
     mod,
     files: new Map([
-      [`${at}/list`, `v${version}\n`],
-      [`${at}/v${version}.info`, `${JSON.stringify({ Version: `v${version}` })}\n`],
-      [`${at}/v${version}.mod`, mod],
-      [`${at}/v${version}.zip`, zip(files)],
+      [`${versionsPath}/list`, `v${version}\n`],
+      [`${versionsPath}/v${version}.info`, `${JSON.stringify({ Version: `v${version}` })}\n`],
+      [`${versionsPath}/v${version}.mod`, mod],
+      [`${versionsPath}/v${version}.zip`, zip(files)],
     ]),
   };
 }

@@ -12,13 +12,14 @@ export function publicManifest(text) {
 }
 
 /** Whether an entry of package.json's `files` matches this file. */
-const means = (entry, file) =>
+const matchesEntry = (entry, file) =>
   new RegExp(
     `^${entry.replace(/[.+]/g, "\\$&").replace(/\*\*\/|\*/g, (star) => (star === "*" ? "[^/]*" : "(?:.*/)?"))}(?:/|$)`,
   ).test(file);
 
 /** The files that package.json asks for. */
-export const shipped = (files, manifest) => files.filter((file) => manifest.files.some((entry) => means(entry, file)));
+export const shipped = (files, manifest) =>
+  files.filter((file) => manifest.files.some((entry) => matchesEntry(entry, file)));
 
 /** `files`: content by name. */
 export async function makePackage(files) {

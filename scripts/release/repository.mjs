@@ -7,7 +7,7 @@ import path from "node:path";
 import { isProgram } from "./npm.mjs";
 
 /** Writes files into a new folder, from which git takes them. */
-function written(files) {
+function writeToTempFolder(files) {
   const folder = mkdtempSync(path.join(os.tmpdir(), "mockube-release-"));
   for (const [name, text] of files) {
     const file = path.join(folder, name);
@@ -22,12 +22,12 @@ function written(files) {
  * commit is always the same.
  */
 export function makeRepository({ folder, files, root, like, message, tags }) {
-  const content = written(files);
+  const content = writeToTempFolder(files);
   const git = (args, env) =>
     execFileSync("git", args, { cwd: content, encoding: "utf8", env: { ...process.env, ...env } }).trim();
   const [name, email, date] = git(["-C", root, "log", "-1", "--format=%cn%n%ce%n%cI", like]).split("\n");
-  const who = (role) => ({ [`GIT_${role}_NAME`]: name, [`GIT_${role}_EMAIL`]: email, [`GIT_${role}_DATE`]: date });
-  const env = { GIT_DIR: folder, GIT_WORK_TREE: content, ...who("AUTHOR"), ...who("COMMITTER") };
+  const identity = (role) => ({ [`GIT_${role}_NAME`]: name, [`GIT_${role}_EMAIL`]: email, [`GIT_${role}_DATE`]: date });
+  const env = { GIT_DIR: folder, GIT_WORK_TREE: content, ...identity("AUTHOR"), ...identity("COMMITTER") };
   git(["init", "--quiet", "--template="], env);
   // git compresses what it pushes
   git(["-c", "core.autocrlf=false", "-c", "core.looseCompression=0", "add", "--all", "--force"], env);

@@ -17,16 +17,16 @@ function metadata(project, readme) {
     `Version: ${setting(project, "version")}`,
     `Summary: ${setting(project, "description")}`,
     "License: Apache-2.0",
-    ...setting(project, "classifiers").map((one) => `Classifier: ${one}`),
+    ...setting(project, "classifiers").map((value) => `Classifier: ${value}`),
     `Requires-Python: ${setting(project, "requires-python")}`,
-    ...setting(project, "dependencies").map((one) => `Requires-Dist: ${one}`),
+    ...setting(project, "dependencies").map((value) => `Requires-Dist: ${value}`),
     "Description-Content-Type: text/markdown",
   ];
   return `${lines.join("\n")}\n\n${readme}`;
 }
 
 /** Whether `mockube up` needs this file of the npm package. */
-const ofServer = (name) =>
+const isServerFile = (name) =>
   /^(dist\/|package\.json$|LICENSE$)/.test(name) && !/^dist\/(bench|runners)\/|\.d\.c?ts$/.test(name);
 
 /** `python`: the files of languages/python; `server`: those of the npm package. */
@@ -35,7 +35,7 @@ export function makeWheel({ python, server, version }) {
   if (setting(project, "version") !== version) throw new Error(`pyproject.toml is not of version ${version}`);
   const files = new Map();
   for (const [name, content] of python) if (name.startsWith("src/")) files.set(name.slice("src/".length), content);
-  for (const [name, content] of server) if (ofServer(name)) files.set(`pytest_mockube/mockube/${name}`, content);
+  for (const [name, content] of server) if (isServerFile(name)) files.set(`pytest_mockube/mockube/${name}`, content);
 
   const distribution = `pytest_mockube-${version}`;
   const info = `${distribution}.dist-info`;

@@ -2,28 +2,28 @@
 // of its input starts one round.
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { must, until } from "./desk.mjs";
+import { assertMatch, until } from "./harness.mjs";
 import { EXAMPLE, versionIn } from "./objects.mjs";
 
 /** `folder` has the library's jars, and `jar` matches the name of the main one. */
 export const javaRun = ({ folder, jar, source, ...words }) => ({
   ...words,
   needs: ["java", folder],
-  version: (desk) => versionIn(readdirSync(desk.given(folder)).find((name) => jar.test(name))),
-  prepare: (desk) =>
-    desk.background("java", [
+  version: (harness) => versionIn(readdirSync(harness.given(folder)).find((name) => jar.test(name))),
+  prepare: (harness) =>
+    harness.background("java", [
       "java",
       "-XX:TieredStopAtLevel=1",
       "-cp",
-      desk.given(`${folder}/*`),
+      harness.given(`${folder}/*`),
       fileURLToPath(new URL(`files/${source}`, import.meta.url)),
       EXAMPLE,
     ]),
 
-  async round(_desk, round, java) {
+  async round(_harness, round, java) {
     java.child.stdin.write(`${round}\n`);
     const done = new RegExp(`^round ${round} is done$`, "m");
-    await until(() => java.child.exitCode !== null || must(java.output, done));
-    must(java.output, done);
+    await until(() => java.child.exitCode !== null || assertMatch(java.output, done));
+    assertMatch(java.output, done);
   },
 });

@@ -1,6 +1,6 @@
 // Objects that several runs use.
 import path from "node:path";
-import { ROOT } from "./desk.mjs";
+import { ROOT } from "./harness.mjs";
 
 /** The StatefulSet `web` with three pods, their claims, and the Service `nginx`. */
 export const EXAMPLE = path.join(ROOT, "examples/statefulset/corrected.yaml");

@@ -3,22 +3,22 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import os from "node:os";
 import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type MachineFiles, resolverOf, wayOf } from "../../cli/dns/detect.js";
-import { install, machineAt, oursAmong, type ResolverMachine, remove } from "../../cli/dns/install.js";
+import { detectMethod, detectResolver, type MachineFiles } from "../../cli/dns/detect.js";
+import { findInstalled, install, machineAt, type ResolverMachine, remove } from "../../cli/dns/install.js";
 import {
+  installLocations,
   installScript,
-  placesOf,
   RESOLVERS,
+  type ResolverMethodName,
   type ResolverName,
   type ResolverRemoval,
   setupOf,
-  type WayName,
 } from "../../cli/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
 const AT = { address: "127.0.0.1", port: 10053, domain: "cluster.local" };
 const MARK = '# mockube: made by "mockube dns install", taken away by "mockube dns remove"\n';
-const FILES: Readonly<Record<WayName, string>> = {
+const FILES: Readonly<Record<ResolverMethodName, string>> = {
   delegate: "/etc/systemd/dns-delegate.d/mockube.dns-delegate",
   link: "/etc/systemd/system/mockube-dns.service",
   global: "/etc/systemd/resolved.conf.d/mockube.conf",
@@ -54,18 +54,18 @@ beforeAll(() => {
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 describe("dns install: resolver configuration", () => {
-  it.each<[WayName, string, string[]]>([
+  it.each<[ResolverMethodName, string, string[]]>([
     ["delegate", "[Delegate]\nDNS=127.0.0.1:10053\nDomains=~cluster.local\n", ["systemctl restart systemd-resolved"]],
     ["macos", "nameserver 127.0.0.1\nport 10053\n", ["dscacheutil -flushcache", "killall -HUP mDNSResponder"]],
     ["dnsmasq", "server=/cluster.local/127.0.0.1#10053\n", ["systemctl restart dnsmasq"]],
     ["networkmanager", "server=/cluster.local/127.0.0.1#10053\n", ["nmcli general reload dns-full"]],
   ])("generates the file and commands for %s", (way, text, commands) => {
-    const setup = setupOf({ way }, AT);
+    const setup = setupOf({ method: way }, AT);
     expect(setup.files).toEqual([{ file: FILES[way], text: MARK + text }]);
     expect(setup.commands.map((c) => c.join(" "))).toEqual(commands);
   });
   it("generates a unit that adds a dummy link whenever systemd-resolved starts", () => {
-    const { files, commands } = setupOf({ way: "link" }, { ...AT, address: "::1" });
+    const { files, commands } = setupOf({ method: "link" }, { ...AT, address: "::1" });
     const [service, wants] = files;
     expect(service?.text.match(/^ExecSt.*$/gm)).toEqual([
       "ExecStart=ip link add mockube type dummy",
@@ -88,7 +88,7 @@ describe("dns install: resolver configuration", () => {
   });
   it("formats an IPv6 address for each resolver", () => {
     const texts = (["delegate", "macos", "dnsmasq"] as const).map((way) =>
-      setupOf({ way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
+      setupOf({ method: way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
     );
     expect(texts).toEqual([
       "[Delegate]\nDNS=[::1]:10053\nDomains=~cluster.local\n",
@@ -113,7 +113,7 @@ describe("dns install: resolver configuration", () => {
     ],
     ["no supported resolver", "linux", { "/etc/resolv.conf": "" }, undefined],
   ])("detects %s", (_name, platform, there, resolver) => {
-    expect(resolverOf(platform, filesOf(there))).toBe(resolver);
+    expect(detectResolver(platform, filesOf(there))).toBe(resolver);
   });
   const UNREAD = {
     fault:
@@ -172,11 +172,11 @@ describe("dns install: resolver configuration", () => {
       { way: "networkmanager" },
     ],
   ])("%s", (_name, resolver, there, way) => {
-    expect(wayOf(resolver, filesOf(there))).toEqual(way);
+    expect(detectMethod(resolver, filesOf(there))).toEqual(way);
   });
   it.each(INSTALLED)("prints a script for %s that writes the same files as --yes", (way) => {
     const [byScript, byHand] = [fresh(), fresh()];
-    const setup = setupOf({ way }, AT);
+    const setup = setupOf({ method: way }, AT);
     const script = installScript({
       ...setup,
       files: setup.files.map(({ file, text }) => ({ file: byScript + file, text })),
@@ -190,9 +190,9 @@ describe("dns install: resolver configuration", () => {
 });
 
 describe("dns install --yes", () => {
-  const setup = setupOf({ way: "delegate" }, AT);
+  const setup = setupOf({ method: "delegate" }, AT);
   const file = FILES.delegate;
-  const [place] = oursAmong({ read: () => MARK } as unknown as ResolverMachine, placesOf("cluster.local"));
+  const [place] = findInstalled({ read: () => MARK } as unknown as ResolverMachine, installLocations("cluster.local"));
   /** A fake host that records writes and commands. */
   function machine(
     texts: Record<string, string> = {},
@@ -229,7 +229,7 @@ describe("dns install --yes", () => {
     expect([m.texts, m.ran]).toEqual([{ [file]: setup.files[0]?.text }, ["systemctl restart systemd-resolved"]]);
   });
   it("replaces its own file when the port changes", () => {
-    const m = machine({ [file]: setupOf({ way: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
+    const m = machine({ [file]: setupOf({ method: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
     install(m, setup, "");
     expect(m.texts[file]).toBe(setup.files[0]?.text);
   });
@@ -249,9 +249,9 @@ describe("dns install --yes", () => {
     expect(m.texts).toEqual({});
   });
   it("stops the link's unit before removing its files", () => {
-    const link = setupOf({ way: "link" }, AT).files;
+    const link = setupOf({ method: "link" }, AT).files;
     const m = machine(Object.fromEntries(link.map((entry) => [entry.file, entry.text])));
-    const [found] = oursAmong(m, placesOf("cluster.local"));
+    const [found] = findInstalled(m, installLocations("cluster.local"));
     const gone = link.map((entry) => `removed ${entry.file}`);
     expect(remove(m, found as ResolverRemoval, "")).toEqual([
       "ran systemctl stop mockube-dns.service",
@@ -270,7 +270,11 @@ describe("dns install --yes", () => {
   });
   it("reports the written file when a later command fails", () => {
     expect(() =>
-      install(machine({}, { run: new Error("Unit dnsmasq.service not found.") }), setupOf({ way: "dnsmasq" }, AT), ""),
+      install(
+        machine({}, { run: new Error("Unit dnsmasq.service not found.") }),
+        setupOf({ method: "dnsmasq" }, AT),
+        "",
+      ),
     ).toThrow(
       "wrote /etc/dnsmasq.d/mockube.conf, but `systemctl restart dnsmasq` failed: Unit dnsmasq.service not found.",
     );

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
 import { KindCatalogue } from "../../api/kinds/catalogue.js";
-import { written } from "../../cli/print.js";
-import { formatRequest as coloured, isWanted } from "../../cli/requests.js";
+import { sanitizeLine } from "../../cli/print.js";
+import { formatRequest as coloured, matchesFilters } from "../../cli/requests.js";
 import { requestRoutes } from "../../cluster/control/requests.js";
 import type { AuditEvent } from "../../cluster/index.js";
 import { AuditBroadcaster } from "../../server/audit/index.js";
@@ -11,7 +11,7 @@ import { AuditBroadcaster } from "../../server/audit/index.js";
 const shown = (event: AuditEvent): string =>
   stripVTControlCharacters(
     coloured(event)
-      .map((line) => `${written(line)}\n`)
+      .map((line) => `${sanitizeLine(line)}\n`)
       .join(""),
   );
 const OPERATOR = "system:serviceaccount:shop:operator";
@@ -33,7 +33,7 @@ const event = (more: Partial<AuditEvent>): AuditEvent => ({
 describe("mockube requests", () => {
   const path = event({ requestURI: "/version", objectRef: undefined, verb: "get" });
   const own = event({ sourceIPs: undefined });
-  it.each<[name: string, flags: Parameters<typeof isWanted>[1], wanted: AuditEvent[], others: AuditEvent[]]>([
+  it.each<[name: string, flags: Parameters<typeof matchesFilters>[1], wanted: AuditEvent[], others: AuditEvent[]]>([
     ["hides non-resource and internal requests by default", {}, [event({})], [path, own]],
     [
       "shows all but its own request with --all",
@@ -62,8 +62,8 @@ describe("mockube requests", () => {
       [event({ verb: "watch" })],
     ],
   ])("%s", (_name, flags, wanted, others) => {
-    expect(wanted.filter((event) => !isWanted(event, flags))).toEqual([]);
-    expect(others.filter((event) => isWanted(event, flags))).toEqual([]);
+    expect(wanted.filter((event) => !matchesFilters(event, flags))).toEqual([]);
+    expect(others.filter((event) => matchesFilters(event, flags))).toEqual([]);
   });
 
   it("prints one line per request, followed by its error and body", () => {

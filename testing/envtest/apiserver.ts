@@ -6,13 +6,13 @@ import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
 import { releaseOf } from "../../api/kinds/releases/index.js";
-import { ArgumentError, type EnvtestFlags, getFlagValue, listOf, readArguments } from "./arguments.js";
+import { ArgumentError, type EnvtestFlags, getFlagList, getFlagValue, readArguments } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
+import { type EnvtestMessage, LATENCY_VARIABLE, readMessages, sendMessage, VERSION_VARIABLE } from "./messages.js";
 import { isOrphan, whenOrphaned } from "./parent.js";
 import { servingCertificates } from "./serving-certs.js";
-import { type EnvtestMessage, hear, LATENCY_VARIABLE, say, VERSION_VARIABLE } from "./wire.js";
 
 const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
@@ -22,25 +22,25 @@ interface Output {
 }
 
 /** Runs until the API server has stopped, then exits the process with the server's exit code. */
-export async function runApiServer(words: readonly string[], { print, printError }: Output): Promise<void> {
+export async function runApiServer(args: readonly string[], { print, printError }: Output): Promise<void> {
   const fail = (message: string): never => {
     printError(message);
     process.exit(1);
   };
-  let given: EnvtestFlags;
+  let flags: EnvtestFlags;
   try {
-    given = readArguments(words);
+    flags = readArguments(args);
   } catch (error) {
     if (!(error instanceof ArgumentError)) throw error;
     return fail(`Error: ${error.message}`);
   }
-  if (given.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
-  const etcd = listOf(given, "etcd-servers")?.[0];
+  if (flags.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
+  const etcd = getFlagList(flags, "etcd-servers")?.[0];
   if (!etcd) return fail(klogError("--etcd-servers must be specified"));
-  const certDir = getFlagValue(given, "cert-dir");
+  const certDir = getFlagValue(flags, "cert-dir");
   const folders = certDir ? [path.resolve(certDir)] : [];
   try {
-    supervise(await connect(etcd), words, folders, printError);
+    supervise(await connect(etcd), args, folders, printError);
   } catch (error) {
     // etcd has noticed first that envtest was killed
     if (isOrphan()) await removeLeftovers(folders);
@@ -63,11 +63,11 @@ function connect(etcd: string): Promise<Socket> {
 /** Stands in for the API server until it exits, a signal stops it, or the parent process dies. */
 function supervise(
   connection: Socket,
-  words: readonly string[],
+  args: readonly string[],
   folders: string[],
   printError: Output["printError"],
 ): void {
-  let seen = Number.POSITIVE_INFINITY;
+  let namespaceReadAt = Number.POSITIVE_INFINITY;
   let ready = false;
   let code: number | undefined;
   let isStopping = false;
@@ -77,28 +77,28 @@ function supervise(
     connection.end();
   };
   process.on("SIGTERM", stop).on("SIGINT", stop);
-  const leave = async (): Promise<never> => {
-    await removeLeftovers([...folders, ...(await servingCertificates(seen, Date.now(), folders))]);
+  const cleanUpAndExit = async (): Promise<never> => {
+    await removeLeftovers([...folders, ...(await servingCertificates(namespaceReadAt, Date.now(), folders))]);
     process.exit(code);
   };
-  whenOrphaned(() => (connection.destroyed ? void leave() : stop()));
-  hear(connection, (line) => {
+  whenOrphaned(() => (connection.destroyed ? void cleanUpAndExit() : stop()));
+  readMessages(connection, (line) => {
     const message = line as EnvtestMessage;
     if ("folders" in message) folders.push(...message.folders);
     else if ("stderr" in message) printError(message.stderr);
-    else if ("seen" in message) seen = message.seen;
+    else if ("seen" in message) namespaceReadAt = message.seen;
     else if ("ready" in message) ready = true;
     else code = message.exit;
   });
   connection.on("error", () => {});
   connection.on("close", () => {
-    if (isOrphan()) return void leave();
+    if (isOrphan()) return void cleanUpAndExit();
     // an API server outlives its etcd: this process stays to remove the folders if envtest is killed, too
     if (ready && !isStopping && code === undefined) setInterval(() => {}, 60_000);
     else process.exit(code ?? 1);
   });
-  say(connection, {
-    words,
+  sendMessage(connection, {
+    words: args,
     cwd: process.cwd(),
     controllers: process.env.MOCKUBE_CONTROLLERS,
     kubernetesVersion: kubernetesVersion(),

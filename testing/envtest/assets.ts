@@ -18,12 +18,12 @@ interface AssetOptions extends EnvtestSettings {
 export async function writeAssets(folder: string, { main, warn, ...settings }: AssetOptions): Promise<void> {
   await makeFolder(folder);
   // real programs, such as those that setup-envtest downloads
-  const theirs = PROGRAMS.map((name) => path.join(folder, name)).find(
+  const foreignFile = PROGRAMS.map((name) => path.join(folder, name)).find(
     (file) => existsSync(file) && !isOurs(readHead(file)),
   );
-  if (theirs)
+  if (foreignFile)
     throw new UserError(
-      `${theirs} already exists and was not created by mockube: choose another folder, or delete it first`,
+      `${foreignFile} already exists and was not created by mockube: choose another folder, or delete it first`,
     );
   const paths = { node: process.execPath, main };
   const kubectl = findKubectl(process.env.PATH);
@@ -50,8 +50,8 @@ async function writeProgram(folder: string, name: string, text: string): Promise
 
 /** The first kubectl on the PATH that is not a script of mockube's. */
 function findKubectl(variable = ""): string | undefined {
-  const places = variable.split(path.delimiter).filter(Boolean);
-  return places.map((place) => path.resolve(place, "kubectl")).find(isProgram);
+  const folders = variable.split(path.delimiter).filter(Boolean);
+  return folders.map((folder) => path.resolve(folder, "kubectl")).find(isProgram);
 }
 
 function isProgram(file: string): boolean {

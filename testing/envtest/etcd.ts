@@ -18,29 +18,29 @@ export interface Etcd {
 }
 
 /** The last value of a flag, in any of the forms that Go accepts. */
-function flagValue(words: readonly string[], name: string, usual: string): string {
-  let value = usual;
-  words.forEach((word, at) => {
-    const [, written, given] = /^--?([^=]+)(?:=(.*))?$/s.exec(word) ?? [];
-    if (written === name) value = given ?? words[at + 1] ?? "";
+function flagValue(args: readonly string[], name: string, defaultValue: string): string {
+  let value = defaultValue;
+  args.forEach((arg, index) => {
+    const [, flagName, inlineValue] = /^--?([^=]+)(?:=(.*))?$/s.exec(arg) ?? [];
+    if (flagName === name) value = inlineValue ?? args[index + 1] ?? "";
   });
   return value;
 }
 
 const VERSION = "3.6.5";
-const ANSWERS: Readonly<Record<string, string>> = {
+const RESPONSES: Readonly<Record<string, string>> = {
   "/health": '{"health":"true","reason":""}',
   "/version": `{"etcdserver":"${VERSION}","etcdcluster":"3.6.0","storage":"3.6.0"}`,
 };
 
 /** Listens, and leaves the API server to host.ts. */
-export async function beginEtcd(words: readonly string[], printError: (line: string) => void): Promise<Etcd> {
-  if (words.some((word) => /^--?version$/.test(word))) {
+export async function beginEtcd(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
+  if (args.some((arg) => /^--?version$/.test(arg))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);
     process.exit();
   }
   try {
-    return await startEtcd(words);
+    return await startEtcd(args);
   } catch (error) {
     printError(`etcd: ${(error as Error).message}`);
     process.exit(1);
@@ -48,17 +48,17 @@ export async function beginEtcd(words: readonly string[], printError: (line: str
 }
 
 /** Listens at the address in the flags. Errors are those of the system. */
-async function startEtcd(words: readonly string[]): Promise<Etcd> {
-  const url = new URL(flagValue(words, "listen-client-urls", "http://localhost:2379").split(",")[0]);
+async function startEtcd(args: readonly string[]): Promise<Etcd> {
+  const url = new URL(flagValue(args, "listen-client-urls", "http://localhost:2379").split(",")[0]);
   if (url.protocol !== "http:") throw new Error(`TLS is not supported, so it cannot listen at ${url}`);
   const waiting: Socket[] = [];
   let serve = (connection: Socket): void => void waiting.push(connection);
   const server = createServer((request, response) => {
-    const answer = ANSWERS[request.url ?? ""];
-    response.writeHead(answer ? 200 : 404, {
-      "content-type": answer ? "application/json" : "text/plain; charset=utf-8",
+    const body = RESPONSES[request.url ?? ""];
+    response.writeHead(body ? 200 : 404, {
+      "content-type": body ? "application/json" : "text/plain; charset=utf-8",
     });
-    response.end(answer ?? "404 page not found\n");
+    response.end(body ?? "404 page not found\n");
   });
   server.on("upgrade", (request, connection: Socket) => {
     if (request.headers.upgrade !== PROTOCOL) return void connection.destroy();
@@ -69,10 +69,10 @@ async function startEtcd(words: readonly string[]): Promise<Etcd> {
     server.once("error", reject).listen(Number(url.port || 80), url.hostname.replace(/^\[(.*)\]$/, "$1"), resolve);
   });
   return {
-    dataDir: path.resolve(flagValue(words, "data-dir", "default.etcd")),
-    onApiServer(then) {
-      serve = then;
-      for (const connection of waiting.splice(0)) then(connection);
+    dataDir: path.resolve(flagValue(args, "data-dir", "default.etcd")),
+    onApiServer(handler) {
+      serve = handler;
+      for (const connection of waiting.splice(0)) handler(connection);
     },
     close() {
       server.close();

@@ -13,11 +13,11 @@ import type { Etcd } from "./etcd.js";
 import { describeIgnoredSettings } from "./ignored-settings.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
+import { type EnvtestStart, readMessages, sendMessage } from "./messages.js";
 import { auditFlagsOf, optionsOf } from "./options.js";
 import { whenOrphaned } from "./parent.js";
 import { parsePortRange } from "./port-range.js";
-import { servingCertificates, whenSeen } from "./serving-certs.js";
-import { type EnvtestStart, hear, say } from "./wire.js";
+import { onDefaultNamespaceRead, servingCertificates } from "./serving-certs.js";
 
 /** The folder for objects in etcd's data folder: a control plane that starts there again finds them. */
 const STATE = "mockube";
@@ -26,26 +26,28 @@ const STATE = "mockube";
 export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
-  let last: Promise<void> = Promise.resolve();
+  let previousRun: Promise<void> = Promise.resolve();
   let seen = Number.POSITIVE_INFINITY;
-  whenSeen(() => {
+  onDefaultNamespaceRead(() => {
     seen = Date.now();
-    for (const connection of connections) say(connection, { seen });
+    for (const connection of connections) sendMessage(connection, { seen });
   });
   etcd.onApiServer((connection) => {
     connections.add(connection);
     connection.on("error", () => {}).on("end", () => connections.delete(connection));
-    hear(connection, (line) => {
+    readMessages(connection, (line) => {
       if (connections.size > 1)
         return refuse(connection, "mockube supports one API server per etcd, and this etcd already has one");
       // the previous API server may still be stopping
-      last = last.then(() => run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }));
+      previousRun = previousRun.then(() =>
+        run(connection, line as EnvtestStart, { dataDir: etcd.dataDir, folders, warn }),
+      );
     });
   });
   const end = async (): Promise<void> => {
     etcd.close();
     for (const connection of connections) connection.emit("end");
-    await last;
+    await previousRun;
   };
   const stop = (): void => void end().then(() => process.exit(0));
   process.on("SIGTERM", stop).on("SIGINT", stop);
@@ -58,9 +60,9 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   whenOrphaned(() => void cleanUp());
 }
 
-function refuse(connection: Socket, why: string): void {
-  say(connection, { stderr: klogError(why) });
-  say(connection, { exit: 1 });
+function refuse(connection: Socket, reason: string): void {
+  sendMessage(connection, { stderr: klogError(reason) });
+  sendMessage(connection, { exit: 1 });
   connection.end();
 }
 
@@ -77,35 +79,35 @@ async function run(
   { words, cwd, controllers, kubernetesVersion, latencyMs }: EnvtestStart,
   { dataDir, folders, warn }: HostContext,
 ): Promise<void> {
-  const gone = once(connection, "end");
+  const disconnected = once(connection, "end");
   let cluster: Cluster;
   let audit: AuditLog | undefined;
   try {
-    const given = readArguments(words);
-    const certDir = getFlagValue(given, "cert-dir");
+    const flags = readArguments(words);
+    const certDir = getFlagValue(flags, "cert-dir");
     if (certDir) folders.add(path.resolve(cwd, certDir));
-    say(connection, { folders: [...folders] });
-    const wanted = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
-    const verbosity = Number(getFlagValue(given, "v") ?? 0);
-    const auditFlags = auditFlagsOf(given, cwd);
-    const log = logOf(verbosity, (stderr) => say(connection, { stderr }));
+    sendMessage(connection, { folders: [...folders] });
+    const enabledControllers = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
+    const verbosity = Number(getFlagValue(flags, "v") ?? 0);
+    const auditFlags = auditFlagsOf(flags, cwd);
+    const log = logOf(verbosity, (stderr) => sendMessage(connection, { stderr }));
     audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
-    const warnings = describeIgnoredSettings(given, releaseOf(kubernetesVersion).version);
+    const warnings = describeIgnoredSettings(flags, releaseOf(kubernetesVersion).version);
     for (const warning of warnings) log.warn({}, warning);
-    const nodePorts = parsePortRange(getFlagValue(given, "service-node-port-range") ?? "");
+    const nodePorts = parsePortRange(getFlagValue(flags, "service-node-port-range") ?? "");
     const options: LauncherOptions = {
       // envtest hides the output, but its clients log the server's warnings
       [LAUNCHER_SETTINGS]: { nodePorts, warnings },
       state: path.join(dataDir, STATE),
       environment: "none",
-      nodes: createControllerFilter(wanted)("kubelet") ? 1 : 0,
+      nodes: createControllerFilter(enabledControllers)("kubelet") ? 1 : 0,
       dnsPort: false,
       webhooks: "strict",
-      controllers: wanted,
+      controllers: enabledControllers,
       kubernetesVersion,
       log,
       audit: audit?.settings,
-      ...(await optionsOf(given, cwd, warn)),
+      ...(await optionsOf(flags, cwd, warn)),
     };
     cluster = await startCluster(options);
   } catch (error) {
@@ -113,20 +115,20 @@ async function run(
   }
   // Only reads: an operator reads from its cache and writes to the server, so a delay of writes would slow it down too.
   if (latencyMs) cluster.fault({ verb: ["get", "list"], delayMs: latencyMs });
-  say(connection, { ready: true });
-  await gone;
+  sendMessage(connection, { ready: true });
+  await disconnected;
   await cluster.stop();
   await audit?.close();
-  say(connection, { exit: 0 });
+  sendMessage(connection, { exit: 0 });
   connection.end();
 }
 
 /** Errors are always logged; `--v` sets the level for the rest. */
 function logOf(verbosity: number, write: (text: string) => void): Logger {
-  const line = (severity: "I" | "W" | "E", from: number) => (fields: object, message: string) => {
-    if (verbosity < from) return;
-    const more = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
-    write(klogLine(severity, "mockube", JSON.stringify(message) + more.join("")));
+  const line = (severity: "I" | "W" | "E", minVerbosity: number) => (fields: object, message: string) => {
+    if (verbosity < minVerbosity) return;
+    const pairs = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);
+    write(klogLine(severity, "mockube", JSON.stringify(message) + pairs.join("")));
   };
   return { debug: line("I", 4), info: line("I", 2), warn: line("W", 0), error: line("E", 0) };
 }

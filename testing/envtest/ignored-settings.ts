@@ -3,7 +3,7 @@ import { DEFAULT_GATES } from "../../api/kinds/releases/default-gates.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
-import { type EnvtestFlags, getFlagValue, listOf } from "./arguments.js";
+import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
 /** The flags that the launcher applies in full. */
 const APPLIED = [
@@ -30,7 +30,7 @@ function changesGate(setting: string, version: KubernetesVersion): boolean {
 }
 
 function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVersion): readonly string[] {
-  const [value = "", list = []] = [getFlagValue(flags, name), listOf(flags, name)];
+  const [value = "", list = []] = [getFlagValue(flags, name), getFlagList(flags, name)];
   switch (name) {
     case "feature-gates":
       return list.filter((setting) => changesGate(setting, version));

@@ -1,14 +1,14 @@
-const two = (n: number): string => String(n).padStart(2, "0");
+const pad2 = (n: number): string => String(n).padStart(2, "0");
 
 /**
  * A log line in the format of Kubernetes' programs: `I1220 00:45:49.106259   19053 serving.go:405] …`. Source: k8s.io/klog formatHeader.
  */
-export function klogLine(severity: "I" | "W" | "E", place: string, text: string, now = new Date()): string {
-  const day = two(now.getMonth() + 1) + two(now.getDate());
-  const time = `${two(now.getHours())}:${two(now.getMinutes())}:${two(now.getSeconds())}.${String(now.getMilliseconds()).padStart(3, "0")}000`;
-  return `${severity}${day} ${time} ${String(process.pid).padStart(7)} ${place}] ${text}`;
+export function klogLine(severity: "I" | "W" | "E", location: string, text: string, now = new Date()): string {
+  const day = pad2(now.getMonth() + 1) + pad2(now.getDate());
+  const time = `${pad2(now.getHours())}:${pad2(now.getMinutes())}:${pad2(now.getSeconds())}.${String(now.getMilliseconds()).padStart(3, "0")}000`;
+  return `${severity}${day} ${time} ${String(process.pid).padStart(7)} ${location}] ${text}`;
 }
 
 /** Why a server did not start. Source: component-base cli/run.go. */
-export const klogError = (why: string): string =>
-  klogLine("E", "run.go:72", `"command failed" err=${JSON.stringify(why)}`);
+export const klogError = (reason: string): string =>
+  klogLine("E", "run.go:72", `"command failed" err=${JSON.stringify(reason)}`);

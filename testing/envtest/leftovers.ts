@@ -6,7 +6,7 @@ import path from "node:path";
  * The names of the temporary folders that envtest makes. Sources: controller-runtime pkg/internal/testing/process Init,
  * pkg/envtest setupCA.
  */
-const MADE_BY_ENVTEST = /^(k8s_test_framework_|envtest-serving-certs-)\d+$/;
+const ENVTEST_FOLDER = /^(k8s_test_framework_|envtest-serving-certs-)\d+$/;
 
 /**
  * Removes the folders that a killed envtest made and cannot remove itself. A folder that the test suite has chosen
@@ -15,9 +15,9 @@ const MADE_BY_ENVTEST = /^(k8s_test_framework_|envtest-serving-certs-)\d+$/;
 export async function removeLeftovers(folders: Iterable<string>): Promise<void> {
   const temporary = await realpath(os.tmpdir());
   for (const folder of new Set(folders)) {
-    const place = await realpath(folder).catch(() => undefined);
+    const realPath = await realpath(folder).catch(() => undefined);
     // another process may still be writing there
-    if (place && path.dirname(place) === temporary && MADE_BY_ENVTEST.test(path.basename(place)))
-      await rm(place, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
+    if (realPath && path.dirname(realPath) === temporary && ENVTEST_FOLDER.test(path.basename(realPath)))
+      await rm(realPath, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
   }
 }

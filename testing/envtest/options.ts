@@ -8,28 +8,28 @@ import { AUTHORIZATION_MODES, type AuthorizationMode } from "../../cluster/optio
 import { readTokenFile } from "../../server/auth/token-file.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flags.js";
-import { type EnvtestFlags, getFlagValue, listOf } from "./arguments.js";
+import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
 /**
  * The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws
  * an Error in kube-apiserver's words.
  */
 export async function optionsOf(
-  given: EnvtestFlags,
+  flags: EnvtestFlags,
   cwd: string,
   warn: (line: string) => void,
 ): Promise<ClusterOptions> {
   const file = (name: string): string | undefined => {
-    const value = getFlagValue(given, name);
+    const value = getFlagValue(flags, name);
     return value ? path.resolve(cwd, value) : undefined;
   };
   const admission = {
-    enable: listOf(given, "enable-admission-plugins"),
-    disable: listOf(given, "disable-admission-plugins"),
+    enable: getFlagList(flags, "enable-admission-plugins"),
+    disable: getFlagList(flags, "disable-admission-plugins"),
   };
   const tokenFile = file("token-auth-file");
-  const port = Number(getFlagValue(given, "secure-port") ?? FLAGS["secure-port"]);
-  const modes = listOf(given, "authorization-mode") ?? ["AlwaysAllow"];
+  const port = Number(getFlagValue(flags, "secure-port") ?? FLAGS["secure-port"]);
+  const modes = getFlagList(flags, "authorization-mode") ?? ["AlwaysAllow"];
   throwAggregate([
     ...(port >= 1 && port <= 65535
       ? []
@@ -40,21 +40,21 @@ export async function optionsOf(
     ...validatePluginFlags(admission),
   ]);
   return {
-    host: getFlagValue(given, "bind-address") ?? "127.0.0.1",
+    host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",
     port,
     certificate: certificateOf(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
-    serviceClusterIPRange: rangeOf((getFlagValue(given, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
+    serviceClusterIPRange: rangeOf((getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
     authorization: authorizationOf(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
     admission: await admissionSettings(file("admission-control-config-file"), warn, admission),
     clientCaFile: file("client-ca-file"),
-    serviceAccountIssuer: given.get("service-account-issuer"),
-    serviceAccountKeyFile: given.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
+    serviceAccountIssuer: flags.get("service-account-issuer"),
+    serviceAccountKeyFile: flags.get("service-account-key-file")?.map((name) => path.resolve(cwd, name)),
     serviceAccountSigningKeyFile: file("service-account-signing-key-file"),
-    serviceAccountJwksUri: getFlagValue(given, "service-account-jwks-uri") || undefined,
-    apiAudiences: listOf(given, "api-audiences"),
+    serviceAccountJwksUri: getFlagValue(flags, "service-account-jwks-uri") || undefined,
+    apiAudiences: getFlagList(flags, "api-audiences"),
     flags: Object.fromEntries(
-      [...given].map(([name, values]) => [
+      [...flags].map(([name, values]) => [
         name,
         FLAGS[name].startsWith("[") ? `[${values.join(",")}]` : (values.at(-1) ?? ""),
       ]),
@@ -63,10 +63,10 @@ export async function optionsOf(
 }
 
 /** The flags of the audit log. kube-apiserver writes none without a policy. */
-export function auditFlagsOf(given: EnvtestFlags, cwd: string): AuditFlags | undefined {
-  const [log, policy] = [getFlagValue(given, "audit-log-path"), getFlagValue(given, "audit-policy-file")];
+export function auditFlagsOf(flags: EnvtestFlags, cwd: string): AuditFlags | undefined {
+  const [log, policy] = [getFlagValue(flags, "audit-log-path"), getFlagValue(flags, "audit-policy-file")];
   if (!log || !policy) return undefined;
-  const value = (name: string): string => getFlagValue(given, name) ?? FLAGS[name];
+  const value = (name: string): string => getFlagValue(flags, name) ?? FLAGS[name];
   return {
     auditLogPath: log === "-" ? log : path.resolve(cwd, log),
     auditPolicyFile: path.resolve(cwd, policy),
@@ -101,7 +101,7 @@ function rangeOf(cidrs: readonly string[]): string {
   const parsed = cidrs.map(parseCIDRSloppy);
   const bad = parsed.indexOf(undefined);
   if (bad >= 0) throw new Error(`service-cluster-ip-range[${bad}] is not a valid cidr`);
-  const range = cidrs.find((_, at) => parsed[at]?.bits === 32);
+  const range = cidrs.find((_, index) => parsed[index]?.bits === 32);
   if (!range) throw new Error("mockube does not support service-cluster-ip-range without an IPv4 network");
   return range;
 }

@@ -1,8 +1,8 @@
 /** The files that envtest starts: small shell scripts, because a shell answers `--help` faster than Node starts. */
 import { FLAGS } from "../../server/http/flags.js";
 import { quote } from "../process/shell-quote.js";
-import { PARENT } from "./parent.js";
-import { LATENCY_VARIABLE, VERSION_VARIABLE } from "./wire.js";
+import { LATENCY_VARIABLE, VERSION_VARIABLE } from "./messages.js";
+import { PARENT_PID_VARIABLE } from "./parent.js";
 
 /** The paths of Node and mockube when the scripts were written. */
 interface ScriptPaths {
@@ -11,8 +11,8 @@ interface ScriptPaths {
   readonly main: string;
 }
 
-const BY = "Written by mockube envtest-assets";
-const HEAD = `#!/bin/sh\n# ${BY}\n`;
+const MARKER = "Written by mockube envtest-assets";
+const HEADER = `#!/bin/sh\n# ${MARKER}\n`;
 
 const HELP: Readonly<Record<"kube-apiserver" | "etcd", string>> = {
   "kube-apiserver": `mockube's stand-in for kube-apiserver in controller-runtime's envtest. It accepts the flags
@@ -40,13 +40,13 @@ Flags:
 };
 
 /** Whether a word of the command line is `--help`. */
-const ASKS_FOR_HELP = `for word in "$@"; do
+const HELP_CHECK = `for word in "$@"; do
   case $word in --help | -help | -h)`;
 
 /** Runs Node and mockube from the paths in the script, or from the PATH if one of them has moved. */
 const run = (name: string, { node, main }: ScriptPaths): string => `node=${quote(node)}
 main=${quote(main)}
-export ${PARENT}=$PPID
+export ${PARENT_PID_VARIABLE}=$PPID
 if [ -f "$main" ]; then
   [ -x "$node" ] || node=node
   exec "$node" "$main" ${name} "$@"
@@ -66,10 +66,10 @@ export interface EnvtestSettings {
 
 export const serverScript = (
   name: "kube-apiserver" | "etcd",
-  place: ScriptPaths,
+  paths: ScriptPaths,
   { kubernetesVersion = "", latencyMs = 0 }: EnvtestSettings = {},
-): string => `${HEAD}
-${ASKS_FOR_HELP}
+): string => `${HEADER}
+${HELP_CHECK}
     cat << 'END_OF_HELP'
 ${HELP[name]}END_OF_HELP
     exit 0
@@ -77,19 +77,19 @@ ${HELP[name]}END_OF_HELP
   esac
 done
 export ${VERSION_VARIABLE}=${quote(kubernetesVersion)} ${LATENCY_VARIABLE}=${latencyMs}
-${run(name, place)}`;
+${run(name, paths)}`;
 
 /**
  * Runs kubectl from the path in the script. If it has moved, the first on the PATH that is not a script of mockube's:
  * the folder of these scripts may be on the PATH.
  */
-export const kubectlScript = (kubectl: string | undefined): string => `${HEAD}
+export const kubectlScript = (kubectl: string | undefined): string => `${HEADER}
 kubectl=${quote(kubectl ?? "")}
 if [ -x "$kubectl" ]; then exec "$kubectl" "$@"; fi
 set -f
 IFS=:
 for folder in $PATH; do
-  if [ -f "$folder/kubectl" ] && [ -x "$folder/kubectl" ] && ! head -c ${HEAD.length} "$folder/kubectl" | grep -q "${BY}"; then
+  if [ -f "$folder/kubectl" ] && [ -x "$folder/kubectl" ] && ! head -c ${HEADER.length} "$folder/kubectl" | grep -q "${MARKER}"; then
     exec "$folder/kubectl" "$@"
   fi
 done
@@ -97,4 +97,4 @@ echo "kubectl: not found on the PATH" >&2
 exit 127
 `;
 
-export const isOurs = (file: string): boolean => file.startsWith(HEAD);
+export const isOurs = (file: string): boolean => file.startsWith(HEADER);

@@ -9,23 +9,23 @@ import type { IncomingMessage } from "node:http";
 import os from "node:os";
 import path from "node:path";
 
-const MADE_BY_ENVTEST = /^envtest-serving-certs-\d+$/;
-const OF_CONTROL_PLANE = /^k8s_test_framework_\d+$/;
+const SERVING_CERTS_FOLDER = /^envtest-serving-certs-\d+$/;
+const CONTROL_PLANE_FOLDER = /^k8s_test_framework_\d+$/;
 const CHANNEL = "http.server.request.start";
 /** The typical and the maximum delay until envtest creates the folder. */
-const SOON_MS = 50;
+const TYPICAL_DELAY_MS = 50;
 const WINDOW_MS = 300;
 /** File timestamps can lag the clock by this much. */
 const LAG_MS = 20;
 
 /** Calls `then` once, when a client reads the namespace `default`. */
-export function whenSeen(then: () => void): void {
-  const heard = (message: unknown): void => {
+export function onDefaultNamespaceRead(callback: () => void): void {
+  const onRequest = (message: unknown): void => {
     if ((message as { request: IncomingMessage }).request.url !== "/api/v1/namespaces/default") return;
-    unsubscribe(CHANNEL, heard);
-    then();
+    unsubscribe(CHANNEL, onRequest);
+    callback();
   };
-  subscribe(CHANNEL, heard);
+  subscribe(CHANNEL, onRequest);
 }
 
 /** The longest time from an envtest's first folder until it sees the namespace. */
@@ -38,13 +38,13 @@ async function isAlone(
   temporary: string,
   names: readonly string[],
 ): Promise<boolean> {
-  const others = names.filter((name) => OF_CONTROL_PLANE.test(name)).map((name) => path.join(temporary, name));
-  const made = await Promise.all(
+  const others = names.filter((name) => CONTROL_PLANE_FOLDER.test(name)).map((name) => path.join(temporary, name));
+  const creationTimes = await Promise.all(
     others
       .filter((folder) => !own.has(folder))
       .map(async (folder) => (await stat(folder).catch(() => undefined))?.birthtimeMs ?? 0),
   );
-  return made.every((at) => at < seen - START_MS);
+  return creationTimes.every((at) => at < seen - START_MS);
 }
 
 /**
@@ -58,11 +58,11 @@ export async function servingCertificates(
   temporary = os.tmpdir(),
 ): Promise<readonly string[]> {
   const names = await readdir(temporary);
-  const folders = names.filter((name) => MADE_BY_ENVTEST.test(name)).map((name) => path.join(temporary, name));
+  const folders = names.filter((name) => SERVING_CERTS_FOLDER.test(name)).map((name) => path.join(temporary, name));
   const times = await Promise.all(
     folders.map(async (folder) => (await stat(folder).catch(() => undefined))?.mtimeMs ?? 0),
   );
   const found = folders.filter((_, at) => times[at] >= seen - LAG_MS && times[at] <= seen + WINDOW_MS);
-  const isClear = found.length === 1 && now - seen >= SOON_MS;
-  return isClear || (await isAlone(seen, new Set(own), temporary, names)) ? found : [];
+  const isUnambiguous = found.length === 1 && now - seen >= TYPICAL_DELAY_MS;
+  return isUnambiguous || (await isAlone(seen, new Set(own), temporary, names)) ? found : [];
 }

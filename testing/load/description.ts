@@ -36,13 +36,13 @@ type LoadFields = Readonly<Record<string, unknown>>;
 
 /** The label of all objects that a description makes. */
 export const LOAD_LABEL = "mockube.dev/load";
-const MOST = 1_000_000;
+const MAX_COUNT = 1_000_000;
 
 export async function readDescription(file: string): Promise<LoadDescription> {
-  const at = { folder: path.dirname(file), name: path.basename(file).replace(/\.\w+$/, "") };
+  const origin = { folder: path.dirname(file), name: path.basename(file).replace(/\.\w+$/, "") };
   const value = await readYamlFile(file);
   try {
-    return await describeLoad(value, at);
+    return await describeLoad(value, origin);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
     throw prefixError(file, error as Error);
@@ -55,9 +55,9 @@ export async function readDescription(file: string): Promise<LoadDescription> {
  */
 export async function describeLoad(
   value: unknown,
-  at: { readonly folder: string; readonly name: string },
+  origin: { readonly folder: string; readonly name: string },
 ): Promise<LoadDescription> {
-  const all = fieldsOf(value, "the description", [
+  const spec = fieldsOf(value, "the description", [
     "name",
     "seed",
     "namespaces",
@@ -68,85 +68,87 @@ export async function describeLoad(
     "objects",
   ]);
   const name =
-    all.name ??
-    (at.name
+    spec.name ??
+    (origin.name
       .toLowerCase()
       .replace(/[^a-z0-9]+/g, "-")
       .replace(/^-|-$/g, "") ||
       "load");
   if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new Error("name: must be at most 50 lowercase letters, digits and dashes");
-  const objects = listOf(all.objects, "objects");
+  const objects = listOf(spec.objects, "objects");
   if (objects.length === 0) throw new Error("objects: name at least one template");
   return {
     name,
-    seed: numberOf(all.seed ?? 1, "seed", [0, 0xffff_ffff]),
-    namespaces: numberOf(all.namespaces ?? 1, "namespaces", [1, 10_000]),
-    rounds: all.rounds === "forever" ? Number.POSITIVE_INFINITY : numberOf(all.rounds ?? 1, "rounds", [1, MOST]),
-    rate: rateOf(all),
-    objects: await Promise.all(objects.map((one, i) => objectsOf(one, `objects[${i}]`, { name, folder: at.folder }))),
+    seed: numberOf(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
+    namespaces: numberOf(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
+    rounds: spec.rounds === "forever" ? Number.POSITIVE_INFINITY : numberOf(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
+    rate: rateOf(spec),
+    objects: await Promise.all(
+      objects.map((entry, i) => objectsOf(entry, `objects[${i}]`, { name, folder: origin.folder })),
+    ),
   };
 }
 
 function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
   const ramps = listOf(stages ?? [], "stages").map((stage, i): LoadRamp => {
-    const place = `stages[${i}]`;
-    const { duration, target } = fieldsOf(stage, place, ["duration", "target"]);
+    const fieldPath = `stages[${i}]`;
+    const { duration, target } = fieldsOf(stage, fieldPath, ["duration", "target"]);
     const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
-    if (!(seconds > 0)) throw new Error(`${place}.duration: must be a duration such as 30s or 5m`);
-    return { seconds, target: numberOf(target, `${place}.target`, [0, MOST]) };
+    if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
+    return { seconds, target: numberOf(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
   });
   // k6 begins its ramps at 0, too
   const first = rate ?? (ramps.length > 0 ? 0 : 10);
-  if (typeof first !== "number" || !(first >= 0 && first <= MOST) || (first === 0 && ramps.length === 0))
+  if (typeof first !== "number" || !(first >= 0 && first <= MAX_COUNT) || (first === 0 && ramps.length === 0))
     throw new Error("rate: must be a number of requests per second");
-  return { rate: first, burst: numberOf(burst ?? 1, "burst", [1, MOST]), stages: ramps };
+  return { rate: first, burst: numberOf(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
 }
 
 async function objectsOf(
   value: unknown,
-  place: string,
+  fieldPath: string,
   { name, folder }: { readonly name: string; readonly folder: string },
 ): Promise<LoadObjects> {
-  const all = fieldsOf(value, place, ["count", "scale", "update", "delete", "patch", "template"]);
+  const spec = fieldsOf(value, fieldPath, ["count", "scale", "update", "delete", "patch", "template"]);
   const template = fieldsOf(
-    typeof all.template === "string" ? await readYamlFile(path.resolve(folder, all.template)) : all.template,
-    `${place}.template`,
+    typeof spec.template === "string" ? await readYamlFile(path.resolve(folder, spec.template)) : spec.template,
+    `${fieldPath}.template`,
   );
   const { apiVersion, kind } = template;
   if (typeof apiVersion !== "string" || typeof kind !== "string")
-    throw new Error(`${place}.template: needs an apiVersion and a kind`);
-  const given = fieldsOf(template.metadata ?? {}, `${place}.template.metadata`);
+    throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
+  const rawMetadata = fieldsOf(template.metadata ?? {}, `${fieldPath}.template.metadata`);
   const { metadata: kept, ...fields } =
-    given.uid === undefined ? { ...template, metadata: given } : withoutPast(template as ApiObject);
+    rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
   const base = String(metadata.name ?? kind.toLowerCase());
-  const remove = shareOf(all.delete, `${place}.delete`);
-  if (remove > 1) throw new Error(`${place}.delete: an object can be deleted only once: use 100% or less`);
-  const labels = { ...fieldsOf(metadata.labels ?? {}, `${place}.template.metadata.labels`), [LOAD_LABEL]: name };
+  const remove = shareOf(spec.delete, `${fieldPath}.delete`);
+  if (remove > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
+  const labels = { ...fieldsOf(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`), [LOAD_LABEL]: name };
   return {
     apiVersion,
     kind,
-    count: numberOf(all.count ?? 1, `${place}.count`, [1, MOST]),
-    scale: shareOf(all.scale, `${place}.scale`),
-    update: shareOf(all.update, `${place}.update`),
+    count: numberOf(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
+    scale: shareOf(spec.scale, `${fieldPath}.scale`),
+    update: shareOf(spec.update, `${fieldPath}.update`),
     delete: remove,
     template: compile(
       {
         ...fields,
         metadata: { ...metadata, name: /\{\{\s*index\s*\}\}/.test(base) ? base : `${base}-{{index}}`, labels },
       },
-      place,
+      fieldPath,
     ),
     patch: compile(
-      all.patch ?? { metadata: { annotations: { "mockube.dev/load-update": "update {{1..999999}}" } } },
-      `${place}.patch`,
+      spec.patch ?? { metadata: { annotations: { "mockube.dev/load-update": "update {{1..999999}}" } } },
+      `${fieldPath}.patch`,
     ),
   };
 }
 
 /** `kubectl get -o yaml` prints fields that no new object may have. */
-function withoutPast(template: ApiObject): ApiObject {
+function withoutServerFields(template: ApiObject): ApiObject {
   const object = toPortable(template, () => false);
   // each Service needs ports of its own
   if (object.apiVersion === "v1" && isKind(object, "Service"))
@@ -154,37 +156,38 @@ function withoutPast(template: ApiObject): ApiObject {
   return object;
 }
 
-function compile(value: unknown, place: string): Filler {
+function compile(value: unknown, fieldPath: string): Filler {
   try {
     return compileTemplate(value);
   } catch (error) {
-    throw new Error(`${place}: ${(error as Error).message}`);
+    throw new Error(`${fieldPath}: ${(error as Error).message}`);
   }
 }
 
 /** `known` lists the allowed fields. By default, all are allowed. */
-function fieldsOf(value: unknown, place: string, known?: readonly string[]): LoadFields {
+function fieldsOf(value: unknown, fieldPath: string, known?: readonly string[]): LoadFields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new Error(`${place}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
-  const other = known && Object.keys(value).find((key) => !known.includes(key));
-  if (other !== undefined) throw new Error(`${place}: unknown field ${other}; valid fields: ${known?.join(", ")}`);
+    throw new Error(`${fieldPath}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
+  const unknownField = known && Object.keys(value).find((key) => !known.includes(key));
+  if (unknownField !== undefined)
+    throw new Error(`${fieldPath}: unknown field ${unknownField}; valid fields: ${known?.join(", ")}`);
   return value as LoadFields;
 }
 
-function listOf(value: unknown, place: string): readonly unknown[] {
-  if (!Array.isArray(value)) throw new Error(`${place}: must be a list`);
+function listOf(value: unknown, fieldPath: string): readonly unknown[] {
+  if (!Array.isArray(value)) throw new Error(`${fieldPath}: must be a list`);
   return value;
 }
 
-function numberOf(value: unknown, place: string, [least, most]: readonly [number, number]): number {
-  if (typeof value !== "number" || !Number.isInteger(value) || value < least || value > most)
-    throw new Error(`${place}: must be a whole number from ${least} to ${most}`);
+function numberOf(value: unknown, fieldPath: string, [min, max]: readonly [number, number]): number {
+  if (typeof value !== "number" || !Number.isInteger(value) || value < min || value > max)
+    throw new Error(`${fieldPath}: must be a whole number from ${min} to ${max}`);
   return value;
 }
 
-function shareOf(value: unknown, place: string): number {
+function shareOf(value: unknown, fieldPath: string): number {
   if (value === undefined) return 0;
   const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];
-  if (percent === undefined) throw new Error(`${place}: must be a percentage of the objects, such as 30%`);
+  if (percent === undefined) throw new Error(`${fieldPath}: must be a percentage of the objects, such as 30%`);
   return Number(percent) / 100;
 }

@@ -13,10 +13,10 @@ export class Latencies {
 
   /** The quantile in milliseconds, or undefined without samples. */
   quantile(share: number): number | undefined {
-    let left = Math.ceil(share * this.count);
+    let remaining = Math.ceil(share * this.count);
     for (const [step, count] of [...this.counts].sort(([a], [b]) => a - b)) {
-      left -= count;
-      if (left <= 0) return Number(Math.exp(step * STEP).toPrecision(3));
+      remaining -= count;
+      if (remaining <= 0) return Number(Math.exp(step * STEP).toPrecision(3));
     }
     return undefined;
   }

@@ -49,33 +49,33 @@ export async function removeOwned(
   owned: readonly OwnedObject[],
   signal: AbortSignal,
 ): Promise<number> {
-  const left: OwnedObject[] = [];
-  for (const one of owned) {
+  const terminating: OwnedObject[] = [];
+  for (const object of owned) {
     const options = {
       kind: "DeleteOptions",
       apiVersion: "v1",
       propagationPolicy: "Background",
-      preconditions: { uid: one.uid },
+      preconditions: { uid: object.uid },
     };
-    const { code, body } = await api.ask("DELETE", one.path, options);
-    if (code < 300) left.push(one);
+    const { code, body } = await api.ask("DELETE", object.path, options);
+    if (code < 300) terminating.push(object);
     else if (code !== 404 && code !== 409) throw new UserError(body.message);
   }
-  for (const { path, uid } of left) {
+  for (const { path, uid } of terminating) {
     while (!signal.aborted) {
       const { code, body } = await api.ask("GET", path);
       if (code !== 200 || body.metadata.uid !== uid) break;
       await sleep(200, undefined, { signal }).catch(() => {});
     }
   }
-  return left.length;
+  return terminating.length;
 }
 
 /** How long to wait for a new namespace's default ServiceAccount, which pods need. Some clusters never create it. */
-const ACCOUNT_MS = 5000;
+const SERVICE_ACCOUNT_TIMEOUT_MS = 5000;
 
 /** Makes a namespace, and waits until pods can be made in it. Undefined if there is one with this name. */
-export async function makeNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
+export async function createNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
   const { code, body } = await api.ask("POST", collectionPath(NAMESPACES), {
     apiVersion: "v1",
     kind: "Namespace",
@@ -84,9 +84,9 @@ export async function makeNamespace(api: ClusterApi, name: string, load: string)
   if (code === 409) return undefined;
   if (code >= 300) throw new UserError(body.message);
   const path = `${collectionPath(NAMESPACES)}/${name}`;
-  const began = performance.now();
+  const startedAt = performance.now();
   while (
-    performance.now() - began < ACCOUNT_MS &&
+    performance.now() - startedAt < SERVICE_ACCOUNT_TIMEOUT_MS &&
     (await api.ask("GET", `${path}/serviceaccounts/default`)).code === 404
   )
     await sleep(50);

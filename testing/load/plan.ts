@@ -4,7 +4,7 @@
  */
 import { type Random, seededRandom } from "../../cluster/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
-import { momentsOf } from "./rate.js";
+import { requestTimes } from "./rate.js";
 import { between } from "./template.js";
 
 export type LoadVerb = "create" | "scale" | "update" | "delete";
@@ -30,7 +30,7 @@ interface Slot {
   name: string;
 }
 
-interface Turn {
+interface PlannedOperation {
   /** Its place in the round. */
   readonly order: number;
   readonly verb: LoadVerb;
@@ -51,12 +51,15 @@ const BATCH_SIZE = 250_000;
 
 export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE): Generator<LoadStep, void> {
   const random = seededRandom(description.seed);
-  const moments = momentsOf(description.rate);
-  const size = description.objects.reduce((sum, one) => sum + one.count * (1 + one.scale + one.update + one.delete), 0);
+  const sendTimes = requestTimes(description.rate);
+  const size = description.objects.reduce(
+    (sum, entry) => sum + entry.count * (1 + entry.scale + entry.update + entry.delete),
+    0,
+  );
   const batches = Math.ceil(size / batchSize);
   // by batch and template: the objects that the next round continues with
   const kept: Slot[][][] = [];
-  const last = description.objects.map(() => 0);
+  const lastIndex = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
     let isEmpty = true;
     for (let batch = 0; batch < batches; batch++) {
@@ -67,14 +70,14 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
       }));
       const slots = kept[batch] ?? description.objects.map((objects, i) => freeSlots(objects, ranges[i]));
       if (description.rounds > 1) kept[batch] = slots;
-      const turns = slots
-        .flatMap((some, i) => turnsOf(some, ranges[i], description.objects[i], random))
+      const operations = slots
+        .flatMap((templateSlots, i) => planRound(templateSlots, ranges[i], description.objects[i], random))
         .sort((a, b) => a.order - b.order);
-      isEmpty &&= turns.length === 0;
-      for (const { verb, slot } of turns) {
-        const { value: at } = moments.next();
+      isEmpty &&= operations.length === 0;
+      for (const { verb, slot } of operations) {
+        const { value: at } = sendTimes.next();
         if (at === undefined) return;
-        if (verb === "create") slot.index = ++last[description.objects.indexOf(slot.objects)];
+        if (verb === "create") slot.index = ++lastIndex[description.objects.indexOf(slot.objects)];
         const body = bodyOf(verb, slot, random);
         slot.exists = verb !== "delete";
         yield {
@@ -95,24 +98,24 @@ const freeSlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
   Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
 
 /** What happens to these objects in one round. Each is created before it is changed, and deleted last. */
-function turnsOf(
+function planRound(
   slots: readonly Slot[],
   range: Range,
   { scale, update, delete: remove }: LoadObjects,
   random: Random,
-): Turn[] {
+): PlannedOperation[] {
   const times = [scale, update, remove].map((share) => spread(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = times.map((all) => all[i]);
-    const born = slot.exists ? 0 : i / slots.length;
-    const life = deleted ? 0.2 + 0.8 * random() : 1;
-    const later = (verb: LoadVerb, count: number): Turn[] =>
-      Array.from({ length: count }, () => ({ order: born + life * random(), verb, slot }));
+    const createdAt = slot.exists ? 0 : i / slots.length;
+    const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
+    const later = (verb: LoadVerb, count: number): PlannedOperation[] =>
+      Array.from({ length: count }, () => ({ order: createdAt + lifetime * random(), verb, slot }));
     return [
-      ...(slot.exists ? [] : [{ order: born, verb: "create" as const, slot }]),
+      ...(slot.exists ? [] : [{ order: createdAt, verb: "create" as const, slot }]),
       ...later("scale", scaled),
       ...later("update", updated),
-      ...(deleted ? [{ order: born + life, verb: "delete" as const, slot }] : []),
+      ...(deleted ? [{ order: createdAt + lifetime, verb: "delete" as const, slot }] : []),
     ];
   });
 }
@@ -123,10 +126,10 @@ function turnsOf(
 export function spread(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;
   const all = Math.floor(share);
-  let more = Math.round((share - all) * to) - Math.round((share - all) * from);
+  let remaining = Math.round((share - all) * to) - Math.round((share - all) * from);
   return Array.from({ length: count }, (_, i) => {
-    const isChosen = random() * (count - i) < more;
-    if (isChosen) more--;
+    const isChosen = random() * (count - i) < remaining;
+    if (isChosen) remaining--;
     return all + (isChosen ? 1 : 0);
   });
 }

@@ -4,13 +4,13 @@ import type { LoadReport } from "./report.js";
 import type { LoadRequest } from "./request.js";
 
 /** Below the limit of kube-apiserver for writes, which other clients share. */
-const AT_ONCE = 50;
+const MAX_IN_FLIGHT = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
-const PATIENCE_MS = 70_000;
+const REQUEST_TIMEOUT_MS = 70_000;
 /** Requests that are skipped do no I/O, so the loop yields to signal handlers after this many. */
 const REQUESTS_PER_TURN = 1000;
 
-interface Playing {
+interface PlayOptions {
   readonly server: RestTransport;
   readonly report: LoadReport;
   /** Stops the run. Requests in flight still complete. */
@@ -18,51 +18,55 @@ interface Playing {
   /** Runs before a request is sent. */
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
   /** Receives the answer to each request that has created an object. */
-  readonly created?: (request: LoadRequest, answer: string) => void;
+  readonly created?: (request: LoadRequest, responseBody: string) => void;
 }
 
 /** Sends each request at its scheduled time, with at most 50 in flight. */
 export async function play(
   requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>,
-  playing: Playing,
+  options: PlayOptions,
 ): Promise<void> {
-  const { signal } = playing;
-  const began = performance.now();
-  const open = new Set<Promise<void>>();
+  const { signal } = options;
+  const startedAt = performance.now();
+  const inFlight = new Set<Promise<void>>();
   // called when a request has its answer
-  let answered = (): void => {};
+  let onSlotFree = (): void => {};
   // the last in-flight request for each object
-  const last = new Map<string, Promise<void>>();
+  const lastByObject = new Map<string, Promise<void>>();
   // objects that this run could not create
   const refused = new Set<string>();
   let count = 0;
   for await (const request of requests) {
     if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
-    const early = request.at - (performance.now() - began);
+    const delayMs = request.at - (performance.now() - startedAt);
     // timers have a resolution of 1 ms
-    if (early > 1) await sleep(early, undefined, { signal }).catch(() => {});
-    if (!signal.aborted && open.size >= AT_ONCE)
+    if (delayMs > 1) await sleep(delayMs, undefined, { signal }).catch(() => {});
+    if (!signal.aborted && inFlight.size >= MAX_IN_FLIGHT)
       await new Promise<void>((resolve) => {
-        answered = resolve;
+        onSlotFree = resolve;
       });
     if (signal.aborted) break;
-    await playing.prepare?.(request);
+    await options.prepare?.(request);
     const { object, namespace } = request;
-    const before = last.get(object) ?? last.get(`/api/v1/namespaces/${namespace}`);
+    const before = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
     const sent: Promise<void> = (
-      before ? before.then(() => send(request, playing, refused)) : send(request, playing, refused)
+      before ? before.then(() => send(request, options, refused)) : send(request, options, refused)
     ).finally(() => {
-      open.delete(sent);
-      answered();
-      if (last.get(object) === sent) last.delete(object);
+      inFlight.delete(sent);
+      onSlotFree();
+      if (lastByObject.get(object) === sent) lastByObject.delete(object);
     });
-    open.add(sent);
-    last.set(object, sent);
+    inFlight.add(sent);
+    lastByObject.set(object, sent);
   }
-  await Promise.all(open);
+  await Promise.all(inFlight);
 }
 
-async function send(request: LoadRequest, { server, report, created }: Playing, refused: Set<string>): Promise<void> {
+async function send(
+  request: LoadRequest,
+  { server, report, created }: PlayOptions,
+  refused: Set<string>,
+): Promise<void> {
   const { method, path, type, body, creates, object } = request;
   if (request.follows && refused.has(object)) {
     // no request follows a deletion
@@ -70,24 +74,24 @@ async function send(request: LoadRequest, { server, report, created }: Playing, 
     return;
   }
   const isFollowed = creates && request.follows !== undefined;
-  const began = performance.now();
+  const startedAt = performance.now();
   try {
     const headers = { accept: "application/json", "user-agent": "mockube-load", ...(type && { "content-type": type }) };
-    const response = await server.request(method, path, { headers, body, timeoutMs: PATIENCE_MS });
+    const response = await server.request(method, path, { headers, body, timeoutMs: REQUEST_TIMEOUT_MS });
     const code = response.statusCode ?? 0;
     const isNeeded = code >= 300 || (code === 201 && creates && created !== undefined);
     const chunks: Buffer[] = [];
     for await (const chunk of response) if (isNeeded) chunks.push(chunk);
-    const took = performance.now() - began;
+    const durationMs = performance.now() - startedAt;
     const text = Buffer.concat(chunks).toString();
-    report.answered(request, took, code >= 300 ? refusalIn(code, text) : undefined);
-    for (const warning of warningsIn(response.headers.warning)) report.warned(request, warning);
+    report.recordResponse(request, durationMs, code >= 300 ? parseFailure(code, text) : undefined);
+    for (const warning of warningsIn(response.headers.warning)) report.recordWarning(request, warning);
     if (code >= 300 && isFollowed) refused.add(object);
     if (code === 201 && creates) created?.(request, text);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (isFollowed) refused.add(object);
-    report.answered(request, performance.now() - began, [code ?? "no answer", message]);
+    report.recordResponse(request, performance.now() - startedAt, [code ?? "no answer", message]);
   }
 }
 
@@ -97,7 +101,7 @@ const warningsIn = (header = ""): string[] =>
     Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString(),
   );
 
-function refusalIn(code: number, text: string): readonly [reason: string, message: string] {
+function parseFailure(code: number, text: string): readonly [reason: string, message: string] {
   try {
     const { reason = "", message = "" } = JSON.parse(text);
     return [`${code} ${reason}`.trim(), message];

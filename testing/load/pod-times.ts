@@ -16,7 +16,7 @@ export class PodTimes {
   }
 
   /** `now`: milliseconds. */
-  note(type: string, { metadata: { uid = "" }, spec, status }: Pod, now: number): void {
+  observe(type: string, { metadata: { uid = "" }, spec, status }: Pod, now: number): void {
     if (type === "ADDED") this.pending.set(uid, { since: now, isScheduled: false });
     const pod = this.pending.get(uid);
     if (!pod) return;

@@ -25,15 +25,15 @@ export async function watchPods(
   namespaces: ReadonlySet<string>,
 ): Promise<PodWatch | undefined> {
   const times = new PodTimes();
-  let heard = performance.now();
+  let lastEventAt = performance.now();
   let isOpen = true;
   let close = (): void => {};
-  const begin = async (): Promise<string | undefined> => {
+  const currentVersion = async (): Promise<string | undefined> => {
     const { code, body } = await api.ask("GET", `${PODS}?limit=1`);
     return code === 200 ? body.metadata.resourceVersion : undefined;
   };
   /** Watches from this version on. Returns the last version that was seen; undefined if the server no longer has it. */
-  const follow = async (from: string): Promise<string | undefined> => {
+  const watchFrom = async (from: string): Promise<string | undefined> => {
     const response = await server.request("GET", `${PODS}?watch=true&allowWatchBookmarks=true&resourceVersion=${from}`);
     close = () => void response.destroy();
     let version = from;
@@ -42,27 +42,27 @@ export async function watchPods(
       if (type === "ERROR" || response.statusCode !== 200) return undefined;
       version = object.metadata.resourceVersion;
       if (type === "BOOKMARK" || !namespaces.has(object.metadata.namespace)) continue;
-      heard = performance.now();
-      times.note(type, object, heard);
+      lastEventAt = performance.now();
+      times.observe(type, object, lastEventAt);
     }
     return version;
   };
   const watch = async (from: string): Promise<void> => {
     // a server ends each watch after some minutes, and may be restarted
     for (let version: string | undefined = from; isOpen; ) {
-      version = await (version === undefined ? begin() : follow(version)).catch(() => undefined);
+      version = await (version === undefined ? currentVersion() : watchFrom(version)).catch(() => undefined);
       if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });
     }
   };
-  const first = await begin();
+  const first = await currentVersion();
   if (first === undefined) return undefined;
   void watch(first);
   return {
     times,
     async settled(signal) {
-      const began = performance.now();
+      const startedAt = performance.now();
       const isSettled = (): boolean =>
-        performance.now() - Math.max(heard, began) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
+        performance.now() - Math.max(lastEventAt, startedAt) > (times.waiting > 0 ? STUCK_MS : QUIET_MS);
       while (!signal.aborted && !isSettled()) await sleep(100, undefined, { signal }).catch(() => {});
     },
     close() {

@@ -15,9 +15,9 @@ export interface LoadRate {
 }
 
 /** The time of each request in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
-export function* momentsOf({ rate, burst, stages }: LoadRate): Generator<number, void> {
+export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<number, void> {
   let from = rate;
-  let began = 0;
+  let stageStart = 0;
   // the number of requests that are due before this stage
   let before = 0;
   let sent = 0;
@@ -32,10 +32,10 @@ export function* momentsOf({ rate, burst, stages }: LoadRate): Generator<number,
       // the rate is a line, so the number of requests is a parabola
       const at =
         growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
-      for (let i = 0; i < burst; i++) yield (began + at) * 1000;
+      for (let i = 0; i < burst; i++) yield (stageStart + at) * 1000;
     }
     before += within;
-    began += seconds;
+    stageStart += seconds;
     from = target;
   }
 }

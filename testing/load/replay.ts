@@ -38,34 +38,34 @@ export async function* replay(
   signal: AbortSignal,
 ): AsyncGenerator<LoadRequest, void> {
   let first: number | undefined;
-  let number = 0;
+  let lineNumber = 0;
   let hasText = false;
   let hasEvents = false;
-  for await (const whole of readLines(file, signal)) {
-    number++;
+  for await (const rawLine of readLines(file, signal)) {
+    lineNumber++;
     // this also removes a byte order mark where files were joined
-    const line = whole.trim();
+    const line = rawLine.trim();
     if (!line) continue;
     hasText = true;
     hasEvents ||= line.includes('"requestURI"');
     if (line.startsWith("{") && !WRITE.test(line)) continue;
-    if (whole.length > MAX_LINE_LENGTH)
+    if (rawLine.length > MAX_LINE_LENGTH)
       throw new UserError(
-        `${file}, line ${number}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`,
+        `${file}, line ${lineNumber}: this line has more than ${MAX_LINE_LENGTH / 1e6} million characters`,
       );
-    const event = eventIn(line);
-    if (!event) throw new UserError(`${file}, line ${number}: not a JSON audit event`);
+    const event = parseEvent(line);
+    if (!event) throw new UserError(`${file}, line ${lineNumber}: not a JSON audit event`);
     if (!isPlayable(event)) continue;
     const time = Date.parse(event.requestReceivedTimestamp ?? "");
     first ??= time;
-    const request = replayed(event, Math.max(0, time - first) / speed);
+    const request = toRequest(event, Math.max(0, time - first) / speed);
     counts[request ? "playable" : "incomplete"]++;
     if (request) yield request;
   }
   if (hasText && !hasEvents && !signal.aborted) throw new UserError(`${file}: this file contains no audit events`);
 }
 
-function eventIn(line: string): AuditEvent | undefined {
+function parseEvent(line: string): AuditEvent | undefined {
   try {
     const event = parseJson(line) as AuditEvent;
     return event.kind === "Event" && typeof event.requestURI === "string" && event.user ? event : undefined;
@@ -94,7 +94,7 @@ export function isPlayable({ stage, verb, objectRef, responseStatus, requestURI,
 type ReplayBody = any;
 
 /** Undefined if the event lacks the request body. */
-export function replayed(event: AuditEvent, at: number): LoadRequest | undefined {
+export function toRequest(event: AuditEvent, at: number): LoadRequest | undefined {
   const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
   const {
     resource = "",
@@ -104,8 +104,8 @@ export function replayed(event: AuditEvent, at: number): LoadRequest | undefined
   } = objectRef;
   const isRemoval = METHODS[verb] === "DELETE";
   if (!isRemoval && (requestObject === undefined || requestObject === null)) return undefined;
-  const [place] = requestURI.split("?");
-  const root = verb === "create" && !subresource ? `${place}/${encodeURIComponent(name)}` : place;
+  const [urlPath] = requestURI.split("?");
+  const root = verb === "create" && !subresource ? `${urlPath}/${encodeURIComponent(name)}` : urlPath;
   return {
     at,
     verb,

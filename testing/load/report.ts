@@ -29,7 +29,7 @@ export class LoadReport {
   constructor(private readonly onWarning?: (warning: string) => void) {}
 
   /** The server has warned of something in a request, such as an unknown field. */
-  warned({ verb, resource }: { readonly verb: string; readonly resource: string }, text: string): void {
+  recordWarning({ verb, resource }: { readonly verb: string; readonly resource: string }, text: string): void {
     const warning = `${verb} ${resource}: ${text}`;
     if (this.warnings.size > MAX_WARNINGS || this.warnings.has(warning)) return;
     this.warnings.add(warning);
@@ -37,7 +37,7 @@ export class LoadReport {
   }
 
   /** `failure`: its reason, such as `409 AlreadyExists`, and its message. */
-  answered(
+  recordResponse(
     { verb, resource }: { readonly verb: string; readonly resource: string },
     ms: number,
     failure?: readonly [reason: string, message: string],
@@ -51,8 +51,8 @@ export class LoadReport {
     counts.errors++;
     this.errors++;
     const [reason, message] = failure;
-    const known = this.failures.get(reason);
-    if (known) known.count++;
+    const existing = this.failures.get(reason);
+    if (existing) existing.count++;
     else this.failures.set(reason, { count: 1, message });
   }
 

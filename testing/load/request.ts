@@ -34,15 +34,15 @@ export function requestOf(
   resource: ResourceDescription,
   namespace: string,
 ): LoadRequest {
-  const place = resource.namespaced ? namespace : "";
-  const all = collectionPath(resource, place);
-  const object = `${all}/${encodeURIComponent(name)}`;
+  const objectNamespace = resource.namespaced ? namespace : "";
+  const collection = collectionPath(resource, objectNamespace);
+  const object = `${collection}/${encodeURIComponent(name)}`;
   const common = {
     at,
     verb,
     resource: resource.name,
     object,
-    namespace: place || undefined,
+    namespace: objectNamespace || undefined,
     creates: verb === "create",
     follows: verb !== "create",
   };
@@ -51,7 +51,7 @@ export function requestOf(
     return { ...common, method: "DELETE", path: `${object}?propagationPolicy=Background` };
   }
   const text = jsonText(body).text;
-  if (verb === "create") return { ...common, method: "POST", path: all, type: "application/json", body: text };
+  if (verb === "create") return { ...common, method: "POST", path: collection, type: "application/json", body: text };
   // custom resources do not support strategic merge patch
   const type = verb === "scale" || !isBuiltIn(objects.apiVersion) ? MERGE_PATCH : STRATEGIC_PATCH;
   return { ...common, method: "PATCH", path: verb === "scale" ? `${object}/scale` : object, type, body: text };

@@ -4,7 +4,7 @@ import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api
 import { UserError } from "../../client/user-error.js";
 import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { LoadDescription } from "./description.js";
-import { makeNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
+import { createNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
 import { type ReplayCounts, replay } from "./replay.js";
 import { type LoadRequest, requestOf } from "./request.js";
@@ -14,7 +14,7 @@ export interface LoadSource {
   /** The namespaces whose pods are watched. */
   readonly namespaces: ReadonlySet<string>;
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
-  readonly created?: (request: LoadRequest, answer: string) => void;
+  readonly created?: (request: LoadRequest, response: string) => void;
   /** What the run has made so far. */
   owned(): Promise<readonly OwnedObject[]>;
   /** What the report has to add at the end. */
@@ -36,23 +36,23 @@ export async function describedSource(
   const { name, objects } = description;
   const resources = await resourcesOf(description, api);
   const owned = (): Promise<OwnedObject[]> => ownedBy(api, name, [...new Set(resources.values())]);
-  const left = await owned();
-  if (left.length > 0 && !isCleaned)
+  const leftovers = await owned();
+  if (leftovers.length > 0 && !isCleaned)
     throw new UserError(
-      `an earlier run of ${name} left ${left[0].path.split("/").slice(-2).join("/")} behind: --clean deletes such objects before and after this run`,
+      `an earlier run of ${name} left ${leftovers[0].path.split("/").slice(-2).join("/")} behind: --clean deletes such objects before and after this run`,
     );
-  await removeOwned(api, left, signal);
+  await removeOwned(api, leftovers, signal);
   const namespaces = Array.from(
-    { length: objects.some((one) => resources.get(one)?.namespaced) ? description.namespaces : 0 },
+    { length: objects.some((entry) => resources.get(entry)?.namespaced) ? description.namespaces : 0 },
     (_, i) => `${name}-${i + 1}`,
   );
-  const made: OwnedObject[] = [];
+  const createdObjects: OwnedObject[] = [];
   for (const namespace of namespaces) {
     if (signal.aborted) break;
-    const one = await makeNamespace(api, namespace, name);
-    if (one) made.push(one);
+    const ownedNamespace = await createNamespace(api, namespace, name);
+    if (ownedNamespace) createdObjects.push(ownedNamespace);
     else {
-      await removeOwned(api, made, signal);
+      await removeOwned(api, createdObjects, signal);
       throw new UserError(
         `namespace ${namespace} exists and was not created by mockube load: give the description another name, as in \`name: ${name}-load\``,
       );
@@ -68,19 +68,19 @@ export async function describedSource(
 async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promise<Map<object, ResourceDescription>> {
   const discovery = {
     async get(path: string) {
-      const answer = await api.ask("GET", path);
-      return answer.code === 404 ? {} : requireSuccess(Promise.resolve(answer));
+      const response = await api.ask("GET", path);
+      return response.code === 404 ? {} : requireSuccess(Promise.resolve(response));
     },
   };
   const versions = new Map<string, Promise<ResourceDescription[]>>();
   const found = new Map<object, ResourceDescription>();
-  for (const one of objects) {
-    const { apiVersion, kind } = one;
+  for (const entry of objects) {
+    const { apiVersion, kind } = entry;
     const all = versions.get(apiVersion) ?? discoverResources(discovery, apiVersion);
     versions.set(apiVersion, all);
     const resource = (await all).find((resource) => resource.kind === kind);
     if (!resource) throw new UserError(`${api.access.url} has no kind ${kind} in ${apiVersion}`);
-    found.set(one, resource);
+    found.set(entry, resource);
   }
   return found;
 }
@@ -89,7 +89,7 @@ async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promi
 export function recordedSource(file: string, speed: number, { api, isCleaned, signal }: LoadTarget): LoadSource {
   const counts: ReplayCounts = { playable: 0, incomplete: 0 };
   const namespaces = new Set<string>();
-  const made: OwnedObject[] = [];
+  const createdObjects: OwnedObject[] = [];
   return {
     requests: replay(file, speed, counts, signal),
     namespaces,
@@ -97,16 +97,18 @@ export function recordedSource(file: string, speed: number, { api, isCleaned, si
       if (creates && resource === NAMESPACES.name) namespaces.add(object.slice(object.lastIndexOf("/") + 1));
       if (namespace === undefined || namespaces.has(namespace)) return undefined;
       namespaces.add(namespace);
-      return makeNamespace(api, namespace, "audit-log").then((one) => void (one && made.push(one)));
+      return createNamespace(api, namespace, "audit-log").then(
+        (ownedNamespace) => void (ownedNamespace && createdObjects.push(ownedNamespace)),
+      );
     },
     created: isCleaned
-      ? ({ object }, answer) => {
-          const { uid } = JSON.parse(answer).metadata ?? {};
-          if (uid) made.push({ path: object, uid });
+      ? ({ object }, response) => {
+          const { uid } = JSON.parse(response).metadata ?? {};
+          if (uid) createdObjects.push({ path: object, uid });
         }
       : undefined,
     // newest first, so that dependencies are deleted last
-    owned: async () => made.toReversed(),
+    owned: async () => createdObjects.toReversed(),
     notes() {
       if (counts.incomplete > 0)
         return [

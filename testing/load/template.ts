@@ -18,20 +18,20 @@ export const between = (random: Random, from: number, to: number): number =>
  * Undefined for templates of other programs, such as `{{ .Value }}`, which an object may contain. Throws an Error for a
  * placeholder that looks misspelt.
  */
-function fillerOf(words: string): ((index: number, random: Random) => number | string) | undefined {
-  if (words === "index") return (index) => index;
-  const [, from, to] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(words) ?? [];
+function fillerOf(expression: string): ((index: number, random: Random) => number | string) | undefined {
+  if (expression === "index") return (index) => index;
+  const [, from, to] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(expression) ?? [];
   if (from !== undefined && Number(from) <= Number(to)) return (_, random) => between(random, Number(from), Number(to));
-  const choices = words.split("|").map((word) => word.trim());
+  const choices = expression.split("|").map((word) => word.trim());
   if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
     return (_, random) => choices[between(random, 0, choices.length - 1)];
-  if (from !== undefined || (/^\w*$/.test(words) && !["else", "end"].includes(words)))
-    throw new Error(`{{${words}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
+  if (from !== undefined || (/^\w*$/.test(expression) && !["else", "end"].includes(expression)))
+    throw new Error(`{{${expression}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;
 }
 
 function textFiller(text: string): Filler {
-  const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, words]) => ({ whole, fill: fillerOf(words) }));
+  const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, expression]) => ({ whole, fill: fillerOf(expression) }));
   if (fillers.every(({ fill }) => !fill)) return () => text;
   const [{ whole, fill: only }] = fillers;
   if (whole === text)

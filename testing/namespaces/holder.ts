@@ -27,9 +27,9 @@ export async function hold([program, ...args]: readonly string[]): Promise<Names
   });
   child.stdin.on("error", () => {});
   const ended = once(child, "exit").then(() => {});
-  const complaint = text(child.stderr);
+  const stderr = text(child.stderr);
   const line = await Promise.race([once(child.stdout, "data").then(String), ended]);
-  if (line === undefined) throw new Error((await complaint).trim().split("\n")[0] || "the namespaces ended at once");
+  if (line === undefined) throw new Error((await stderr).trim().split("\n")[0] || "the namespaces ended at once");
   return {
     line,
     ended,

@@ -51,7 +51,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
   const waiting = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
   let child: ChildProcess | undefined;
   let timer: NodeJS.Timeout | undefined;
-  let last = 0;
+  let lastId = 0;
 
   function close(): void {
     if (child?.connected) child.disconnect();
@@ -81,7 +81,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     (port: number, address = "127.0.0.1"): Promise<T> => {
       clearTimeout(timer);
       child ??= start();
-      const id = ++last;
+      const id = ++lastId;
       child.send({ id, what, port, address });
       return new Promise((resolve, reject) => {
         waiting.set(id, ({ code }, handle) => {

@@ -6,12 +6,12 @@ import path from "node:path";
 export const TOOL_PATH = [process.env.PATH, "/usr/sbin", "/sbin"].join(":");
 const ALWAYS_NEEDED = ["nsenter", "unshare", "mount", "pivot_root"] as const;
 
-type FurtherTool = "setpriv" | "prlimit" | "umount" | "ip";
+type OptionalTool = "setpriv" | "prlimit" | "umount" | "ip";
 
-export type NamespaceTools<More extends FurtherTool = never> = Readonly<
+export type NamespaceTools<More extends OptionalTool = never> = Readonly<
   Record<(typeof ALWAYS_NEEDED)[number] | More, string>
 >;
-export type SandboxTools = NamespaceTools<FurtherTool>;
+export type SandboxTools = NamespaceTools<OptionalTool>;
 
 /** The path of a program in these folders. */
 export function findProgram(name: string, folders: string): string | undefined {
@@ -30,8 +30,8 @@ export function findProgram(name: string, folders: string): string | undefined {
 }
 
 /** The paths of the programs; a string names those that are missing. */
-export function findTools<More extends FurtherTool>(more: readonly More[]): NamespaceTools<More> | string {
-  const found = [...ALWAYS_NEEDED, ...more].map((name) => [name, findProgram(name, TOOL_PATH)] as const);
+export function findTools<More extends OptionalTool>(optional: readonly More[]): NamespaceTools<More> | string {
+  const found = [...ALWAYS_NEEDED, ...optional].map((name) => [name, findProgram(name, TOOL_PATH)] as const);
   const missing = found.filter(([, file]) => !file).map(([name]) => name);
   return missing.length > 0 ? missing.join(", ") : (Object.fromEntries(found) as NamespaceTools<More>);
 }

@@ -29,10 +29,10 @@ export function upgradeConnector(access: ServerAccess): OpenConnection {
         `cannot connect to ${access.url} (${error.code ?? error.message}), the server in the kubeconfig`,
       );
     });
-    const given = Object.entries(query).flatMap(([name, value]): [string, string][] =>
+    const parameters = Object.entries(query).flatMap(([name, value]): [string, string][] =>
       value === undefined ? [] : [[name, String(value)]],
     );
-    const path = `${pathname.replace(/\/$/, "")}/mockube/${route}?${new URLSearchParams(given)}`;
+    const path = `${pathname.replace(/\/$/, "")}/mockube/${route}?${new URLSearchParams(parameters)}`;
     const headers = {
       host,
       connection: "upgrade",

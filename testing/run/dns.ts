@@ -14,37 +14,38 @@ export const MACHINE_ADDRESS = "169.254.1.1";
 
 const TTL = 5;
 
-export interface RunNames {
+export interface RunResolver {
   answer(question: Buffer): Promise<Buffer | undefined>;
   /** Whether the address came from the host's resolver. */
-  isOutside(address: string): boolean;
+  isExternal(address: string): boolean;
 }
 
 /** `search`: the domains that the pod's resolver appends to names. */
-export function createNames(
-  askCluster: (question: Buffer) => Promise<Buffer | undefined>,
+export function createResolver(
+  queryCluster: (question: Buffer) => Promise<Buffer | undefined>,
   search: readonly string[],
-): RunNames {
-  const outside = new Set<string>();
+): RunResolver {
+  const externalAddresses = new Set<string>();
 
   async function addressesOf(name: string): Promise<string[]> {
     if (name === MACHINE_NAME) return [MACHINE_ADDRESS];
     const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
-    for (const { address } of found) outside.add(address);
+    for (const { address } of found) externalAddresses.add(address);
     return found.map(({ address }) => (address.startsWith("127.") ? MACHINE_ADDRESS : address));
   }
 
   return {
-    isOutside: (address) => outside.has(address),
+    isExternal: (address) => externalAddresses.has(address),
     async answer(question) {
       const query = receive(question, "udp4")?.query;
-      const inner = await askCluster(question);
+      const clusterResponse = await queryCluster(question);
       const name = nameOf(query?.question.labels ?? []).toLowerCase();
-      const isUnknown = !inner || (inner[3] & 15) === RCODE.NXDOMAIN;
+      const isUnknown = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
-      if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`))) return inner;
+      if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`)))
+        return clusterResponse;
       const addresses = (await addressesOf(name)).flatMap((address) => parseAddress(address) ?? []);
-      if (addresses.length === 0) return inner;
+      if (addresses.length === 0) return clusterResponse;
       const answers =
         query.question.type === TYPE.A
           ? addresses.map((address) => ({ name, ttl: TTL, data: { type: TYPE.A, address } }))

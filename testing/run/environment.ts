@@ -9,8 +9,8 @@ import { createShutdownStack, type ShutdownStack } from "../../cluster/shutdown-
 import { removeFolder, temporaryFolder } from "../../cluster/state/temporary/index.js";
 import { TOKEN_MOUNT } from "../../kubelet/ports.js";
 import { findTools } from "../namespaces/tools.js";
-import { openMounts, wordsToJoin } from "./mounts.js";
-import { argumentsOf, isWithin, kubeconfigFor, variablesOf, withRoot } from "./plan.js";
+import { nsenterPrefix, openMounts } from "./mounts.js";
+import { argumentsOf, isWithin, kubeconfigFor, processEnv, withRoot } from "./plan.js";
 import { type ClusterSide, connectToMachine, openPodNetwork, type PodNetwork } from "./pod-network.js";
 import { linkVolumes, type PlacedVolume, placeVolumes, volumeFolder, writeVolume } from "./volumes.js";
 
@@ -30,7 +30,7 @@ export interface WorkloadRunOptions {
 export interface RunSettings {
   readonly options: WorkloadRunOptions;
   /** The user's command, with the path of its program first. */
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   readonly server: string;
   readonly namespace: string;
   readonly cluster: ClusterSide;
@@ -38,16 +38,16 @@ export interface RunSettings {
 }
 
 export interface RunEnvironment {
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   readonly env: NodeJS.ProcessEnv;
   /** Connects to the process at a port of the pod; undefined if it does not listen there. */
-  connect(wanted: RequestedPort): Promise<Socket | undefined>;
+  connect(requested: RequestedPort): Promise<Socket | undefined>;
   updateFiles(mount: number, files: readonly RunFile[]): void;
   updatePorts(): Promise<void>;
   close(): Promise<void>;
 }
 
-async function connectHere(port: number): Promise<Socket> {
+async function connectLocally(port: number): Promise<Socket> {
   const socket = connectToMachine(port);
   await once(socket, "connect");
   return socket;
@@ -59,7 +59,7 @@ async function connectHere(port: number): Promise<Socket> {
  */
 async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
   const isTaken = async (port: number): Promise<boolean> =>
-    (await connectHere(options.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
+    (await connectLocally(options.port?.get(port) ?? port).catch(() => undefined))?.destroy() !== undefined;
   const taken = (await Promise.all(ports.map(async (port) => ((await isTaken(port)) ? [port] : [])))).flat();
   for (const port of taken)
     warn(
@@ -70,7 +70,7 @@ async function takenPorts({ ports }: RunContainer, { options, warn }: RunSetting
 
 interface JoinedNamespaces {
   /** The command prefix that enters the namespaces. */
-  readonly words: readonly string[];
+  readonly argv: readonly string[];
   readonly network?: PodNetwork;
 }
 
@@ -80,7 +80,7 @@ async function openNamespaces(
   volumes: readonly PlacedVolume[],
   container: RunContainer,
   { options, cluster, warn }: RunSettings,
-  undo: ShutdownStack,
+  cleanup: ShutdownStack,
 ): Promise<JoinedNamespaces | undefined> {
   const hasNetwork = options.network === "pod";
   if (!options.mounts) return undefined;
@@ -89,36 +89,36 @@ async function openNamespaces(
     const tools = findTools(hasNetwork ? ["ip"] : []);
     if (typeof tools === "string") throw new Error(`these programs from util-linux and iproute2 are missing: ${tools}`);
     const holder = await openMounts(tools, folder, volumes, hasNetwork ? container.hostname : undefined);
-    undo.add(() => holder.close());
-    const words = wordsToJoin(tools, Number(holder.line), hasNetwork);
-    if (!hasNetwork) return { words };
+    cleanup.add(() => holder.close());
+    const argv = nsenterPrefix(tools, Number(holder.line), hasNetwork);
+    if (!hasNetwork) return { argv };
     const network = await openPodNetwork(tools, Number(holder.line), container, cluster);
-    undo.add(() => network.close());
-    return { words, network };
+    cleanup.add(() => network.close());
+    return { argv, network };
   } catch (error) {
-    const why = `this machine does not allow you to create namespaces (${(error as Error).message})`;
-    if (hasNetwork) throw new UserError(`--network pod does not work here: ${why}`);
-    warn(`the volumes are under $MOCKUBE_ROOT instead of their mount paths: ${why}`);
+    const reason = `this machine does not allow you to create namespaces (${(error as Error).message})`;
+    if (hasNetwork) throw new UserError(`--network pod does not work here: ${reason}`);
+    warn(`the volumes are under $MOCKUBE_ROOT instead of their mount paths: ${reason}`);
     return undefined;
   }
 }
 
 export async function prepareRunEnvironment(container: RunContainer, settings: RunSettings): Promise<RunEnvironment> {
-  const { options, words, namespace } = settings;
-  const undo = createShutdownStack();
+  const { options, argv, namespace } = settings;
+  const cleanup = createShutdownStack();
   const folder = temporaryFolder();
-  undo.add(() => removeFolder(folder));
+  cleanup.add(() => removeFolder(folder));
   try {
     // the files for name resolution belong to the pod's network
-    const ofNetwork =
+    const resolverFiles =
       options.network === "pod"
         ? []
         : container.mounts.filter(({ kind }) => kind === "file").map((mount) => mount.path);
-    const volumes = placeVolumes(folder, container.mounts).filter((volume) => !ofNetwork.includes(volume.path));
+    const volumes = placeVolumes(folder, container.mounts).filter((volume) => !resolverFiles.includes(volume.path));
     const root = path.join(folder, "root");
-    const needed = [process.cwd(), folder, ...words.filter((word) => path.isAbsolute(word) && existsSync(word))];
+    const needed = [process.cwd(), folder, ...argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg))];
     const mountable = volumes.filter((volume) => !needed.some((file) => isWithin(file, volume.path)));
-    const joined = await openNamespaces(folder, mountable, container, settings, undo);
+    const joined = await openNamespaces(folder, mountable, container, settings, cleanup);
     linkVolumes(root, volumes);
     const unmounted = volumes.filter((volume) => !joined || !mountable.includes(volume)).map((volume) => volume.path);
     const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port } = container.env;
@@ -129,21 +129,21 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
       JSON.stringify(kubeconfigFor(joined?.network ? `https://${host}:${port}` : settings.server, namespace, account)),
     );
     const taken = joined?.network ? [] : await takenPorts(container, settings);
-    const args = options.args ? argumentsOf(container).map((word) => withRoot(word, root, unmounted)) : [];
+    const args = options.args ? argumentsOf(container).map((arg) => withRoot(arg, root, unmounted)) : [];
     return {
-      words: [...(joined?.words ?? []), ...words, ...args],
-      env: variablesOf(process.env, container, {
+      argv: [...(joined?.argv ?? []), ...argv, ...args],
+      env: processEnv(process.env, container, {
         root,
         unmounted,
         kubeconfig,
         server: joined?.network ? undefined : new URL(settings.server),
       }),
-      async connect({ port: asked, isNamed, isLocal }) {
-        const own = options.port?.get(asked);
-        if (joined?.network) return joined.network.connect(own ?? asked, isLocal).catch(() => undefined);
+      async connect({ port: podPort, isNamed, isLocal }) {
+        const mappedPort = options.port?.get(podPort);
+        if (joined?.network) return joined.network.connect(mappedPort ?? podPort, isLocal).catch(() => undefined);
         // pods must not reach other programs of this machine through this pod
-        return (isNamed || own !== undefined) && !taken.includes(asked)
-          ? connectHere(own ?? asked).catch(() => undefined)
+        return (isNamed || mappedPort !== undefined) && !taken.includes(podPort)
+          ? connectLocally(mappedPort ?? podPort).catch(() => undefined)
           : undefined;
       },
       updateFiles(mount, files) {
@@ -151,10 +151,10 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
         if (!container.mounts[mount].subPath) writeVolume(volumeFolder(folder, mount), files);
       },
       updatePorts: async () => joined?.network?.update(),
-      close: () => undo.unwind(),
+      close: () => cleanup.unwind(),
     };
   } catch (error) {
-    await undo.unwind();
+    await cleanup.unwind();
     throw error;
   }
 }

@@ -19,7 +19,7 @@ import path from "node:path";
 import { hold, type NamespaceHolder } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { isWithin } from "./plan.js";
-import { isThere, type PlacedVolume } from "./volumes.js";
+import { entryExists, type PlacedVolume } from "./volumes.js";
 
 /**
  * $1 is the new root, $2 the list of mounts, $3 the host name, if it has one of its own. A process may make further
@@ -35,7 +35,7 @@ echo $$
 read -r _
 `;
 
-const OF_NETWORK = ["--net", "--uts"];
+const NETWORK_NAMESPACE_FLAGS = ["--net", "--uts"];
 
 type FolderBinding = readonly [source: string, target: string];
 
@@ -49,13 +49,13 @@ function resolved(file: string): string {
 /** Makes the file or folder on which `source` can be mounted. */
 function makeMountPoint(target: string, isFolder: boolean): void {
   mkdirSync(isFolder ? target : path.dirname(target), { recursive: true });
-  if (!isFolder && !isThere(target)) writeFileSync(target, "");
+  if (!isFolder && !entryExists(target)) writeFileSync(target, "");
 }
 
 /** Whether the machine has a file or folder at the path that the volume can cover. */
 function isCoverable({ path: file, source }: PlacedVolume): boolean {
-  const there = existsSync(file) ? lstatSync(file) : undefined;
-  return there !== undefined && !there.isSymbolicLink() && there.isDirectory() === statSync(source).isDirectory();
+  const stats = existsSync(file) ? lstatSync(file) : undefined;
+  return stats !== undefined && !stats.isSymbolicLink() && stats.isDirectory() === statSync(source).isDirectory();
 }
 
 /** A folder that the user may not read, such as /root, counts as empty. */
@@ -78,7 +78,8 @@ function mirror(root: string, folder: string, missing: readonly string[]): Folde
     const file = path.join(folder, entry.name);
     const target = path.join(root, file);
     if (missing.includes(file)) return [];
-    if (missing.some((one) => isWithin(one, file))) return entry.isDirectory() ? mirror(root, file, missing) : [];
+    if (missing.some((missingPath) => isWithin(missingPath, file)))
+      return entry.isDirectory() ? mirror(root, file, missing) : [];
     if (entry.isSymbolicLink()) symlinkSync(readlinkSync(file), target);
     else makeMountPoint(target, entry.isDirectory());
     return entry.isSymbolicLink() ? [] : [[file, target]];
@@ -86,8 +87,8 @@ function mirror(root: string, folder: string, missing: readonly string[]): Folde
 }
 
 /** Makes the new root, and returns what must be mounted in it, in this order. */
-function prepareRoot(root: string, given: readonly PlacedVolume[]): FolderBinding[] {
-  const volumes = given
+function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBinding[] {
+  const volumes = requested
     .map((volume) => ({ ...volume, path: resolved(volume.path) }))
     .sort((a, b) => a.path.length - b.path.length);
   const isFolder = ({ source }: PlacedVolume): boolean => statSync(source).isDirectory();
@@ -111,7 +112,7 @@ function prepareRoot(root: string, given: readonly PlacedVolume[]): FolderBindin
 }
 
 const escaped = (file: string): string =>
-  file.replace(/[\s\\]/g, (sign) => `\\${sign.charCodeAt(0).toString(8).padStart(3, "0")}`);
+  file.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
 /**
  * Makes the namespaces, with files below `folder`. With `hostname`, also those for the network and that name. Errors:
@@ -133,7 +134,7 @@ export function openMounts(
     unshare,
     "--map-root-user",
     "--mount",
-    ...(hostname ? OF_NETWORK : []),
+    ...(hostname ? NETWORK_NAMESPACE_FLAGS : []),
     "sh",
     "-euc",
     SETUP,
@@ -145,11 +146,18 @@ export function openMounts(
 }
 
 /** The prefix that runs a command in the namespaces, with the same user and working directory. */
-export const wordsToJoin = (
+export const nsenterPrefix = (
   { nsenter, unshare }: NamespaceTools,
   owner: number,
   hasNetwork: boolean,
 ): readonly string[] => [
-  ...[nsenter, `--target=${owner}`, "--user", "--mount", ...(hasNetwork ? OF_NETWORK : []), "--preserve-credentials"],
+  ...[
+    nsenter,
+    `--target=${owner}`,
+    "--user",
+    "--mount",
+    ...(hasNetwork ? NETWORK_NAMESPACE_FLAGS : []),
+    "--preserve-credentials",
+  ],
   ...[unshare, `--map-user=${process.getuid?.()}`, `--map-group=${process.getgid?.()}`, `--wd=${process.cwd()}`, "--"],
 ];

@@ -21,9 +21,9 @@ export const withRoot = (text: string, root: string, mounts: readonly string[]):
   );
 
 /** These keep the host's values, because the container's refer to files in its image. */
-const OF_THE_MACHINE = ["PATH", "HOME", "LD_LIBRARY_PATH"];
+const HOST_VARIABLES = ["PATH", "HOME", "LD_LIBRARY_PATH"];
 
-export interface ProcessPlace {
+export interface ProcessEnvOptions {
   /** The folder below which each volume appears at its mount path. */
   readonly root: string;
   /** The paths of the volumes that are only available below `root`. */
@@ -34,15 +34,15 @@ export interface ProcessPlace {
 }
 
 /** `own`: the variables of the user's shell. */
-export function variablesOf(
-  own: NodeJS.ProcessEnv,
+export function processEnv(
+  hostEnv: NodeJS.ProcessEnv,
   container: RunContainer,
-  { root, unmounted, kubeconfig, server }: ProcessPlace,
+  { root, unmounted, kubeconfig, server }: ProcessEnvOptions,
 ): NodeJS.ProcessEnv {
-  const given = Object.entries(container.env).filter(([name]) => !OF_THE_MACHINE.includes(name));
-  const isProxied = !server && ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => own[name]);
-  const direct = [
-    own.NO_PROXY ?? own.no_proxy,
+  const containerEnv = Object.entries(container.env).filter(([name]) => !HOST_VARIABLES.includes(name));
+  const isProxied = !server && ["HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy"].some((name) => hostEnv[name]);
+  const noProxy = [
+    hostEnv.NO_PROXY ?? hostEnv.no_proxy,
     ".svc",
     ".cluster.local",
     ".internal",
@@ -51,14 +51,14 @@ export function variablesOf(
     .filter(Boolean)
     .join(",");
   return {
-    ...own,
-    ...(isProxied && { NO_PROXY: direct, no_proxy: direct }),
+    ...hostEnv,
+    ...(isProxied && { NO_PROXY: noProxy, no_proxy: noProxy }),
     HOSTNAME: container.hostname,
     // controller-runtime looks for the certificates of its webhooks below the temporary folder
     ...(unmounted.some((mount) => mount.startsWith("/tmp/")) && { TMPDIR: path.join(root, "tmp") }),
     // client-go prefers ~/.kube/config to the token of the pod, and that file may lead to a real cluster
     KUBECONFIG: kubeconfig,
-    ...Object.fromEntries(given.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
+    ...Object.fromEntries(containerEnv.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
     ...(server && {
       KUBERNETES_SERVICE_HOST: server.hostname.replace(/^\[|\]$/g, ""),
       KUBERNETES_SERVICE_PORT: server.port || "443",

@@ -10,7 +10,7 @@ import { type RunContainer, splice } from "../../cluster/run/messages.js";
 import { hold } from "../namespaces/holder.js";
 import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
-import { createNames, MACHINE_ADDRESS } from "./dns.js";
+import { createResolver, MACHINE_ADDRESS } from "./dns.js";
 
 /** A program of this machine may listen on 127.0.0.1 or on ::1. */
 export const connectToMachine = (port: number): Socket =>
@@ -38,7 +38,7 @@ read -r _
 `;
 
 /** SSH, HTTP and HTTPS. */
-const USUAL_PORTS = [22, 80, 443];
+const DEFAULT_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
 /** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT = 6;
@@ -51,7 +51,7 @@ export interface ClusterSide {
   ports(): readonly number[];
   /** Rejects if no program answers there. */
   connect(address: string, port: number): Promise<Duplex>;
-  ask(question: Buffer): Promise<Buffer | undefined>;
+  ask(query: Buffer): Promise<Buffer | undefined>;
 }
 
 export interface PodNetwork {
@@ -84,19 +84,19 @@ export async function openPodNetwork(
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
   const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
   const broker = createSocketBroker(tools, Number(gateway.line), BROKER_IDLE_MS);
-  const inner = createSocketBroker(tools, owner);
+  const podBroker = createSocketBroker(tools, owner);
   const resolver = mounts
     .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
     .join("");
-  const names = createNames(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
+  const names = createResolver(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
 
-  async function pass(socket: Socket): Promise<void> {
+  async function forward(socket: Socket): Promise<void> {
     const { localAddress: to = "", localPort: port = 0 } = socket;
     socket.allowHalfOpen = true;
     socket.setNoDelay().on("error", () => socket.destroy());
     if (to === MACHINE_ADDRESS) return splice(socket, connectToMachine(port));
-    if (names.isOutside(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
+    if (names.isExternal(to)) return splice(socket, connect({ host: to, port, noDelay: true }));
     const tunnel = await cluster.connect(to, port).catch(() => undefined);
     if (tunnel) splice(socket, tunnel);
     else if (!socket.destroyed) socket.resetAndDestroy();
@@ -104,8 +104,8 @@ export async function openPodNetwork(
 
   async function update(): Promise<void> {
     const listen = async (port: number): Promise<Server> =>
-      (await broker.listen(port, "0.0.0.0")).on("connection", pass).on("error", () => {});
-    for (const port of [...USUAL_PORTS, ...cluster.ports(), ...machinePorts()])
+      (await broker.listen(port, "0.0.0.0")).on("connection", forward).on("error", () => {});
+    for (const port of [...DEFAULT_PORTS, ...cluster.ports(), ...machinePorts()])
       if (!servers.has(port))
         servers.set(
           port,
@@ -118,22 +118,22 @@ export async function openPodNetwork(
   const dns = await broker.bind(DNS_PORT, nameServer);
   dns.on("error", () => {});
   let isClosed = false;
-  dns.on("message", async (question, from) => {
-    const answer = await names.answer(question);
+  dns.on("message", async (query, from) => {
+    const response = await names.answer(query);
     // the process connects as soon as it has an address. Most questions are for names with a search domain, and get
     // none
-    if (answer?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
-    if (answer && !isClosed) dns.send(answer, from.port, from.address);
+    if (response?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
+    if (response && !isClosed) dns.send(response, from.port, from.address);
   });
   await update();
   return {
-    connect: (port, isLocal) => (isLocal ? inner.connect(port) : broker.connect(port, address)),
+    connect: (port, isLocal) => (isLocal ? podBroker.connect(port) : broker.connect(port, address)),
     update,
     async close() {
       isClosed = true;
       dns.close();
       broker.close();
-      inner.close();
+      podBroker.close();
       for (const server of await Promise.all(servers.values())) server?.close();
       await gateway.close();
     },

@@ -16,7 +16,7 @@ export interface UserProcess {
 }
 
 /** How long the other processes may take to stop after the first one. */
-const AFTER_WRAPPER_MS = 10_000;
+const DESCENDANT_GRACE_MS = 10_000;
 
 /** Resolves the program's path, so that a wrong name is reported before a pod is replaced. */
 export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
@@ -33,7 +33,7 @@ export function withProgram([name = "", ...args]: readonly string[]): readonly s
 export function startProcess(
   [program, ...args]: readonly string[],
   env: NodeJS.ProcessEnv,
-  hear: (stream: "stdout" | "stderr", bytes: Buffer) => void,
+  onOutput: (stream: "stdout" | "stderr", bytes: Buffer) => void,
 ): UserProcess {
   const hasGroups = process.platform !== "win32";
   // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a
@@ -43,7 +43,7 @@ export function startProcess(
     { isGroupLeader: true },
   );
   for (const stream of ["stdout", "stderr"] as const)
-    child[stream]?.on("data", (bytes: Buffer) => hear(stream, bytes)).pipe(process[stream], { end: false });
+    child[stream]?.on("data", (bytes: Buffer) => onOutput(stream, bytes)).pipe(process[stream], { end: false });
   const signal = (name: NodeJS.Signals): void => {
     try {
       if (child.pid !== undefined) process.kill(hasGroups ? -child.pid : child.pid, name);
@@ -56,12 +56,12 @@ export function startProcess(
   // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the
   // real program still cleans up
   child.on("exit", () => {
-    timer = setTimeout(signal, isSignalled ? AFTER_WRAPPER_MS : 0, "SIGKILL");
+    timer = setTimeout(signal, isSignalled ? DESCENDANT_GRACE_MS : 0, "SIGKILL");
   });
-  const exited = once(child, "close").then(([code, by]) => {
+  const exited = once(child, "close").then(([code, exitSignal]) => {
     clearTimeout(timer);
     signal("SIGKILL");
-    return code ?? 128 + constants.signals[by as NodeJS.Signals];
+    return code ?? 128 + constants.signals[exitSignal as NodeJS.Signals];
   });
   return {
     exited,

@@ -22,7 +22,7 @@ import { startProcess, type UserProcess, withProgram } from "./process.js";
 /** After this time without a pod, the user learns what the workload waits for. */
 const EXPLAIN_AFTER_MS = 5000;
 /** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
-const SHORTEST_GRACE_MS = 2000;
+const MIN_GRACE_MS = 2000;
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
 interface ProcessRun {
@@ -36,12 +36,12 @@ interface ProcessRun {
 class WorkloadRun {
   private readonly send: (message: FromProcess) => void;
   /** Handles one message at a time, because starting the process is asynchronous. */
-  private readonly inTurn = createLimiter();
-  private readonly questions = new Map<number, (answer: Buffer | undefined) => void>();
+  private readonly serialize = createLimiter();
+  private readonly pendingDnsQueries = new Map<number, (response: Buffer | undefined) => void>();
   private readonly settings: RunSettings;
   private run = "";
   private ports: readonly number[] = [];
-  private last = 0;
+  private lastId = 0;
   private isEnding = false;
   private failure: Error | undefined;
   private ended: Promise<void> | undefined;
@@ -62,11 +62,11 @@ class WorkloadRun {
       open("run/connect", { run: this.run, address, port });
     this.settings = {
       ...settings,
-      cluster: { ports: () => this.ports, connect: connectTo, ask: (question) => this.ask(question) },
+      cluster: { ports: () => this.ports, connect: connectTo, ask: (query) => this.ask(query) },
     };
     this.send = exchangeMessages<ToProcess, FromProcess>(
       socket,
-      (message) => void this.inTurn(() => this.handle(message)).catch((error: Error) => this.fail(error)),
+      (message) => void this.serialize(() => this.handle(message)).catch((error: Error) => this.fail(error)),
     );
     socket.on("close", () => this.fail(new UserError("the cluster has stopped")));
   }
@@ -74,23 +74,23 @@ class WorkloadRun {
   /** Forwards a signal from the user, and ends the run when the process exits. */
   stop(signal: NodeJS.Signals): void {
     this.isEnding = true;
-    void this.inTurn(async () => (this.current ? this.current.process.signal(signal) : this.finish(0)));
+    void this.serialize(async () => (this.current ? this.current.process.signal(signal) : this.finish(0)));
   }
 
   private fail(error: Error): void {
     this.isEnding = true;
     this.failure ??= error;
-    void this.inTurn(async () => {
+    void this.serialize(async () => {
       if (this.current) this.kill(this.current);
       await this.ended;
       this.finish(error);
     });
   }
 
-  private ask(question: Buffer): Promise<Buffer | undefined> {
-    const id = ++this.last;
-    this.send({ type: "ask", id, message: question.toString("base64") });
-    return new Promise((resolve) => this.questions.set(id, resolve));
+  private ask(query: Buffer): Promise<Buffer | undefined> {
+    const id = ++this.lastId;
+    this.send({ type: "ask", id, message: query.toString("base64") });
+    return new Promise((resolve) => this.pendingDnsQueries.set(id, resolve));
   }
 
   private async handle(message: ToProcess): Promise<void> {
@@ -112,10 +112,10 @@ class WorkloadRun {
       case "connect":
         return void this.accept(message.id, current?.environment.connect(message));
       case "answer":
-        this.questions.get(message.id)?.(
+        this.pendingDnsQueries.get(message.id)?.(
           message.message === undefined ? undefined : Buffer.from(message.message, "base64"),
         );
-        this.questions.delete(message.id);
+        this.pendingDnsQueries.delete(message.id);
     }
   }
 
@@ -129,7 +129,7 @@ class WorkloadRun {
    */
   private kill(run: ProcessRun): void {
     this.terminate(run);
-    setTimeout(() => this.current === run && run.process.signal("SIGKILL"), SHORTEST_GRACE_MS).unref();
+    setTimeout(() => this.current === run && run.process.signal("SIGKILL"), MIN_GRACE_MS).unref();
   }
 
   private async accept(id: number, connecting: Promise<Socket | undefined> | undefined): Promise<void> {
@@ -147,14 +147,14 @@ class WorkloadRun {
     const environment = await prepareRunEnvironment(container, this.settings);
     this.settings.warn(`the program ${this.hasStarted ? "starts again in" : "runs as"} pod/${container.pod}`);
     this.hasStarted = true;
-    const process = startProcess(environment.words, environment.env, (stream, bytes) =>
+    const process = startProcess(environment.argv, environment.env, (stream, bytes) =>
       this.send({ type: "output", start, stream, bytes: bytes.toString("base64") }),
     );
     this.current = { start, environment, process };
-    this.ended = this.follow(this.current).catch(this.finish);
+    this.ended = this.awaitExit(this.current).catch(this.finish);
   }
 
-  private async follow(run: ProcessRun): Promise<void> {
+  private async awaitExit(run: ProcessRun): Promise<void> {
     const code = await run.process.exited.finally(() => {
       this.current = undefined;
       return run.environment.close();
@@ -184,12 +184,12 @@ export async function runWorkload(
     throw new UserError(
       `specify the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`,
     );
-  const words = withProgram(command);
+  const argv = withProgram(command);
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
   const open = upgradeConnector(api.access);
   const socket = await open("run", { workload, namespace, container: options.container, network: options.network });
-  const run = new WorkloadRun(socket, open, { options, words, namespace, server: api.access.url, warn });
+  const run = new WorkloadRun(socket, open, { options, argv, namespace, server: api.access.url, warn });
   for (const signal of SIGNALS) process.on(signal, () => run.stop(signal));
   const explain = async (): Promise<void> => {
     const { text } = await requireSuccess(

@@ -29,7 +29,7 @@ export interface PlacedVolume {
   readonly source: string;
 }
 
-const namesBeside = (folder: string, host = THIS_HOST): HostNames => new HostNames(host, path.dirname(folder));
+const hostNamesFor = (folder: string, host = THIS_HOST): HostNames => new HostNames(host, path.dirname(folder));
 
 /**
  * Finds paths from the cluster in a folder, which they cannot leave. A real process opens files by their own names, so
@@ -48,9 +48,9 @@ function pathsIn(folder: string, names: HostNames): (name: string) => string {
 
 /** A subPath is linked or mounted, so its name on disk may be escaped. */
 const subPathIn = (volume: string, subPath: string): string =>
-  namesBeside(volume).path(volume, path.posix.resolve("/", subPath));
+  hostNamesFor(volume).path(volume, path.posix.resolve("/", subPath));
 
-export const isThere = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
+export const entryExists = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
 /**
  * Replaces all files at once, so that programs which watch them see what they see in a pod. Source:
@@ -59,14 +59,14 @@ export const isThere = (file: string): boolean => lstatSync(file, { throwIfNoEnt
 export function writeVolume(folder: string, files: readonly RunFile[], host?: HostFileSystem): void {
   mkdirSync(folder, { recursive: true });
   const data = mkdtempSync(path.join(folder, "..20"));
-  const below = pathsIn(data, namesBeside(folder, host));
+  const resolvePath = pathsIn(data, hostNamesFor(folder, host));
   for (const { path: name, mode, content } of files) {
-    const file = below(name);
+    const file = resolvePath(name);
     mkdirSync(path.dirname(file), { recursive: true });
     writeFileSync(file, Buffer.from(content, "base64"), { mode: (mode & 0o777) | 0o400 });
   }
   const link = path.join(folder, DATA);
-  const old = isThere(link) ? path.join(folder, readlinkSync(link)) : undefined;
+  const old = entryExists(link) ? path.join(folder, readlinkSync(link)) : undefined;
   symlinkSync(path.basename(data), `${link}_tmp`);
   // Windows cannot replace a link to a folder
   if (old && THIS_HOST.isWindows) unlinkSync(link);
@@ -76,7 +76,7 @@ export function writeVolume(folder: string, files: readonly RunFile[], host?: Ho
   for (const name of old ? readdirSync(old) : [])
     if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
   for (const name of names)
-    if (!isThere(path.join(folder, name))) symlinkSync(path.join(DATA, name), path.join(folder, name));
+    if (!entryExists(path.join(folder, name))) symlinkSync(path.join(DATA, name), path.join(folder, name));
   if (old) rmSync(old, { recursive: true });
 }
 
@@ -107,27 +107,27 @@ export function placeVolumes(folder: string, mounts: readonly RunMount[]): Place
     const own = volumeFolder(folder, index);
     if (mount.kind === "file") writeFileSync(own, mount.content);
     if (mount.kind === "files") writeVolume(own, mount.files);
-    const whole = mount.kind === "folder" && existsSync(mount.folder) ? mount.folder : own;
-    const source = mount.subPath ? subPathIn(whole, mount.subPath) : whole;
+    const volumeRoot = mount.kind === "folder" && existsSync(mount.folder) ? mount.folder : own;
+    const source = mount.subPath ? subPathIn(volumeRoot, mount.subPath) : volumeRoot;
     if (!existsSync(source)) mkdirSync(source, { recursive: true });
     return [{ path: path.posix.resolve("/", mount.path), source }];
   });
 }
 
 /** Links to `source`. Where links to inner volumes are already, each other entry gets its own link. */
-function linkBeside(link: string, source: string): void {
-  const there = lstatSync(link, { throwIfNoEntry: false });
-  if (!there) symlinkSync(source, link);
-  else if (there.isDirectory() && statSync(source).isDirectory())
-    for (const name of readdirSync(source)) linkBeside(path.join(link, name), path.join(source, name));
+function mergeLinks(link: string, source: string): void {
+  const stats = lstatSync(link, { throwIfNoEntry: false });
+  if (!stats) symlinkSync(source, link);
+  else if (stats.isDirectory() && statSync(source).isDirectory())
+    for (const name of readdirSync(source)) mergeLinks(path.join(link, name), path.join(source, name));
 }
 
 /** Makes `root` a folder in which links lead to the volumes. */
 export function linkVolumes(root: string, volumes: readonly PlacedVolume[]): void {
-  const below = pathsIn(root, namesBeside(root));
+  const resolvePath = pathsIn(root, hostNamesFor(root));
   for (const volume of [...volumes].sort((a, b) => b.path.length - a.path.length)) {
-    const link = below(volume.path);
+    const link = resolvePath(volume.path);
     mkdirSync(path.dirname(link), { recursive: true });
-    linkBeside(link, volume.source);
+    mergeLinks(link, volume.source);
   }
 }

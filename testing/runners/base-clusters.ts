@@ -12,7 +12,7 @@ export function createBaseClusterCache<Options, C extends { stop(): Promise<void
   const started: { readonly options: Options; readonly cluster: Promise<C> }[] = [];
   return {
     getOrStart(options) {
-      const found = started.find((one) => isDeepStrictEqual(one.options, options));
+      const found = started.find((entry) => isDeepStrictEqual(entry.options, options));
       if (found) return found.cluster;
       const cluster = start(options);
       started.push({ options, cluster });
@@ -20,7 +20,9 @@ export function createBaseClusterCache<Options, C extends { stop(): Promise<void
     },
     async stop() {
       // tests have already got the error of a cluster that did not start
-      await Promise.all(started.splice(0).map(({ cluster }) => cluster.then((one) => one.stop()).catch(() => {})));
+      await Promise.all(
+        started.splice(0).map(({ cluster }) => cluster.then((running) => running.stop()).catch(() => {})),
+      );
     },
   };
 }

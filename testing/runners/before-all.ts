@@ -41,8 +41,8 @@ export function requestedFixture(hook: (...given: never[]) => unknown): FixtureN
 /** The argument of a hook. Throws if the hook takes another fixture, which would be missing. */
 const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
   new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
-    get(lent, wanted) {
-      if (wanted === name) return lent[name];
+    get(fixtures, wanted) {
+      if (wanted === name) return fixtures[name];
       throw new Error(
         `test.beforeAll: a hook that takes ${name} cannot also take ${String(wanted)}: use a separate hook`,
       );
@@ -67,22 +67,22 @@ export function createHookLayers(
 ) {
   const layers = new WeakMap<Suite, HookLayer[]>();
   /** The clusters with the changes of all hooks for a suite. `before`: only of the hooks before this one. */
-  const last = (
+  const latestClusters = (
     name: FixtureName,
     suite: Suite,
     before?: HookLayer,
   ): BaseClusterCache<object, Cluster | ThreadCluster> => {
-    const all = [...enclosingSuites(suite)].flatMap((one) => layers.get(one) ?? []);
+    const all = [...enclosingSuites(suite)].flatMap((enclosing) => layers.get(enclosing) ?? []);
     const earlier = before ? all.slice(0, all.indexOf(before)) : all;
     return earlier.findLast((layer) => layer.name === name)?.clusters ?? first[name];
   };
   return {
     clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> =>
-      last(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
+      latestClusters(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
 
     /** The functions that Vitest runs before and after the tests of a suite. */
     hooksFor(name: FixtureName, write: FixtureWriter) {
-      const ends: (() => unknown)[] = [];
+      const teardowns: (() => unknown)[] = [];
       let layer: HookLayer | undefined;
       return {
         /** `options`: absent if they are computed for each test. Then the first test waits for its cluster. */
@@ -90,17 +90,17 @@ export function createHookLayers(
           const own: HookLayer = {
             name,
             clusters: createBaseClusterCache(async (wanted: object) => {
-              const copy = await (await last(name, suite, own).getOrStart(wanted)).fork();
-              const leave = pushKubeconfig(copy.kubeconfigFile, own);
+              const fork = await (await latestClusters(name, suite, own).getOrStart(wanted)).fork();
+              const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, own);
               try {
-                const end = await runHook(copy, () => write(given(name, copy)));
-                if (typeof end === "function") ends.push(() => runHook(copy, () => end()));
+                const teardown = await runHook(fork, () => write(given(name, fork)));
+                if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
               } finally {
-                leave();
+                restoreKubeconfig();
               }
               // waits until controllers have reacted to the changes
-              await copy.settle();
-              return copy;
+              await fork.settle();
+              return fork;
             }),
           };
           layer = own;
@@ -108,7 +108,7 @@ export function createHookLayers(
           if (options) await own.clusters.getOrStart(options);
         },
         async after(): Promise<void> {
-          for (const end of ends.splice(0)) await end();
+          for (const teardown of teardowns.splice(0)) await teardown();
           await layer?.clusters.stop();
         },
       };

@@ -5,7 +5,7 @@ import { explainFailure, type TestFailure } from "./failure-report.js";
 import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
-const START_MS = 30_000;
+const START_TIMEOUT_MS = 30_000;
 
 /** What a test threw, and for most errors also where the test was declared. */
 type JestError = TestFailure | [thrown: TestFailure | string | undefined, declared: Error];
@@ -30,7 +30,7 @@ function currentErrors(): readonly JestError[] {
  * const cluster = clusterPerTest({ from: "manifests" });
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
-  before: (run) => beforeAll(run, START_MS),
+  before: (run) => beforeAll(run, START_TIMEOUT_MS),
   after: (run) => afterAll(run),
   // if the function took an argument, Jest would wait until it is called
   beforeEach: (run) => beforeEach(() => run(undefined)),

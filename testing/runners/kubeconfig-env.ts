@@ -36,7 +36,7 @@ const environments = [...new Set([process.env, realProcess.env])].map((env) => (
 }));
 let lastApplied = process.env.KUBECONFIG;
 /** All values that this module has given to `KUBECONFIG`. */
-const ours = new Set([NO_CLUSTER]);
+const appliedValues = new Set([NO_CLUSTER]);
 /** The value of `KUBECONFIG` while no test has a cluster. Absent: the original value. */
 let idleKubeconfig: string | undefined;
 
@@ -50,10 +50,10 @@ function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.Proce
 }
 
 function updateEnvironment(): void {
-  const named = process.env.KUBECONFIG;
+  const current = process.env.KUBECONFIG;
   // The author of the tests has chosen another cluster. Unsetting the variable, or restoring its earlier value, does
   // not count as a choice.
-  if (named && named !== lastApplied && !ours.has(named)) return;
+  if (current && current !== lastApplied && !appliedValues.has(current)) return;
   const last = active.at(-1);
   const file = last
     ? active.every(({ test }) => test === last.test)
@@ -67,7 +67,7 @@ function updateEnvironment(): void {
     }
     if (file !== undefined) pointToKubeconfig(env, file);
   }
-  if (file !== undefined) ours.add(file);
+  if (file !== undefined) appliedValues.add(file);
   lastApplied = process.env.KUBECONFIG;
 }
 
@@ -76,13 +76,13 @@ function updateEnvironment(): void {
  * be called when the test no longer has the cluster.
  */
 export function pushKubeconfig(kubeconfig: string, test?: unknown): () => void {
-  const own: ActiveKubeconfig = { test, kubeconfig };
-  active.push(own);
+  const entry: ActiveKubeconfig = { test, kubeconfig };
+  active.push(entry);
   updateEnvironment();
   return () => {
-    const at = active.indexOf(own);
-    if (at < 0) return;
-    active.splice(at, 1);
+    const index = active.indexOf(entry);
+    if (index < 0) return;
+    active.splice(index, 1);
     updateEnvironment();
   };
 }

@@ -12,7 +12,7 @@ interface MochaContext {
 type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
 
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
-const START_MS = 30_000;
+const START_TIMEOUT_MS = 30_000;
 
 /**
  * Finds a hook by its name in the interface bdd or tdd. Mocha provides them as globals, so Mocha need not be imported.
@@ -20,7 +20,7 @@ const START_MS = 30_000;
 function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
   const found = names
     .map((name) => (globalThis as unknown as Record<string, MochaHook | undefined>)[name])
-    .find((one) => typeof one === "function");
+    .find((candidate) => typeof candidate === "function");
   if (!found) throw new Error(`mockube/mocha is for tests that Mocha runs: there is no ${names[0]}() here`);
   found(run);
 }
@@ -38,7 +38,7 @@ function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>({
   before: (run) =>
     hook(["before", "suiteSetup"], function () {
-      this.timeout(START_MS);
+      this.timeout(START_TIMEOUT_MS);
       return run();
     }),
   after: (run) => hook(["after", "suiteTeardown"], () => run()),

@@ -98,7 +98,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     hooks.fail(test, error);
   };
   /** The number of tests that began while another one was running. */
-  let others = 0;
+  let overlappingTests = 0;
   hooks.before(async () => {
     starting = start();
     origin = await starting;
@@ -107,27 +107,27 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   });
   hooks.beforeEach(async (test) => {
     if (running) {
-      others++;
+      overlappingTests++;
       if (hooks.isSubtest?.(test, running.test)) return;
       throw new Error(CONCURRENT_TESTS_MESSAGE);
     }
-    const own: RunningTest<T> = { test };
-    running = own;
+    const state: RunningTest<T> = { test };
+    running = state;
     try {
-      const from = await starting;
+      const base = await starting;
       // waits until controllers have reacted to what hooks wrote
-      await from?.settle();
-      own.cluster = await from?.fork();
-      own.leave = own.cluster && pushKubeconfig(own.cluster.kubeconfigFile);
-      own.reporter = own.cluster && createFailureReporter(own.cluster, THREAD_ADVICE);
+      await base?.settle();
+      state.cluster = await base?.fork();
+      state.leave = state.cluster && pushKubeconfig(state.cluster.kubeconfigFile);
+      state.reporter = state.cluster && createFailureReporter(state.cluster, THREAD_ADVICE);
     } catch (error) {
       running = undefined;
       throw error;
     }
   });
   hooks.afterEach(async (test) => {
-    if (others > 0) {
-      others--;
+    if (overlappingTests > 0) {
+      overlappingTests--;
       return fail(test, running?.reporter?.takeTermination());
     }
     const { cluster, reporter } = running ?? {};
@@ -149,23 +149,23 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
     const termination = originReporter?.takeTermination();
     if (termination) throw termination;
   });
-  const present = (): Cluster | undefined => running?.cluster ?? origin;
+  const currentCluster = (): Cluster | undefined => running?.cluster ?? origin;
   return new Proxy({} as Cluster, {
     get(_, name) {
-      const cluster = present();
+      const cluster = currentCluster();
       if (cluster) return Reflect.get(cluster, name);
-      const soon = starting;
-      if (soon && ASYNC_METHODS.has(name))
-        return async (...given: unknown[]) => Reflect.get(await soon, name)(...given);
+      const pendingStart = starting;
+      if (pendingStart && ASYNC_METHODS.has(name))
+        return async (...args: unknown[]) => Reflect.get(await pendingStart, name)(...args);
       // printing or awaiting the object reads these properties
       if (typeof name === "symbol" || name === "then" || name === "toJSON") return undefined;
       throw new Error(
         `cluster.${name}: there is no cluster yet. It starts before the first test: use it in tests and hooks`,
       );
     },
-    has: (_, name) => name in (present() ?? {}),
+    has: (_, name) => name in (currentCluster() ?? {}),
     // for `{ ...cluster }`
-    ownKeys: () => Reflect.ownKeys(present() ?? {}),
-    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(present() ?? {}, name),
+    ownKeys: () => Reflect.ownKeys(currentCluster() ?? {}),
+    getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(currentCluster() ?? {}, name),
   });
 }

@@ -25,7 +25,7 @@ interface ClusterFixtures {
 hideUserKubeconfig();
 
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
-const START_MS = 30_000;
+const START_TIMEOUT_MS = 30_000;
 
 /** Shared by all test objects, because Vitest makes a worker's fixtures again for each `extend`. */
 const origins = { here: createBaseClusterCache(startCluster), inThread: createBaseClusterCache(startClusterInThread) };
@@ -71,23 +71,23 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
-type UntypedVitest = Record<"extend" | "beforeAll", (...given: any[]) => any>;
+type UntypedVitest = Record<"extend" | "beforeAll", (...args: any[]) => any>;
 
 /** The options in the argument of `extend`, if they are a value and not a function. */
-const extractClusterOptions = ([fixtures, ...more]: readonly unknown[]): unknown =>
-  fixtures === "clusterOptions" ? more.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
+const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown =>
+  fixtures === "clusterOptions" ? rest.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
 /**
  * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) =>
  * cluster.apply("manifests"))`. `options`: those of the clusters.
  */
 function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
-  const { extend, beforeAll: others = beforeAll } = test;
+  const { extend, beforeAll: originalBeforeAll = beforeAll } = test;
   return Object.assign(test, {
-    extend: (...given: unknown[]) => withHooks(extend.apply(test, given), extractClusterOptions(given) ?? options),
-    beforeAll(hook: (...given: never[]) => unknown, timeoutMs?: number) {
+    extend: (...args: unknown[]) => withHooks(extend.apply(test, args), extractClusterOptions(args) ?? options),
+    beforeAll(hook: (...args: never[]) => unknown, timeoutMs?: number) {
       const name = requestedFixture(hook);
-      if (!name) return Reflect.apply(others, test, [hook, timeoutMs]);
+      if (!name) return Reflect.apply(originalBeforeAll, test, [hook, timeoutMs]);
       const { before, after } = layers.hooksFor(name, hook as () => unknown);
       // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs,
       // and this one needs none
@@ -95,7 +95,7 @@ function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
         // biome-ignore lint/complexity/noArguments: see above
         return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);
       };
-      beforeAll(start, timeoutMs ?? START_MS);
+      beforeAll(start, timeoutMs ?? START_TIMEOUT_MS);
       afterAll(after);
     },
   });

@@ -22,8 +22,8 @@ async function next() {
   while (events.length === 0) await new Promise((resolve) => (wake = resolve));
   return events.shift();
 }
-function expect(value, wanted) {
-  if (value !== wanted) throw new Error(`expected ${wanted}, not ${value}`);
+function expect(value, expected) {
+  if (value !== expected) throw new Error(`expected ${expected}, not ${value}`);
 }
 const text = (data) =>
   Object.entries(data ?? {})

@@ -27,7 +27,7 @@ async function learn(api: BenchApi, requests: number, offsetMs: number, times: n
     // at fixed times, because a slow answer must not reduce the number of requests
     await pause(Math.max(0, start + (i * 1000) / PER_SECOND - performance.now()));
     const from = performance.now();
-    await api.must("GET", i % 2 === 0 ? PODS : `${PODS}/web`);
+    await api.requestOk("GET", i % 2 === 0 ? PODS : `${PODS}/web`);
     times.push(performance.now() - from);
   }
   stop();

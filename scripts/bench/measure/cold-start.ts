@@ -3,9 +3,9 @@ import { median } from "../load.js";
 import type { Figure, Measurement } from "../types.js";
 
 /** The time that Node takes with these arguments, until it ends. */
-function node(...words: readonly string[]): number {
+function node(...args: readonly string[]): number {
   const from = performance.now();
-  const { status, stderr } = spawnSync(process.execPath, words, { encoding: "utf8" });
+  const { status, stderr } = spawnSync(process.execPath, args, { encoding: "utf8" });
   if (status !== 0) throw new Error(stderr);
   return performance.now() - from;
 }
@@ -26,7 +26,7 @@ export const coldStart: Measurement = {
       times.library.push(node("--input-type=module", "-e", `import ${JSON.stringify(library)}`));
     }
     // other programs can only make a run slower, so the fastest runs show the difference best
-    const more = (name: string, all: readonly number[]): Figure => ({
+    const overhead = (name: string, all: readonly number[]): Figure => ({
       name,
       unit: "ms",
       value: Math.min(...all) - Math.min(...times.empty),
@@ -34,8 +34,8 @@ export const coldStart: Measurement = {
     });
     return [
       { name: "cold start to the first 200 on /readyz", unit: "ms", value: median(times.up), runs: times.up },
-      more("the fastest of them, after the fastest `node -e 0`", times.up),
-      more('the same for a program that only imports "mockube"', times.library),
+      overhead("the fastest of them, after the fastest `node -e 0`", times.up),
+      overhead('the same for a program that only imports "mockube"', times.library),
     ];
   },
 };

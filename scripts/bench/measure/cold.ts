@@ -9,12 +9,12 @@ const PATCH = Buffer.from(JSON.stringify({ metadata: { annotations: { patched: "
 /** Creates, reads, changes, lists and deletes pods: five requests for each. */
 async function round(api: BenchApi, pods: string, name: string, count: number, workers: number): Promise<number> {
   const { rate } = await load(workers, count, async (i) => {
-    const at = `${pods}/${name}-${i}`;
-    await api.must("POST", pods, bytesOf(pod(`${name}-${i}`)));
-    await api.must("GET", at);
-    await api.must("PATCH", at, PATCH, "application/merge-patch+json");
-    await api.must("GET", `${pods}?limit=10`);
-    await api.must("DELETE", at);
+    const podPath = `${pods}/${name}-${i}`;
+    await api.requestOk("POST", pods, bytesOf(pod(`${name}-${i}`)));
+    await api.requestOk("GET", podPath);
+    await api.requestOk("PATCH", podPath, PATCH, "application/merge-patch+json");
+    await api.requestOk("GET", `${pods}?limit=10`);
+    await api.requestOk("DELETE", podPath);
   });
   return rate * 5;
 }
@@ -48,14 +48,14 @@ export const cold: Measurement = {
     const own = await rates("cold", ROUNDS);
     // the ceiling needs its code compiled by V8, too
     const ceiling = await bench.ceiling?.();
-    const bare = ceiling && (await ratesOf(ceiling, "cold", ROUNDS).finally(() => ceiling.stop()));
+    const ceilingRates = ceiling && (await ratesOf(ceiling, "cold", ROUNDS).finally(() => ceiling.stop()));
     return [
-      { name: `first ${count * 5} requests`, unit: "/s", ...own[0], ceiling: bare?.[0].value ?? undefined },
+      { name: `first ${count * 5} requests`, unit: "/s", ...own[0], ceiling: ceilingRates?.[0].value ?? undefined },
       {
         name: "the same requests later",
         unit: "/s",
         ...own[ROUNDS - 1],
-        ceiling: bare?.[ROUNDS - 1].value ?? undefined,
+        ceiling: ceilingRates?.[ROUNDS - 1].value ?? undefined,
       },
     ];
   },

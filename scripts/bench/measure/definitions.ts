@@ -5,7 +5,7 @@ import { load, withCpu } from "../load.js";
 import { inNamespace } from "../objects.js";
 import { pause } from "../server.js";
 import { type Bench, type Figure, type MeasuredServer, type Measurement, scaled } from "../types.js";
-import { settled } from "./statefulset.js";
+import { idleRss } from "./statefulset.js";
 
 const DEFINITIONS = 300;
 const OBJECTS = 5000;
@@ -13,20 +13,20 @@ const OBJECTS = 5000;
  * Custom objects and config maps are measured by turns, because code that V8 compiles for one kind also helps the
  * other.
  */
-const TURNS = 10;
+const ROUNDS = 10;
 
 const CRDS = "/apis/apiextensions.k8s.io/v1/customresourcedefinitions";
 
 /** Creates definitions; resolves when the server serves all of them. */
-async function serve({ api }: MeasuredServer, all: readonly BenchDocument[], workers: number): Promise<void> {
-  const bodies = all.map(bytesOf);
-  await load(workers, all.length, (i) => api.must("POST", CRDS, bodies[i]));
-  for (const definition of all) while ((await api.ask("GET", resourceOf(definition))).code !== 200) await pause(5);
+async function serve({ api }: MeasuredServer, crds: readonly BenchDocument[], workers: number): Promise<void> {
+  const bodies = crds.map(bytesOf);
+  await load(workers, crds.length, (i) => api.requestOk("POST", CRDS, bodies[i]));
+  for (const definition of crds) while ((await api.request("GET", resourceOf(definition))).code !== 200) await pause(5);
 }
 
 /** Removes the definitions, because the measured server may belong to the user. */
-const remove = ({ api }: MeasuredServer, all: readonly BenchDocument[], workers: number): Promise<unknown> =>
-  load(workers, all.length, (i) => api.ask("DELETE", `${CRDS}/${all[i].metadata.name}`));
+const remove = ({ api }: MeasuredServer, crds: readonly BenchDocument[], workers: number): Promise<unknown> =>
+  load(workers, crds.length, (i) => api.request("DELETE", `${CRDS}/${crds[i].metadata.name}`));
 
 /**
  * The requests of `api-resources` in clients without aggregated discovery: the groups, and the resources of each
@@ -37,7 +37,7 @@ async function discover(api: BenchApi, workers: number): Promise<void> {
   const versions: string[] = groups.flatMap((group: BenchDocument) =>
     group.versions.map(({ groupVersion }: BenchDocument) => `/apis/${groupVersion}`),
   );
-  await load(workers, versions.length, (i) => api.must("GET", versions[i]));
+  await load(workers, versions.length, (i) => api.requestOk("GET", versions[i]));
 }
 
 const timed = async (work: () => Promise<unknown>): Promise<number> => {
@@ -52,24 +52,24 @@ export const manyDefinitions: Measurement = {
   run: (bench) =>
     bench.withSubject(async (subject) => {
       const { api, rss } = subject;
-      const all = definitions(0, scaled(DEFINITIONS, bench));
-      const before = await settled(rss, bench.scale);
-      const [value, cpuMs] = await withCpu(subject, () => timed(() => serve(subject, all, bench.workers)));
-      const figures: Figure[] = [{ name: `${all.length} definitions to served`, unit: "ms", value, cpuMs }];
+      const crds = definitions(0, scaled(DEFINITIONS, bench));
+      const before = await idleRss(rss, bench.scale);
+      const [value, cpuMs] = await withCpu(subject, () => timed(() => serve(subject, crds, bench.workers)));
+      const figures: Figure[] = [{ name: `${crds.length} definitions to served`, unit: "ms", value, cpuMs }];
       figures.push({
         name: "discovery of all resources",
         unit: "ms",
         value: await timed(() => discover(api, bench.workers)),
       });
-      const after = await settled(rss, bench.scale);
+      const after = await idleRss(rss, bench.scale);
       if (before && after)
         figures.push({
-          name: `memory with ${all.length} definitions`,
+          name: `memory with ${crds.length} definitions`,
           unit: "MB",
           value: after / 1e6,
           note: `${Math.round((after - before) / 1e6)} MB more`,
         });
-      await remove(subject, all, bench.workers);
+      await remove(subject, crds, bench.workers);
       return figures;
     }),
 };
@@ -89,7 +89,7 @@ export const customObjects: Measurement = {
           path: resourceOf(definition, namespace),
           make: (name: string) => customObject(definition, name),
         };
-        const figures = await inTurns(subject, bench, [
+        const figures = await measureInterleaved(subject, bench, [
           custom,
           { name: "create config maps of that size", path: maps, make: sameAsConfigMap },
         ]);
@@ -105,20 +105,24 @@ interface BenchKind {
   make(name: string): BenchDocument;
 }
 
-async function inTurns(subject: MeasuredServer, bench: Bench, kinds: readonly BenchKind[]): Promise<Figure[]> {
-  const count = Math.ceil(scaled(OBJECTS, bench) / TURNS);
+async function measureInterleaved(
+  subject: MeasuredServer,
+  bench: Bench,
+  kinds: readonly BenchKind[],
+): Promise<Figure[]> {
+  const count = Math.ceil(scaled(OBJECTS, bench) / ROUNDS);
   const sums = kinds.map(() => ({ ms: 0, cpuMs: 0 }));
-  for (let turn = 0; turn < TURNS; turn++)
+  for (let round = 0; round < ROUNDS; round++)
     for (const [i, { path, make }] of kinds.entries()) {
-      const bodies = Array.from({ length: count }, (_, at) => bytesOf(make(`object-${turn}-${at}`)));
+      const bodies = Array.from({ length: count }, (_, index) => bytesOf(make(`object-${round}-${index}`)));
       const [ms, cpuMs = 0] = await withCpu(subject, () =>
-        timed(() => load(bench.workers, count, (at) => subject.api.must("POST", path, bodies[at]))),
+        timed(() => load(bench.workers, count, (index) => subject.api.requestOk("POST", path, bodies[index]))),
       );
       const sum = sums[i] as { ms: number; cpuMs: number };
       sum.ms += ms;
       sum.cpuMs += cpuMs;
     }
-  const total = count * TURNS;
+  const total = count * ROUNDS;
   return kinds.map(({ name }, i) => ({
     name,
     unit: "/s",

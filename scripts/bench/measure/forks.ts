@@ -10,7 +10,7 @@ const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 const SETS = { group: "apps", version: "v1", resource: "statefulsets" };
 
 /** The first answer for a client on a new connection. */
-const ask = ({ url, ca, token }: Cluster): Promise<void> =>
+const firstRequest = ({ url, ca, token }: Cluster): Promise<void> =>
   new Promise((resolve, reject) => {
     const agent = new https.Agent();
     https
@@ -66,11 +66,11 @@ export const forks: Measurement = {
         const from = performance.now();
         const fork = await origin.fork();
         await use(fork);
-        const took = performance.now() - from;
+        const durationMs = performance.now() - from;
         await fork.stop();
-        return took;
+        return durationMs;
       };
-      const several = async (name: string, times: number, use: (fork: Cluster) => Promise<unknown>) => {
+      const medianOf = async (name: string, times: number, use: (fork: Cluster) => Promise<unknown>) => {
         const runs: number[] = [];
         for (let i = 0; i < times; i++) runs.push(await timed(use));
         return { name, unit: "ms" as const, value: median(runs) };
@@ -78,11 +78,11 @@ export const forks: Measurement = {
       const count = scaled(100, bench);
       const alive = await keepAlive(objects.length, count);
       return [
-        await several("fork to the first read in the process", count, (fork) =>
+        await medianOf("fork to the first read in the process", count, (fork) =>
           fork.client.resource(CONFIG_MAPS).get("default", "map-0"),
         ),
-        await several("fork to the first answer over HTTPS", count, ask),
-        await several("fork to 3 ready replicas of a StatefulSet", count, async (fork) => {
+        await medianOf("fork to the first answer over HTTPS", count, firstRequest),
+        await medianOf("fork to 3 ready replicas of a StatefulSet", count, async (fork) => {
           await fork.client.resource(SETS).create("default", statefulSet({ replicas: 3, claims: false }));
           await fork.settle();
         }),

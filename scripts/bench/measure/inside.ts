@@ -6,7 +6,7 @@ import { pause } from "../server.js";
 import { type Measurement, scaled } from "../types.js";
 
 /** The pod in which `inside` runs a command. */
-export const running = (name: string, script: string): BenchDocument => ({
+export const scriptPod = (name: string, script: string): BenchDocument => ({
   apiVersion: "v1",
   kind: "Pod",
   metadata: { name },
@@ -59,7 +59,7 @@ export const execs: Measurement = {
       inNamespace(subject.api, "exec", async (ns) => {
         const { api } = subject;
         const pods = `/api/v1/namespaces/${ns}/pods`;
-        await start(api, pods, running("inside", "sleep 100000"));
+        await start(api, pods, scriptPod("inside", "sleep 100000"));
         const count = scaled(2000, bench);
         const [{ rate, latency }, cpuMs] = await withCpu(subject, () =>
           load(bench.workers, count, async () => {
@@ -77,8 +77,8 @@ export const execs: Measurement = {
 const LINE = "x".repeat(99);
 /** The time in seconds in which the client starts to follow the log. */
 const HEAD_START = 3;
-const LOOK_MS = 50;
-const LIMIT_MS = 120_000;
+const POLL_INTERVAL_MS = 50;
+const TIMEOUT_MS = 120_000;
 
 /** The cost of following a long log. */
 export const logs: Measurement = {
@@ -90,33 +90,33 @@ export const logs: Measurement = {
         const pods = `/api/v1/namespaces/${ns}/pods`;
         const bytes = scaled(100_000_000, bench);
         const script = `sleep ${HEAD_START}; yes ${LINE} | head -c ${bytes}; echo done`;
-        /** The highest memory use until `isOver`. */
-        const most = async (isOver: () => boolean): Promise<number> => {
-          const limit = performance.now() + LIMIT_MS;
-          for (let seen = 0; ; await pause(LOOK_MS)) {
-            seen = Math.max(seen, (await rss()) ?? 0);
-            if (isOver()) return seen;
-            if (performance.now() > limit) throw new Error(`this takes longer than ${LIMIT_MS / 1000} s`);
+        /** The highest memory use until `isDone`. */
+        const peakMemory = async (isDone: () => boolean): Promise<number> => {
+          const deadline = performance.now() + TIMEOUT_MS;
+          for (let peak = 0; ; await pause(POLL_INTERVAL_MS)) {
+            peak = Math.max(peak, (await rss()) ?? 0);
+            if (isDone()) return peak;
+            if (performance.now() > deadline) throw new Error(`this takes longer than ${TIMEOUT_MS / 1000} s`);
           }
         };
         // first without a client that follows the log, to measure the difference
-        await start(api, pods, running("unheard", script));
+        await start(api, pods, scriptPod("unheard", script));
         let isWritten = false;
         const written = api
           .until(pods, "unheard", "0", ({ status }) => status?.phase === "Succeeded")
           .then(() => {
             isWritten = true;
           });
-        const before = await most(() => isWritten);
+        const before = await peakMemory(() => isWritten);
         await written;
-        await start(api, pods, running("heard", script));
+        await start(api, pods, scriptPod("heard", script));
         let read = 0;
         let from = performance.now();
         const stop = await api.stream(`${pods}/heard/log?follow=true`, (chunk) => {
           if (read === 0) from = performance.now();
           read += chunk.length;
         });
-        const during = await most(() => read >= bytes);
+        const during = await peakMemory(() => read >= bytes);
         const ms = performance.now() - from;
         stop();
         const megabytes = Math.round(bytes / 1e6);

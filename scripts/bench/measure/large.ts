@@ -3,7 +3,7 @@ import { type BenchApi, bytesOf } from "../api.js";
 import { load } from "../load.js";
 import { configMap, inNamespace } from "../objects.js";
 import { type Figure, type Measurement, scaled } from "../types.js";
-import { settled } from "./statefulset.js";
+import { idleRss } from "./statefulset.js";
 
 /** A state folder with 100,000 ConfigMaps: its size, and the time to open it again. */
 export const large: Measurement = {
@@ -14,8 +14,8 @@ export const large: Measurement = {
     const full: Figure[] = [];
     const fill = async (api: BenchApi, rss: () => Promise<number | undefined>): Promise<void> => {
       const path = "/api/v1/namespaces/default/configmaps";
-      await load(bench.workers, count, (i) => api.must("POST", path, bytesOf(configMap(`large-${i}`))));
-      const bytes = await settled(rss, bench.scale);
+      await load(bench.workers, count, (i) => api.requestOk("POST", path, bytesOf(configMap(`large-${i}`))));
+      const bytes = await idleRss(rss, bench.scale);
       if (bytes) full.push({ name: `memory with ${count} ConfigMaps`, unit: "MB", value: bytes / 1e6 });
     };
     const opened = await bench.restarted(fill);
@@ -34,20 +34,20 @@ export const idleWatches: Measurement = {
         const agent = new Agent({ rejectUnauthorized: false });
         const open = (): Promise<void> =>
           new Promise((resolve, reject) => {
-            const asked = get(`${url}/api/v1/namespaces/${ns}/configmaps?watch=1`, {
+            const request = get(`${url}/api/v1/namespaces/${ns}/configmaps?watch=1`, {
               agent,
               headers: { authorization: `Bearer ${token}` },
             });
-            asked.on("response", (response) => {
+            request.on("response", (response) => {
               // the connection is closed at the end of the measurement
               response.on("error", () => {}).resume();
               resolve();
             });
-            asked.on("error", reject);
+            request.on("error", reject);
           });
         try {
           await load(bench.workers, count, open);
-          const bytes = await settled(rss, bench.scale);
+          const bytes = await idleRss(rss, bench.scale);
           return bytes === undefined
             ? []
             : [{ name: `memory with ${count} idle watches`, unit: "MB" as const, value: bytes / 1e6 }];

@@ -1,7 +1,7 @@
 import { withCpu } from "../load.js";
 import { inNamespace } from "../objects.js";
 import { type Measurement, scaled } from "../types.js";
-import { exec, running, start } from "./inside.js";
+import { exec, scriptPod, start } from "./inside.js";
 
 /**
  * Requests from one pod to another through a Service, one after the other. Each is a `wget` in a shell, answered by
@@ -14,7 +14,7 @@ export const betweenPods: Measurement = {
       inNamespace(subject.api, "network", async (ns) => {
         const { api } = subject;
         const pods = `/api/v1/namespaces/${ns}/pods`;
-        await start(api, pods, running("client", "sleep 100000"));
+        await start(api, pods, scriptPod("client", "sleep 100000"));
         const labels = { app: "server" };
         const service = {
           apiVersion: "v1",
@@ -29,12 +29,12 @@ export const betweenPods: Measurement = {
           metadata: { name: "server", labels },
           spec: { containers: [{ name: "main", image: "nginx" }] },
         });
-        const ask = `wget -qO /dev/null http://${spec.clusterIP}`;
-        await exec(api, `${pods}/client`, ["sh", "-c", `until ${ask} 2>/dev/null; do sleep 0.1; done`]);
+        const wget = `wget -qO /dev/null http://${spec.clusterIP}`;
+        await exec(api, `${pods}/client`, ["sh", "-c", `until ${wget} 2>/dev/null; do sleep 0.1; done`]);
         const repeat = async (count: number): Promise<void> => {
-          const loop = `i=0; while [ $i -lt ${count} ]; do ${ask} || exit; i=$((i+1)); done; echo $i`;
-          const said = await exec(api, `${pods}/client`, ["sh", "-c", loop]);
-          if (said !== `${count}\n`) throw new Error(`only some requests were answered: ${said}`);
+          const loop = `i=0; while [ $i -lt ${count} ]; do ${wget} || exit; i=$((i+1)); done; echo $i`;
+          const output = await exec(api, `${pods}/client`, ["sh", "-c", loop]);
+          if (output !== `${count}\n`) throw new Error(`only some requests were answered: ${output}`);
         };
         // warms up, because long-running programs use compiled code
         await repeat(scaled(4000, bench));

@@ -54,8 +54,8 @@ export function measureInput(api: BenchApi, browser: Browser, url: string, workl
   return inNamespace(api, "page-input", async (namespace) => {
     const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
     for (let i = 0; i < workloads; i++) {
-      await api.must("POST", path, deploymentOf(`app-${i}`, PODS_PER_WORKLOAD));
-      await api.must("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(`app-${i}`));
+      await api.requestOk("POST", path, deploymentOf(`app-${i}`, PODS_PER_WORKLOAD));
+      await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(`app-${i}`));
     }
     await until(api, path, (items) => items.every(({ status }) => status?.readyReplicas === PODS_PER_WORKLOAD));
     const page = await browser.newPage({ viewport: { width: 1440, height: 900 }, locale: "en" });
@@ -73,7 +73,7 @@ export function measureInput(api: BenchApi, browser: Browser, url: string, workl
         const worst = scripts[i] === SELECT || scripts[i] === CLOSE ? slowest.selecting : slowest.searching;
         worst.best = Math.max(worst.best, Math.min(...times.map(({ ms }) => ms)));
         for (const unit of ["ms", "cpu"] as const)
-          worst[unit] = Math.max(worst[unit], median(times.map((one) => one[unit])));
+          worst[unit] = Math.max(worst[unit], median(times.map((sample) => sample[unit])));
       }
     }
     await page.close();

@@ -13,15 +13,15 @@ const COUNT = "globalThis.drawn = 0; (function count() { globalThis.drawn++; req
 /** The frames a second that the page draws during `work`. */
 async function framesWhile(page: Page, work: () => Promise<void>): Promise<number> {
   await page.evaluate(COUNT);
-  const begun = performance.now();
+  const startedAt = performance.now();
   await work();
-  return (await page.evaluate<number>("globalThis.drawn")) / ((performance.now() - begun) / 1000);
+  return (await page.evaluate<number>("globalThis.drawn")) / ((performance.now() - startedAt) / 1000);
 }
 
 /** Undefined if the server has no page. A new server answers 400 for a moment, until it has opened its page. */
 async function pageUrl(api: BenchApi): Promise<string | undefined> {
   for (let tries = 0; tries < 100; tries++) {
-    const { code, body } = await api.ask("GET", "/mockube/page");
+    const { code, body } = await api.request("GET", "/mockube/page");
     if (code === 200) return (JSON.parse(body.toString()) as { url: string }).url;
     if (code !== 400) break;
     await pause(100);
@@ -29,7 +29,7 @@ async function pageUrl(api: BenchApi): Promise<string | undefined> {
   return undefined;
 }
 
-async function firstPicture(browser: Browser, url: string): Promise<number> {
+async function timeFirstPaint(browser: Browser, url: string): Promise<number> {
   const page = await browser.newPage();
   await page.goto(url);
   await page.waitForSelector("main");
@@ -43,15 +43,15 @@ async function firstPicture(browser: Browser, url: string): Promise<number> {
 function measureRollout(api: BenchApi, browser: Browser, url: string, count: number): Promise<Figure[]> {
   return inNamespace(api, "page", async (namespace) => {
     const path = `/apis/apps/v1/namespaces/${namespace}/deployments`;
-    const shown = await firstPicture(browser, url);
+    const shown = await timeFirstPaint(browser, url);
     const web = deployment("web");
-    await api.must("POST", path, { ...web, spec: { ...web.spec, replicas: count } });
+    await api.requestOk("POST", path, { ...web, spec: { ...web.spec, replicas: count } });
     await until(api, path, (items) => items.every(({ status }) => status?.readyReplicas === count));
     const large = await browser.newPage();
     await large.goto(url);
     await large.waitForSelector(".map .box");
     const frames = await framesWhile(large, async () => {
-      await api.must(
+      await api.requestOk(
         "PATCH",
         `${path}/web`,
         { spec: { template: { metadata: { labels: { release: "2" } } } } },

@@ -26,16 +26,16 @@ const SPEC = {
 };
 
 async function withPolicy<T>(api: BenchApi, run: () => Promise<T>): Promise<T> {
-  await api.must("POST", GROUP, { metadata: { name: NAME }, spec: SPEC });
-  await api.must("POST", BINDINGS, {
+  await api.requestOk("POST", GROUP, { metadata: { name: NAME }, spec: SPEC });
+  await api.requestOk("POST", BINDINGS, {
     metadata: { name: NAME },
     spec: { policyName: NAME, validationActions: ["Deny"] },
   });
   try {
     return await run();
   } finally {
-    await api.must("DELETE", `${BINDINGS}/${NAME}`);
-    await api.must("DELETE", `${GROUP}/${NAME}`);
+    await api.requestOk("DELETE", `${BINDINGS}/${NAME}`);
+    await api.requestOk("DELETE", `${GROUP}/${NAME}`);
   }
 }
 
@@ -46,11 +46,11 @@ export const policies: Measurement = {
     bench.withSubject((subject) =>
       inNamespace(subject.api, "policies", async (ns) => {
         const count = scaled(500, bench);
-        let made = 0;
+        let created = 0;
         const create = async (): Promise<number> => {
-          const one = (): Promise<unknown> =>
-            subject.api.must("POST", `/api/v1/namespaces/${ns}/pods?dryRun=All`, pod(`policies-${made++}`));
-          const [{ rate }, cpuMs] = await withCpu(subject, () => load(bench.workers, count, one));
+          const createPod = (): Promise<unknown> =>
+            subject.api.requestOk("POST", `/api/v1/namespaces/${ns}/pods?dryRun=All`, pod(`policies-${created++}`));
+          const [{ rate }, cpuMs] = await withCpu(subject, () => load(bench.workers, count, createPod));
           // for a few creations, the processor time is too short for its unit
           return cpuMs || (count / rate) * 1000;
         };

@@ -34,7 +34,7 @@ export const requests: Measurement = {
     const ceiling = await bench.ceiling?.();
     if (!ceiling) return figures;
     try {
-      const bare = await steps(
+      const ceilingFigures = await steps(
         ceiling,
         { pods: "/pods", configMaps: "/configmaps", list: "/pods/" },
         count,
@@ -43,7 +43,7 @@ export const requests: Measurement = {
       );
       return figures.map((figure) => ({
         ...figure,
-        ceiling: bare.find((b) => b.name === figure.name)?.value ?? undefined,
+        ceiling: ceilingFigures.find((b) => b.name === figure.name)?.value ?? undefined,
       }));
     } finally {
       await ceiling.stop();
@@ -56,34 +56,36 @@ async function steps(
   paths: Paths,
   count: number,
   { workers, scale }: Bench,
-  real: boolean,
+  isApiServer: boolean,
 ): Promise<Figure[]> {
   const { api } = subject;
-  const rate = async (name: string, total: number, one: (index: number) => Promise<unknown>): Promise<void> => {
-    const [{ rate: value, latency }, cpu] = await withCpu(subject, () => load(workers, total, one));
+  const rate = async (name: string, total: number, task: (index: number) => Promise<unknown>): Promise<void> => {
+    const [{ rate: value, latency }, cpu] = await withCpu(subject, () => load(workers, total, task));
     figures.push({ name, unit: "/s", value, latency, cpuMs: cpu && cpu / total });
   };
   const names = Array.from({ length: count }, (_, i) => `bench-${i}`);
-  const at = (i: number): string => `${paths.pods}/${names[i]}`;
+  const podPath = (i: number): string => `${paths.pods}/${names[i]}`;
   // the ceiling stores the same bytes that the API server returns
   let stored = bytesOf(pod(names[0]));
   const figures: Figure[] = [];
   const bodies = names.map((name) => bytesOf(pod(name)));
   const maps = names.map((name) => bytesOf(configMap(name)));
-  if (real) stored = await api.must("POST", `${paths.pods}?dryRun=All`, bodies[0]);
+  if (isApiServer) stored = await api.requestOk("POST", `${paths.pods}?dryRun=All`, bodies[0]);
   else stored = Buffer.concat([stored, Buffer.alloc(Math.max(0, CEILING_POD_BYTES - stored.length), 0x20)]);
   const create = (i: number): Promise<Buffer> =>
-    real ? api.must("POST", paths.pods, bodies[i]) : api.must("PUT", at(i), stored);
+    isApiServer ? api.requestOk("POST", paths.pods, bodies[i]) : api.requestOk("PUT", podPath(i), stored);
   const createMap = (i: number): Promise<Buffer> =>
-    real ? api.must("POST", paths.configMaps, maps[i]) : api.must("PUT", `${paths.configMaps}/${names[i]}`, maps[i]);
+    isApiServer
+      ? api.requestOk("POST", paths.configMaps, maps[i])
+      : api.requestOk("PUT", `${paths.configMaps}/${names[i]}`, maps[i]);
   await rate("create pods", count, create);
   await rate("create config maps", count, createMap);
-  await rate("get pods", count * 2, (i) => api.must("GET", at(i % count)));
+  await rate("get pods", count * 2, (i) => api.requestOk("GET", podPath(i % count)));
   const lists: number[] = [];
   const [, cpu] = await withCpu(subject, async () => {
     for (let i = 0; i < LISTS; i++) {
       const from = performance.now();
-      await api.must("GET", paths.list);
+      await api.requestOk("GET", paths.list);
       lists.push(performance.now() - from);
     }
   });
@@ -94,14 +96,16 @@ async function steps(
     runs: lists,
     cpuMs: cpu && cpu / LISTS,
   });
-  await rate("patch pods", count, (i) => api.must("PATCH", at(i), PATCH, "application/strategic-merge-patch+json"));
+  await rate("patch pods", count, (i) =>
+    api.requestOk("PATCH", podPath(i), PATCH, "application/strategic-merge-patch+json"),
+  );
   const apply = (i: number): Promise<Buffer> => {
     const path = `${paths.configMaps}/applied-${i}`;
     const body = bytesOf(configMap(`applied-${i}`));
-    return api.must("PATCH", `${path}?fieldManager=bench`, body, "application/apply-patch+yaml");
+    return api.requestOk("PATCH", `${path}?fieldManager=bench`, body, "application/apply-patch+yaml");
   };
   await rate("apply config maps", count, apply);
-  await rate("delete pods", count, (i) => api.must("DELETE", at(i)));
+  await rate("delete pods", count, (i) => api.requestOk("DELETE", podPath(i)));
   return figures;
 }
 

@@ -1,17 +1,17 @@
 import { rm } from "node:fs/promises";
 import { BenchApi, type BenchDocument, byLine } from "../api.js";
 import { latencyOf } from "../load.js";
-import { deploymentOf, madeNamespace, serviceOf, statefulSet } from "../objects.js";
+import { createNamespace, deploymentOf, serviceOf, statefulSet } from "../objects.js";
 import { type BenchServer, cpuOf, pause, rssOf } from "../server.js";
 import { type Bench, type Figure, type MeasuredServer, type Measurement, scaled } from "../types.js";
-import { settled } from "./statefulset.js";
+import { idleRss } from "./statefulset.js";
 
 /**
  * Kubernetes is tested with 30 pods a node, up to 5,000 nodes and 150,000 pods:
  * https://kubernetes.io/docs/setup/best-practices/cluster-large/
  */
 const SIZES = [1500, 15_000, 150_000];
-const PODS_A_NODE = 30;
+const PODS_PER_NODE = 30;
 /**
  * The pods of a Deployment or StatefulSet, and the number of those in a namespace. One of them is a StatefulSet with
  * volumes.
@@ -19,16 +19,16 @@ const PODS_A_NODE = 30;
 const REPLICAS = 30;
 const OWNERS = 10;
 /** The number of namespaces that are filled at a time. */
-const TOGETHER = 5;
+const CONCURRENT_NAMESPACES = 5;
 /** The pause between two reads while the cluster grows, and between two looks at its memory. */
 const READ_MS = 1000;
-const LOOK_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** What `kubectl get` asks for. */
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 /** How often the cluster is read when it has all its pods. */
-const LOOKS = 50;
+const SAMPLE_COUNT = 50;
 /** The share of a processor below which a server rests. */
-const REST = 0.1;
+const IDLE_CPU_SHARE = 0.1;
 
 /** A cluster that gets more and more pods. */
 interface GrowingCluster extends MeasuredServer {
@@ -41,7 +41,7 @@ async function allReady(api: BenchApi, collection: string, count: number): Promi
   const ready = new Set<string>();
   await new Promise<void>((resolve, reject) => {
     let stop = (): void => {};
-    const take = ({ object }: BenchDocument): void => {
+    const onEvent = ({ object }: BenchDocument): void => {
       if (object.status?.readyReplicas !== object.spec?.replicas) return;
       ready.add(object.metadata.name);
       if (ready.size < count) return;
@@ -52,7 +52,7 @@ async function allReady(api: BenchApi, collection: string, count: number): Promi
     api
       .stream(
         path,
-        byLine((line) => take(JSON.parse(line))),
+        byLine((line) => onEvent(JSON.parse(line))),
       )
       .then((end) => {
         stop = end;
@@ -62,7 +62,7 @@ async function allReady(api: BenchApi, collection: string, count: number): Promi
 
 /** Fills a namespace with this many pods, and waits until they are ready. */
 async function fill({ api, hasVolumes }: GrowingCluster, namespace: string, pods: number): Promise<void> {
-  await madeNamespace(api, namespace);
+  await createNamespace(api, namespace);
   const owners = Math.ceil(pods / REPLICAS);
   const [deployments, sets] = ["deployments", "statefulsets"].map(
     (resource) => `/apis/apps/v1/namespaces/${namespace}/${resource}`,
@@ -71,21 +71,22 @@ async function fill({ api, hasVolumes }: GrowingCluster, namespace: string, pods
   for (let i = 0; i < owners; i++) {
     const name = `app-${i}`;
     const replicas = Math.min(REPLICAS, pods - i * REPLICAS);
-    await api.must("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(name));
-    if (i === 0) await api.must("POST", sets, statefulSet({ name, replicas, policy: "Parallel", claims: hasVolumes }));
-    else await api.must("POST", deployments, deploymentOf(name, replicas));
+    await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(name));
+    if (i === 0)
+      await api.requestOk("POST", sets, statefulSet({ name, replicas, policy: "Parallel", claims: hasVolumes }));
+    else await api.requestOk("POST", deployments, deploymentOf(name, replicas));
   }
   await Promise.all(ready);
 }
 
 /** Milliseconds for each request. */
-interface Looks {
+interface LatencySamples {
   readonly tables: number[];
   readonly lists: number[];
   readonly events: number[];
 }
 
-const figuresOf = (when: string, { tables, lists, events }: Looks): Figure[] =>
+const figuresOf = (when: string, { tables, lists, events }: LatencySamples): Figure[] =>
   Object.entries({
     "kubectl's table of 300 pods": tables,
     "the same pods as JSON": lists,
@@ -103,56 +104,57 @@ async function timed(times: number[], run: () => Promise<unknown>): Promise<void
   times.push(performance.now() - from);
 }
 
-/** Reads a namespace, and changes an object with this name that is watched, again and again until `isOver`. */
-async function look(
+/** Reads a namespace, and changes an object with this name that is watched, again and again until `isDone`. */
+async function sampleLatencies(
   api: BenchApi,
   namespace: string,
   name: string,
-  isOver: (looks: number) => boolean,
+  isDone: (samples: number) => boolean,
   pauseMs: number,
-): Promise<Looks> {
+): Promise<LatencySamples> {
   const maps = `/api/v1/namespaces/${namespace}/configmaps`;
-  const made = await api.json("POST", maps, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
+  const created = await api.json("POST", maps, { apiVersion: "v1", kind: "ConfigMap", metadata: { name } });
   let seen = (): void => {};
   const stop = await api.stream(
-    `${maps}?watch=1&resourceVersion=${made.metadata.resourceVersion}`,
+    `${maps}?watch=1&resourceVersion=${created.metadata.resourceVersion}`,
     byLine(() => seen()),
   );
-  const looks: Looks = { tables: [], lists: [], events: [] };
+  const samples: LatencySamples = { tables: [], lists: [], events: [] };
   const pods = `/api/v1/namespaces/${namespace}/pods`;
   do {
-    await timed(looks.tables, () => api.must("GET", `${pods}?limit=500`, undefined, TABLE));
-    await timed(looks.lists, () => api.must("GET", pods));
+    await timed(samples.tables, () => api.requestOk("GET", `${pods}?limit=500`, undefined, TABLE));
+    await timed(samples.lists, () => api.requestOk("GET", pods));
     const event = new Promise<void>((resolve) => {
       seen = resolve;
     });
-    const change = { data: { at: String(looks.events.length) } };
-    await timed(looks.events, () =>
-      Promise.all([event, api.must("PATCH", `${maps}/${name}`, change, "application/merge-patch+json")]),
+    const change = { data: { at: String(samples.events.length) } };
+    await timed(samples.events, () =>
+      Promise.all([event, api.requestOk("PATCH", `${maps}/${name}`, change, "application/merge-patch+json")]),
     );
     await pause(pauseMs);
-  } while (!isOver(looks.events.length));
+  } while (!isDone(samples.events.length));
   stop();
-  return looks;
+  return samples;
 }
 
 /** Resolves when the server has hardly anything left to do, or after this many looks. */
-async function rest({ cpu }: Pick<MeasuredServer, "cpu">, looks = Number.POSITIVE_INFINITY): Promise<void> {
-  for (let before = await cpu(), left = looks; left > 0; left--) {
-    await pause(LOOK_MS);
+async function waitUntilIdle({ cpu }: Pick<MeasuredServer, "cpu">, samples = Number.POSITIVE_INFINITY): Promise<void> {
+  for (let before = await cpu(), left = samples; left > 0; left--) {
+    await pause(POLL_INTERVAL_MS);
     const after = await cpu();
-    if (before === undefined || after === undefined || after - before < (REST * LOOK_MS) / 1000) return;
+    if (before === undefined || after === undefined || after - before < (IDLE_CPU_SHARE * POLL_INTERVAL_MS) / 1000)
+      return;
     before = after;
   }
 }
 
-async function grown(cluster: GrowingCluster, pods: number, scale: number): Promise<Figure[]> {
+async function measureGrowth(cluster: GrowingCluster, pods: number, scale: number): Promise<Figure[]> {
   const { api, cpu, rss } = cluster;
   const nodes = await api.json("GET", "/api/v1/nodes");
-  let isOver = false;
-  let most = 0;
+  let isDone = false;
+  let peakMemory = 0;
   const sampling = (async () => {
-    for (; !isOver; await pause(LOOK_MS)) most = Math.max(most, (await rss()) ?? 0);
+    for (; !isDone; await pause(POLL_INTERVAL_MS)) peakMemory = Math.max(peakMemory, (await rss()) ?? 0);
   })();
   try {
     const perNamespace = OWNERS * REPLICAS;
@@ -160,10 +162,10 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
     const before = await cpu();
     const from = performance.now();
     await fill(cluster, "scale-0", Math.min(pods, perNamespace));
-    const looking = look(api, "scale-0", "meanwhile", () => isOver, READ_MS);
+    const probing = sampleLatencies(api, "scale-0", "meanwhile", () => isDone, READ_MS);
     let next = 1;
     await Promise.all(
-      Array.from({ length: TOGETHER }, async () => {
+      Array.from({ length: CONCURRENT_NAMESPACES }, async () => {
         for (let i = next++; i < count; i = next++) {
           await fill(cluster, `scale-${i}`, Math.min(pods - i * perNamespace, perNamespace));
         }
@@ -171,14 +173,14 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
     );
     const ms = performance.now() - from;
     const after = await cpu();
-    isOver = true;
-    const meanwhile = await looking;
+    isDone = true;
+    const meanwhile = await probing;
     await sampling;
     const cpuMs = before === undefined || after === undefined ? undefined : ((after - before) * 1000) / pods;
     // a real control plane never rests: it renews the Leases of its nodes
-    await rest(cluster, 10);
-    const later = await look(api, "scale-0", "afterwards", (looks) => looks === LOOKS, 0);
-    const rested = await settled(rss, scale);
+    await waitUntilIdle(cluster, 10);
+    const later = await sampleLatencies(api, "scale-0", "afterwards", (samples) => samples === SAMPLE_COUNT, 0);
+    const idleMemory = await idleRss(rss, scale);
     return [
       {
         name: `${pods} pods on ${nodes.items.length} nodes, started a second`,
@@ -189,15 +191,15 @@ async function grown(cluster: GrowingCluster, pods: number, scale: number): Prom
       },
       ...figuresOf("meanwhile", meanwhile),
       ...figuresOf("afterwards", later),
-      { name: "  memory at most", unit: "MB", value: most / 1e6 },
-      ...(rested ? [{ name: "  memory afterwards", unit: "MB" as const, value: rested / 1e6 }] : []),
+      { name: "  memory at most", unit: "MB", value: peakMemory / 1e6 },
+      ...(idleMemory ? [{ name: "  memory afterwards", unit: "MB" as const, value: idleMemory / 1e6 }] : []),
     ];
   } finally {
-    isOver = true;
+    isDone = true;
   }
 }
 
-const looksAt = ({ pid }: BenchServer): Pick<MeasuredServer, "cpu" | "rss"> => ({
+const processMetrics = ({ pid }: BenchServer): Pick<MeasuredServer, "cpu" | "rss"> => ({
   cpu: () => cpuOf(pid),
   rss: () => rssOf(pid),
 });
@@ -206,23 +208,24 @@ const spentOf = (seconds: number | undefined): Pick<Figure, "cpuMs"> =>
   seconds === undefined ? {} : { cpuMs: seconds * 1000 };
 
 /** Resolves when controllers, scheduler and kubelets have brought up a new pod. */
-async function scheduled({ access }: BenchServer): Promise<void> {
+async function waitForNewPod({ access }: BenchServer): Promise<void> {
   const api = new BenchApi(access);
   const deployments = "/apis/apps/v1/namespaces/default/deployments";
-  await Promise.all([allReady(api, deployments, 1), api.must("POST", deployments, deploymentOf("new", 1))]).finally(
-    () => api.close(),
-  );
+  await Promise.all([
+    allReady(api, deployments, 1),
+    api.requestOk("POST", deployments, deploymentOf("new", 1)),
+  ]).finally(() => api.close());
 }
 
-async function measured({ start, scale, withSubject }: Bench, pods: number): Promise<Figure[]> {
+async function measureSize({ start, scale, withSubject }: Bench, pods: number): Promise<Figure[]> {
   // without volumes, because not every cluster makes them for claims
-  if (!start) return withSubject((subject) => grown({ ...subject, hasVolumes: false }, pods, scale));
-  const nodes = Math.ceil(pods / PODS_A_NODE);
+  if (!start) return withSubject((subject) => measureGrowth({ ...subject, hasVolumes: false }, pods, scale));
+  const nodes = Math.ceil(pods / PODS_PER_NODE);
   const first = await start(nodes, "keep");
   try {
     const api = new BenchApi(first.access);
-    const figures = await rest(looksAt(first))
-      .then(() => grown({ api, ...looksAt(first), hasVolumes: true }, pods, scale))
+    const figures = await waitUntilIdle(processMetrics(first))
+      .then(() => measureGrowth({ api, ...processMetrics(first), hasVolumes: true }, pods, scale))
       .finally(() => {
         api.close();
         return first.stop();
@@ -242,13 +245,13 @@ async function measured({ start, scale, withSubject }: Bench, pods: number): Pro
         value: second.startMs,
         ...spentOf(spent),
       });
-      await scheduled(second);
+      await waitForNewPod(second);
       figures.push({
         name: "  started again, until a new pod runs",
         unit: "ms",
         value: second.startMs + performance.now() - from,
       });
-      await rest(looksAt(second));
+      await waitUntilIdle(processMetrics(second));
       figures.push({
         name: "  started again, until it rests",
         unit: "ms",
@@ -275,7 +278,7 @@ export const scales: Measurement = {
   async run(bench) {
     const figures: Figure[] = [];
     for (const pods of bench.pods ?? SIZES.map((size) => scaled(size, bench)))
-      figures.push(...(await measured(bench, pods)));
+      figures.push(...(await measureSize(bench, pods)));
     return figures;
   },
 };

@@ -3,7 +3,7 @@ import { median, withCpu } from "../load.js";
 import { inNamespace, serviceOf, statefulSet } from "../objects.js";
 import { pause } from "../server.js";
 import { type Bench, type Figure, type Measurement, scaled } from "../types.js";
-import { settled } from "./statefulset.js";
+import { idleRss } from "./statefulset.js";
 
 const SETS = 50;
 /** Of each of them. A small run has a single set, with fewer. */
@@ -14,7 +14,7 @@ const NODES = 6;
 const replicasOf = (bench: Bench): number => Math.min(REPLICAS, scaled(SETS * REPLICAS, bench));
 
 /** Creates StatefulSets with their services at once; resolves when all their pods are ready. */
-async function ready(
+async function createAndWait(
   api: BenchApi,
   namespace: string,
   { names, replicas }: { readonly names: readonly string[]; readonly replicas: number },
@@ -24,10 +24,10 @@ async function ready(
   const all = names.map((name) =>
     api.until(sets, name, metadata.resourceVersion, (object) => object.status?.readyReplicas === replicas),
   );
-  for (const one of all) one.catch(() => {});
+  for (const wait of all) wait.catch(() => {});
   for (const name of names) {
-    await api.must("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(name));
-    await api.must("POST", sets, statefulSet({ name, replicas, policy: "Parallel", claims: false }));
+    await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, serviceOf(name));
+    await api.requestOk("POST", sets, statefulSet({ name, replicas, policy: "Parallel", claims: false }));
   }
   await Promise.all(all);
 }
@@ -44,10 +44,12 @@ export const many: Measurement = {
           const count = scaled(SETS, bench);
           const replicas = replicasOf(bench);
           const from = performance.now();
-          const [, cpuMs] = await withCpu(subject, () => ready(subject.api, ns, { names: names(count), replicas }));
+          const [, cpuMs] = await withCpu(subject, () =>
+            createAndWait(subject.api, ns, { names: names(count), replicas }),
+          );
           const title = `${count * replicas} pods over ${count} sets`;
           const figures: Figure[] = [{ name: `${title} to ready`, unit: "ms", value: performance.now() - from, cpuMs }];
-          const memory = await settled(subject.rss, bench.scale);
+          const memory = await idleRss(subject.rss, bench.scale);
           if (memory) figures.push({ name: `memory with ${title}`, unit: "MB", value: memory / 1e6 });
           return figures;
         }),
@@ -56,12 +58,12 @@ export const many: Measurement = {
 };
 
 /** The number of StatefulSets before the measurement, because the first runs of any code take several times as long. */
-const WARM = 50;
+const WARMUP_COUNT = 50;
 /** The number of StatefulSets at the beginning, and at the end, that are compared. */
 const SPAN = 5;
 
 /** Resolves when there are no pods left. */
-async function emptied(api: BenchApi): Promise<void> {
+async function waitForNoPods(api: BenchApi): Promise<void> {
   while ((await api.json("GET", "/api/v1/pods?limit=1")).items.length > 0) await pause(50);
 }
 
@@ -72,13 +74,15 @@ export const growing: Measurement = {
     bench.withSubject(async (subject) => {
       const { api } = subject;
       const replicas = replicasOf(bench);
-      await inNamespace(api, "warm", (ns) => ready(api, ns, { names: names(scaled(WARM, bench)), replicas }));
-      await emptied(api);
+      await inNamespace(api, "warm", (ns) =>
+        createAndWait(api, ns, { names: names(scaled(WARMUP_COUNT, bench)), replicas }),
+      );
+      await waitForNoPods(api);
       return inNamespace(api, "growing", async (ns) => {
         const count = scaled(SETS, bench);
         const costs: number[] = [];
         for (const name of names(count)) {
-          const [, cpuMs] = await withCpu(subject, () => ready(api, ns, { names: [name], replicas }));
+          const [, cpuMs] = await withCpu(subject, () => createAndWait(api, ns, { names: [name], replicas }));
           if (cpuMs !== undefined) costs.push(cpuMs / replicas);
         }
         if (costs.length === 0) return [];

@@ -5,7 +5,7 @@ import { inNamespace } from "../objects.js";
 import { pause } from "../server.js";
 import type { Figure, MeasuredServer, Measurement } from "../types.js";
 import { REQUESTS, simulateUser } from "../user.js";
-import { settled } from "./statefulset.js";
+import { idleRss } from "./statefulset.js";
 
 /** The number of users: in two hours, they send as many requests as eight users with twelve a second. */
 const USERS = 8;
@@ -14,21 +14,21 @@ const SAMPLES = 24;
  * How long the server rests afterwards: as long as it worked, but at most until it has compacted twice, because only
  * then are all deleted objects gone.
  */
-const REST_MINUTES = 11;
+const IDLE_MINUTES = 11;
 
 /** Lets the users work, each in a namespace that is deleted at the end. */
-const work = (api: BenchApi, isOver: () => boolean): Promise<number[]> =>
+const work = (api: BenchApi, isDone: () => boolean): Promise<number[]> =>
   Promise.all(
-    Array.from({ length: USERS }, (_, i) => inNamespace(api, `soak-${i}`, (ns) => simulateUser(api, ns, isOver))),
+    Array.from({ length: USERS }, (_, i) => inNamespace(api, `soak-${i}`, (ns) => simulateUser(api, ns, isDone))),
   );
 
-interface Taken {
+interface ResourceSample {
   readonly memory: number;
   readonly disk: number;
 }
 
-async function taken({ rss, state }: MeasuredServer, scale: number): Promise<Taken> {
-  const memory = await settled(rss, scale);
+async function sampleResources({ rss, state }: MeasuredServer, scale: number): Promise<ResourceSample> {
+  const memory = await idleRss(rss, scale);
   return { memory: (memory ?? Number.NaN) / 1e6, disk: state === undefined ? Number.NaN : (await sizeOf(state)) / 1e6 };
 }
 
@@ -53,31 +53,31 @@ export const soak: Measurement = {
     bench.withSubject(async (subject) => {
       const { api, rss } = subject;
       if (subject.state === undefined) return [];
-      const lasts = (minutes: number): (() => boolean) => {
+      const expiresAfter = (minutes: number): (() => boolean) => {
         const end = performance.now() + minutes * 60_000 * bench.scale;
         return () => performance.now() > end;
       };
       // the first minute fills caches and compiles code, which stay in memory
-      await work(api, lasts(Math.min(1, bench.minutes)));
-      const before = await taken(subject, bench.scale);
-      const isOver = lasts(bench.minutes);
+      await work(api, expiresAfter(Math.min(1, bench.minutes)));
+      const before = await sampleResources(subject, bench.scale);
+      const isDone = expiresAfter(bench.minutes);
       const samples: number[] = [];
-      const looking = (async () => {
-        while (!isOver()) {
+      const sampling = (async () => {
+        while (!isDone()) {
           samples.push(Math.round(((await rss()) ?? 0) / 1e6));
           await pause((bench.minutes * 60_000 * bench.scale) / SAMPLES);
         }
       })();
-      const turns = await work(api, isOver);
-      await looking;
-      await pause(Math.min(REST_MINUTES, bench.minutes) * 60_000 * bench.scale);
-      const after = await taken(subject, bench.scale);
+      const turns = await work(api, isDone);
+      await sampling;
+      await pause(Math.min(IDLE_MINUTES, bench.minutes) * 60_000 * bench.scale);
+      const after = await sampleResources(subject, bench.scale);
       const note = `${turns.reduce((a, b) => a + b, 0) * REQUESTS} requests in ${bench.minutes * bench.scale} minutes, nothing lost`;
-      const figure = (name: string, value: number, was: number, runs?: number[]): Figure => ({
+      const figure = (name: string, value: number, baseline: number, runs?: number[]): Figure => ({
         name,
         unit: "%",
-        value: (value / was) * 100,
-        note: `${value.toFixed(0)} MB against ${was.toFixed(0)} MB; ${note}`,
+        value: (value / baseline) * 100,
+        note: `${value.toFixed(0)} MB against ${baseline.toFixed(0)} MB; ${note}`,
         ...(runs ? { runs } : {}),
       });
       return [

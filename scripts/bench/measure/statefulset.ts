@@ -1,7 +1,7 @@
 import type { BenchApi, BenchDocument } from "../api.js";
 import { median, withCpu } from "../load.js";
 import { headlessService, inNamespace, statefulSet } from "../objects.js";
-import { pause, REST_MS } from "../server.js";
+import { MEMORY_RELEASE_MS, pause } from "../server.js";
 import { type Figure, type Measurement, scaled } from "../types.js";
 
 /**
@@ -9,7 +9,7 @@ import { type Figure, type Measurement, scaled } from "../types.js";
  * readyReplicas is `replicas`.
  */
 async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Promise<number> {
-  await api.must("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
+  await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
   const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
   // the watch is opened before the set is created, so that opening it is not measured
   const { metadata } = await api.json("GET", sets);
@@ -21,7 +21,7 @@ async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Pr
   );
   ready.catch(() => {});
   await pause(50);
-  await api.must("POST", sets, set);
+  await api.requestOk("POST", sets, set);
   const from = performance.now();
   return (await ready) - from;
 }
@@ -60,7 +60,7 @@ const sized = (name: string, title: string, full: number, policy: "OrderedReady"
           cpuMs,
           ...(replicas === full ? {} : { note: `${replicas} replicas` }),
         });
-        const memory = full >= 1000 ? await settled(rss, bench.scale) : undefined;
+        const memory = full >= 1000 ? await idleRss(rss, bench.scale) : undefined;
         if (memory) figures.push({ name: `memory with ${replicas} pods`, unit: "MB", value: memory / 1e6 });
         return figures;
       });
@@ -71,9 +71,9 @@ export const ordered = sized("ordered", "100 replicas OrderedReady", 100, "Order
 export const parallel = sized("parallel", "1,000 replicas Parallel", 1000, "Parallel");
 
 /** The resident memory after a pause, in bytes; undefined if it cannot be read. */
-export async function settled(rss: () => Promise<number | undefined>, scale: number): Promise<number | undefined> {
+export async function idleRss(rss: () => Promise<number | undefined>, scale: number): Promise<number | undefined> {
   if ((await rss()) === undefined) return undefined;
-  await pause(REST_MS * Math.min(1, scale));
+  await pause(MEMORY_RELEASE_MS * Math.min(1, scale));
   return rss();
 }
 
@@ -82,7 +82,7 @@ export const memory: Measurement = {
   name: "memory",
   run: (bench) =>
     bench.withSubject(async ({ rss }) => {
-      const bytes = await settled(rss, bench.scale);
+      const bytes = await idleRss(rss, bench.scale);
       return bytes === undefined ? [] : [{ name: "memory, idle", unit: "MB" as const, value: bytes / 1e6 }];
     }),
 };

@@ -27,33 +27,33 @@ async function openTerminal(link: string) {
   const socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], {
     origin,
   });
-  const say = (said: TerminalMessage): void => socket.send(JSON.stringify(said));
-  let hear = (_: string): void => {};
+  const send = (message: TerminalMessage): void => socket.send(JSON.stringify(message));
+  let onOutput = (_: string): void => {};
   socket.on("message", (data) => {
     const text = String(data);
-    say({ read: text.length });
-    hear(text);
+    send({ read: text.length });
+    onOutput(text);
   });
   /** Resolves when the text from now on ends with this. */
-  const shows = (end: string): Promise<void> =>
+  const waitForOutput = (end: string): Promise<void> =>
     new Promise((resolve) => {
-      let heard = "";
-      hear = (text) => {
-        heard += text;
-        if (heard.endsWith(end)) resolve();
+      let output = "";
+      onOutput = (text) => {
+        output += text;
+        if (output.endsWith(end)) resolve();
       };
     });
-  const prompt = shows("$ ");
+  const prompt = waitForOutput("$ ");
   await new Promise((resolve, reject) => socket.on("open", resolve).on("error", reject));
-  say({ columns: 120, rows: 30 });
+  send({ columns: 120, rows: 30 });
   await prompt;
   return {
     /** Types keys, and returns how long it takes until the answer ends with `end`. */
     async type(keys: string, end: string): Promise<number> {
       const from = performance.now();
-      const answered = shows(end);
-      say({ keys });
-      await answered;
+      const echoed = waitForOutput(end);
+      send({ keys });
+      await echoed;
       return performance.now() - from;
     },
     close: () => socket.close(),

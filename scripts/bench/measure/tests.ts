@@ -11,7 +11,7 @@ import { type Measurement, scaled } from "../types.js";
 /** The number of test files, each in its own process, that Vitest runs at once. A single test needs one. */
 const FILES = 2;
 /** The number of tests after which all code that they need is loaded and compiled. */
-const WARM = 50;
+const WARMUP_COUNT = 50;
 
 /** `library`: the path of its import. */
 const testFile = (library: string, tests: number): string => `
@@ -33,7 +33,7 @@ test.for(Array.from({ length: ${tests} }, (_, i) => i))("test %i", async (i) => 
   await fork.settle();
   expect((await fork.get("statefulset/web")).status.readyReplicas).toBe(3);
   await fork.stop();
-  if (i === Math.min(${WARM}, ${tests - 1})) before = inUse();
+  if (i === Math.min(${WARMUP_COUNT}, ${tests - 1})) before = inUse();
 });
 `;
 
@@ -47,8 +47,8 @@ export const tests: Measurement = {
     const folder = await mkdtemp(path.join(os.tmpdir(), "mockube-tests-"));
     try {
       const library = fileURLToPath(new URL("../cluster/index.js", import.meta.url));
-      const one = testFile(library, Math.ceil(count / files));
-      for (let i = 0; i < files; i++) await writeFile(path.join(folder, `${i}.test.mjs`), one);
+      const source = testFile(library, Math.ceil(count / files));
+      for (let i = 0; i < files; i++) await writeFile(path.join(folder, `${i}.test.mjs`), source);
       // Vitest does not transform packages in node_modules either
       const test = {
         globals: true,
@@ -64,21 +64,21 @@ export const tests: Measurement = {
       const from = performance.now();
       await promisify(execFile)(process.execPath, [vitest, "run", "--root", folder], { cwd: folder });
       const value = performance.now() - from;
-      const told: { readonly before: number; readonly after: number; readonly cpuMs: number }[] = [];
+      const results: { readonly before: number; readonly after: number; readonly cpuMs: number }[] = [];
       for (const name of await readdir(folder))
-        if (name.endsWith(".test.mjs.json")) told.push(JSON.parse(await readFile(path.join(folder, name), "utf8")));
+        if (name.endsWith(".test.mjs.json")) results.push(JSON.parse(await readFile(path.join(folder, name), "utf8")));
       return [
         {
           name: `${count} Vitest tests, each with 3 ready replicas in a fork of its own`,
           unit: "ms",
           value,
-          cpuMs: told.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
+          cpuMs: results.reduce((sum, { cpuMs }) => sum + cpuMs, 0),
         },
         {
-          name: `memory in use after them, against that after the first ${WARM}`,
+          name: `memory in use after them, against that after the first ${WARMUP_COUNT}`,
           unit: "%",
-          value: 100 * Math.max(...told.map(({ before, after }) => after / before)),
-          note: told
+          value: 100 * Math.max(...results.map(({ before, after }) => after / before)),
+          note: results
             .map(({ before, after }) => `${(after / 1e6).toFixed(1)} MB against ${(before / 1e6).toFixed(1)} MB`)
             .join(", "),
         },

@@ -5,7 +5,7 @@ import { type Measurement, scaled } from "../types.js";
 
 const WATCHERS = 50;
 const LINE_END = 0x0a;
-const LIMIT_MS = 120_000;
+const TIMEOUT_MS = 120_000;
 
 /** Writes with 50 watchers: deliveries a second, until the last watcher has the last event. */
 export const watch: Measurement = {
@@ -26,8 +26,8 @@ export const watch: Measurement = {
         const all = new Promise<void>((resolve, reject) => {
           complete = resolve;
           limit = setTimeout(
-            () => reject(new Error(`${delivered} of ${expected} events came in ${LIMIT_MS / 1000} s`)),
-            LIMIT_MS,
+            () => reject(new Error(`${delivered} of ${expected} events came in ${TIMEOUT_MS / 1000} s`)),
+            TIMEOUT_MS,
           );
         });
         // each event is a line, and counting line ends is the fastest way
@@ -40,7 +40,7 @@ export const watch: Measurement = {
         try {
           const from = performance.now();
           const [, cpu] = await withCpu(subject, () =>
-            Promise.all([load(bench.workers, writes, (i) => api.must("POST", path, bodies[i])), all]),
+            Promise.all([load(bench.workers, writes, (i) => api.requestOk("POST", path, bodies[i])), all]),
           );
           const seconds = (performance.now() - from) / 1000;
           return [

@@ -1,5 +1,5 @@
 import { fileURLToPath } from "node:url";
-import { must } from "../desk.mjs";
+import { assertMatch } from "../harness.mjs";
 import { EXAMPLE, versionIn } from "../objects.mjs";
 
 const PLAYBOOK = fileURLToPath(new URL("../files/playbook.yaml", import.meta.url));
@@ -8,7 +8,8 @@ export default {
   title: "Ansible",
   does: "Applies, waits, scales, copies a file into a pod, execs, reads logs and drains a node. A second apply changes nothing.",
   needs: ["ansible-playbook", "ansible-galaxy"],
-  version: async (desk) =>
-    `kubernetes.core ${versionIn(/kubernetes\.core .*/.exec(await desk.run("ansible-galaxy collection list kubernetes.core"))[0])}`,
-  round: async (desk) => must(await desk.run(`ansible-playbook ${PLAYBOOK} -e manifest=${EXAMPLE}`), /failed=0/),
+  version: async (harness) =>
+    `kubernetes.core ${versionIn(/kubernetes\.core .*/.exec(await harness.run("ansible-galaxy collection list kubernetes.core"))[0])}`,
+  round: async (harness) =>
+    assertMatch(await harness.run(`ansible-playbook ${PLAYBOOK} -e manifest=${EXAMPLE}`), /failed=0/),
 };

@@ -1,5 +1,5 @@
 import { symlinkSync } from "node:fs";
-import { must, until } from "../desk.mjs";
+import { assertMatch, until } from "../harness.mjs";
 import { object, versionIn } from "../objects.mjs";
 import { openRepository } from "../repository.mjs";
 
@@ -13,29 +13,29 @@ export default {
   does: "Installed from its chart, with the controller, repo server and Redis under `mockube run`. Syncs from a local repository, follows a commit and corrects drift. `argocd app` connects by port forwarding.",
   differs: "The Job that generates the Redis password is simulated, so its Secret is created manually.",
   needs: ["git", "helm", "argocd", "redis-server", "charts/argo-cd"],
-  version: async (desk) => versionIn(await desk.run("argocd version --client --short")),
+  version: async (harness) => versionIn(await harness.run("argocd version --client --short")),
 
-  async prepare(desk) {
-    const repository = await openRepository(desk);
-    await desk.run("kubectl create namespace argocd");
+  async prepare(harness) {
+    const repository = await openRepository(harness);
+    await harness.run("kubectl create namespace argocd");
     // a Job of the chart would make it
-    await desk.run("kubectl create secret generic argocd-redis -n argocd --from-literal=auth=tools");
-    await desk.run(
-      `helm install argocd ${desk.given("charts/argo-cd")} -n argocd --set dex.enabled=false,notifications.enabled=false,redisSecretInit.enabled=false`,
+    await harness.run("kubectl create secret generic argocd-redis -n argocd --from-literal=auth=tools");
+    await harness.run(
+      `helm install argocd ${harness.given("charts/argo-cd")} -n argocd --set dex.enabled=false,notifications.enabled=false,redisSecretInit.enabled=false`,
     );
-    await (await desk.operator("argocd", "deployment/argocd-redis", "redis-server")).ready();
+    await (await harness.operator("argocd", "deployment/argocd-redis", "redis-server")).ready();
     for (const [workload, name] of Object.entries(PARTS)) {
       // the program is each of its parts, by the name under which it is started
-      symlinkSync((await desk.run("which argocd")).trim(), desk.file(name));
+      symlinkSync((await harness.run("which argocd")).trim(), harness.file(name));
       await (
-        await desk.operator("argocd", workload, desk.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })
+        await harness.operator("argocd", workload, harness.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })
       ).ready();
     }
     const [source, destination] = [
       { repoURL: repository.url, path: "web" },
       { server: "https://kubernetes.default.svc", namespace: "default" },
     ];
-    await desk.apply([
+    await harness.apply([
       object(
         "argoproj.io/v1alpha1",
         "AppProject",
@@ -51,19 +51,22 @@ export default {
         },
       ),
     ]);
-    await desk.run("kubectl config set-context --current --namespace=argocd");
+    await harness.run("kubectl config set-context --current --namespace=argocd");
     return repository;
   },
 
-  async round(desk, round, { commit }) {
+  async round(harness, round, { commit }) {
     const replicas = 2 + (round % 3);
     const revision = await commit(replicas);
-    const isWhole = () => desk.shows("kubectl get statefulset web -n default", new RegExp(` ${replicas}/${replicas} `));
-    await desk.run("kubectl annotate application shop argocd.argoproj.io/refresh=normal --overwrite");
-    await desk.shows("kubectl get application shop -o wide", new RegExp(`Synced +Healthy +${revision}`));
-    await isWhole();
-    await desk.run("kubectl delete service nginx -n default");
-    await desk.shows("kubectl get service nginx -n default", /None/);
-    await until(async () => must(await desk.run("argocd app get shop --core -o tree"), /Pod\/web-1 +Healthy/));
+    const waitForReplicas = () =>
+      harness.shows("kubectl get statefulset web -n default", new RegExp(` ${replicas}/${replicas} `));
+    await harness.run("kubectl annotate application shop argocd.argoproj.io/refresh=normal --overwrite");
+    await harness.shows("kubectl get application shop -o wide", new RegExp(`Synced +Healthy +${revision}`));
+    await waitForReplicas();
+    await harness.run("kubectl delete service nginx -n default");
+    await harness.shows("kubectl get service nginx -n default", /None/);
+    await until(async () =>
+      assertMatch(await harness.run("argocd app get shop --core -o tree"), /Pod\/web-1 +Healthy/),
+    );
   },
 };

@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { must, until } from "../desk.mjs";
+import { assertMatch, until } from "../harness.mjs";
 import { object, versionIn } from "../objects.mjs";
 
 const custom = (kind, name, spec) => object("cert-manager.io/v1", kind, name, { spec });
@@ -13,21 +13,21 @@ export default {
   title: "cert-manager",
   does: "Installed from its chart, with all three components under `mockube run`. Issues certificates from its own CA, reissues a deleted one and secures an Ingress. Its webhook rejects an invalid Certificate.",
   needs: ["helm", "charts/cert-manager", ...Object.values(PARTS).map((part) => `cert-manager-${part}`)],
-  version: async (desk) =>
-    versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/cert-manager")}`))[0]),
+  version: async (harness) =>
+    versionIn(/^appVersion.*/m.exec(await harness.run(`helm show chart ${harness.given("charts/cert-manager")}`))[0]),
 
-  async prepare(desk) {
-    await desk.run(
-      `helm install cert-manager ${desk.given("charts/cert-manager")} -n cert-manager --create-namespace --set crds.enabled=true --wait`,
+  async prepare(harness) {
+    await harness.run(
+      `helm install cert-manager ${harness.given("charts/cert-manager")} -n cert-manager --create-namespace --set crds.enabled=true --wait`,
     );
     const parts = await Promise.all(
       Object.entries(PARTS).map(([name, part]) =>
-        desk.operator("cert-manager", `deployment/${name}`, `cert-manager-${part}`),
+        harness.operator("cert-manager", `deployment/${name}`, `cert-manager-${part}`),
       ),
     );
     await Promise.all(parts.map(({ ready }) => ready()));
     await until(() =>
-      desk.apply([
+      harness.apply([
         custom("ClusterIssuer", "self", { selfSigned: {} }),
         custom("Certificate", "authority", {
           isCA: true,
@@ -40,34 +40,34 @@ export default {
     );
   },
 
-  async round(desk, round) {
+  async round(harness, round) {
     const name = `web-${round}`;
     const issued = async (secret) => {
-      const pem = await desk.shows(`kubectl get secret ${secret} -o jsonpath={.data.tls\\.crt}`, /./);
+      const pem = await harness.shows(`kubectl get secret ${secret} -o jsonpath={.data.tls\\.crt}`, /./);
       return new X509Certificate(Buffer.from(pem, "base64"));
     };
-    await desk.apply(
+    await harness.apply(
       custom("Certificate", name, { secretName: name, dnsNames: [`${name}.example.com`], issuerRef: { name: "shop" } }),
     );
-    await desk.run(`kubectl wait certificate/${name} --for=condition=Ready --timeout=280s`);
+    await harness.run(`kubectl wait certificate/${name} --for=condition=Ready --timeout=280s`);
     const first = await issued(name);
     if (!first.checkHost(`${name}.example.com`) || !first.verify((await issued("authority")).publicKey))
       throw new Error("the certificate is not valid");
-    await desk.run(`kubectl delete secret ${name}`);
+    await harness.run(`kubectl delete secret ${name}`);
     if ((await issued(name)).serialNumber === first.serialNumber) throw new Error("the certificate is the old one");
 
     const spec = {
       tls: [{ hosts: ["shop.example.com"], secretName: `ingress-${round}` }],
       defaultBackend: { service: { name: "shop", port: { number: 80 } } },
     };
-    await desk.apply(
+    await harness.apply(
       object("networking.k8s.io/v1", "Ingress", { name, annotations: { "cert-manager.io/issuer": "shop" } }, { spec }),
     );
-    must((await issued(`ingress-${round}`)).subjectAltName, /shop\.example\.com/);
-    await desk.apply(custom("Certificate", "wrong", { secretName: "wrong", issuerRef: { name: "shop" } }), {
+    assertMatch((await issued(`ingress-${round}`)).subjectAltName, /shop\.example\.com/);
+    await harness.apply(custom("Certificate", "wrong", { secretName: "wrong", issuerRef: { name: "shop" } }), {
       fails: /webhook.cert-manager.io" denied/,
     });
-    await desk.run(`kubectl delete ingress/${name} certificate/${name} --cascade=foreground`);
-    await desk.run(`kubectl get certificate ingress-${round}`, { fails: /NotFound/ });
+    await harness.run(`kubectl delete ingress/${name} certificate/${name} --cascade=foreground`);
+    await harness.run(`kubectl get certificate ingress-${round}`, { fails: /NotFound/ });
   },
 };

@@ -1,4 +1,4 @@
-import { must, until } from "../desk.mjs";
+import { assertMatch, until } from "../harness.mjs";
 import { object, pod, versionIn } from "../objects.mjs";
 
 const REGO = `package labelled
@@ -23,26 +23,28 @@ export default {
   title: "Gatekeeper",
   does: "Installed from its chart, with the webhook (three replicas) and audit under `mockube run`. A Rego constraint rejects a pod, the audit flags an existing one, and a mutation adds an annotation.",
   needs: ["helm", "charts/gatekeeper", "gatekeeper"],
-  version: async (desk) =>
-    versionIn(/^appVersion.*/m.exec(await desk.run(`helm show chart ${desk.given("charts/gatekeeper")}`))[0]),
+  version: async (harness) =>
+    versionIn(/^appVersion.*/m.exec(await harness.run(`helm show chart ${harness.given("charts/gatekeeper")}`))[0]),
 
-  async prepare(desk) {
+  async prepare(harness) {
     // the chart's last hook waits until the webhook answers
-    const helm = desk.background(
+    const helm = harness.background(
       "helm",
-      `helm install gatekeeper ${desk.given("charts/gatekeeper")} -n gatekeeper-system --create-namespace --set auditInterval=15`,
+      `helm install gatekeeper ${harness.given("charts/gatekeeper")} -n gatekeeper-system --create-namespace --set auditInterval=15`,
     );
     await until(() =>
-      desk.run("kubectl get -n gatekeeper-system deployment/gatekeeper-controller-manager deployment/gatekeeper-audit"),
+      harness.run(
+        "kubectl get -n gatekeeper-system deployment/gatekeeper-controller-manager deployment/gatekeeper-audit",
+      ),
     );
     const parts = await Promise.all(
       ["controller-manager", "audit"].map((part) =>
-        desk.operator("gatekeeper-system", `deployment/gatekeeper-${part}`, "gatekeeper"),
+        harness.operator("gatekeeper-system", `deployment/gatekeeper-${part}`, "gatekeeper"),
       ),
     );
     await Promise.all(parts.map(({ ready }) => ready()));
     await helm.ended;
-    must(helm.output, /STATUS: deployed/);
+    assertMatch(helm.output, /STATUS: deployed/);
     await helm.stop();
     const mutation = {
       match: { ...match, scope: "Namespaced" },
@@ -50,23 +52,23 @@ export default {
       parameters: { assign: { value: "by-gatekeeper" } },
     };
     await until(() =>
-      desk.apply([TEMPLATE, object("mutations.gatekeeper.sh/v1", "AssignMetadata", "seen", { spec: mutation })]),
+      harness.apply([TEMPLATE, object("mutations.gatekeeper.sh/v1", "AssignMetadata", "seen", { spec: mutation })]),
     );
   },
 
-  async round(desk, round) {
+  async round(harness, round) {
     const label = `team-${round}`;
-    await until(() => desk.apply(pod(`older-${round}`)));
+    await until(() => harness.apply(pod(`older-${round}`)));
     await until(() =>
-      desk.apply(
+      harness.apply(
         object("constraints.gatekeeper.sh/v1beta1", "Labelled", "team", { spec: { match, parameters: { label } } }),
       ),
     );
-    const tryOut = (one, fails) =>
-      desk.run("kubectl create --dry-run=server -o yaml -f -", { input: JSON.stringify(one), fails });
-    await until(() => tryOut(pod("nameless"), new RegExp(`${label} is missing`)));
-    must(await tryOut(pod({ name: "named", labels: { [label]: "shop" } })), /seen: by-gatekeeper/);
-    await desk.shows("kubectl get labelled team -o jsonpath={.status.violations}", new RegExp(`older-${round}`));
-    await desk.run(`kubectl delete labelled/team pod/older-${round}`);
+    const dryRun = (manifest, fails) =>
+      harness.run("kubectl create --dry-run=server -o yaml -f -", { input: JSON.stringify(manifest), fails });
+    await until(() => dryRun(pod("nameless"), new RegExp(`${label} is missing`)));
+    assertMatch(await dryRun(pod({ name: "named", labels: { [label]: "shop" } })), /seen: by-gatekeeper/);
+    await harness.shows("kubectl get labelled team -o jsonpath={.status.violations}", new RegExp(`older-${round}`));
+    await harness.run(`kubectl delete labelled/team pod/older-${round}`);
   },
 };

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { chromium } from "playwright-core";
-import { freePort, LONGEST_MS, must, until } from "../desk.mjs";
+import { assertMatch, freePort, TIMEOUT_MS, until } from "../harness.mjs";
 import { deployment, EXAMPLE, TICKER } from "../objects.mjs";
 
 /** Pages, and a text that each must show. */
@@ -18,7 +18,7 @@ const PAGES = {
   roles: /cluster-admin/,
   map: /^default$/,
 };
-const QUIET = [
+const OFFLINE_FLAGS = [
   "--disable-background-networking",
   "--disable-component-update",
   "--disable-sync",
@@ -31,24 +31,27 @@ export default {
   title: "Headlamp",
   does: "Opens the overview, the map and nine list and detail views in Chromium. Follows logs, opens a terminal and scales a Deployment. No request fails, except for kinds that are not installed.",
   needs: ["headlamp-server", "headlamp/index.html", "chromium", "charts/headlamp"],
-  version: (desk) => /^appVersion: (.*)/m.exec(readFileSync(desk.given("charts/headlamp/Chart.yaml"), "utf8"))[1],
+  version: (harness) => /^appVersion: (.*)/m.exec(readFileSync(harness.given("charts/headlamp/Chart.yaml"), "utf8"))[1],
 
-  async prepare(desk) {
-    await desk.run(`kubectl apply -f ${EXAMPLE}`);
-    await desk.apply(deployment("ticker", 1, TICKER));
-    await desk.run("kubectl rollout status statefulset/web");
+  async prepare(harness) {
+    await harness.run(`kubectl apply -f ${EXAMPLE}`);
+    await harness.apply(deployment("ticker", 1, TICKER));
+    await harness.run("kubectl rollout status statefulset/web");
     const port = await freePort();
     // the server changes index.html
-    await desk.run(`cp -rL ${desk.given("headlamp")} page`);
-    desk.background(
+    await harness.run(`cp -rL ${harness.given("headlamp")} page`);
+    harness.background(
       "headlamp",
-      `headlamp-server -listen-addr 127.0.0.1 -port ${port} -html-static-dir page -kubeconfig ${desk.env.KUBECONFIG}`,
+      `headlamp-server -listen-addr 127.0.0.1 -port ${port} -html-static-dir page -kubeconfig ${harness.env.KUBECONFIG}`,
     );
     await until(() => fetch(`http://127.0.0.1:${port}/config`));
-    const browser = await chromium.launch({ executablePath: (await desk.run("which chromium")).trim(), args: QUIET });
-    desk.atEnd(() => browser.close());
+    const browser = await chromium.launch({
+      executablePath: (await harness.run("which chromium")).trim(),
+      args: OFFLINE_FLAGS,
+    });
+    harness.atEnd(() => browser.close());
     const page = await browser.newPage({ viewport: { width: 1400, height: 900 } });
-    page.setDefaultTimeout(LONGEST_MS);
+    page.setDefaultTimeout(TIMEOUT_MS);
     const failed = [];
     page.on("response", (response) => {
       // `me` is Headlamp's own path, for logins with OpenID Connect
@@ -57,16 +60,16 @@ export default {
       if (response.status() >= 400 && response.url().includes("/clusters/") && !isOptional)
         failed.push(`${response.status()} ${response.url()}`);
     });
-    const context = (await desk.run("kubectl config current-context")).trim();
+    const context = (await harness.run("kubectl config current-context")).trim();
     const base = `http://127.0.0.1:${port}/c/${context}/`;
     await page.goto(base);
     return { page, failed, base };
   },
 
-  async round(desk, round, { page, failed, base }) {
+  async round(harness, round, { page, failed, base }) {
     const picture = (name) =>
       page.screenshot({
-        path: desk.file(`${name.replaceAll(path.posix.sep, "-") || "overview"}.png`),
+        path: harness.file(`${name.replaceAll(path.posix.sep, "-") || "overview"}.png`),
         animations: "disabled",
       });
     const open = async (route, text) => {
@@ -90,7 +93,7 @@ export default {
     await page.getByRole("button", { name: "Scale" }).click();
     await page.getByRole("spinbutton").fill(String(replicas));
     await page.getByRole("button", { name: "Apply" }).click();
-    await desk.shows("kubectl get deployment ticker", new RegExp(` ${replicas}/${replicas} `));
+    await harness.shows("kubectl get deployment ticker", new RegExp(` ${replicas}/${replicas} `));
 
     const terminalShows = async (name, text) => {
       await page
@@ -107,13 +110,13 @@ export default {
     await page.keyboard.type("echo $HOSTNAME-$((6 * 7))\n");
     await terminalShows("terminal", /web-0-42/);
     await page.getByRole("button", { name: "Close" }).last().click();
-    const ticker = await desk.run(
+    const ticker = await harness.run(
       "kubectl get pods -l app=ticker --sort-by=.metadata.creationTimestamp -o jsonpath={.items[0].metadata.name}",
     );
     await open(`pods/default/${ticker}`, /busybox/);
     await page.getByRole("button", { name: "Show Logs" }).click();
     await terminalShows("log", /tick \d+/);
     await page.getByRole("button", { name: "Close" }).last().click();
-    must(failed.join("\n"), /^$/);
+    assertMatch(failed.join("\n"), /^$/);
   },
 };

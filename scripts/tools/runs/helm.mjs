@@ -1,4 +1,4 @@
-import { must } from "../desk.mjs";
+import { assertMatch } from "../harness.mjs";
 import { versionIn } from "../objects.mjs";
 
 /** Charts of ten makers, with the values for an upgrade. */
@@ -23,27 +23,27 @@ export default {
     "Hooks and tests that need the chart's real program fail against a simulated one. podinfo is tested under `mockube run`, and ingress-nginx's Secret is [created manually](operators.md#webhooks-installed-by-charts).",
   cluster: ["--environment=kind"],
   needs: ["helm", "podinfo", ...Object.keys(CHARTS).map((chart) => `charts/${chart}`)],
-  version: async (desk) => versionIn(await desk.run("helm version --short")),
+  version: async (harness) => versionIn(await harness.run("helm version --short")),
 
-  async round(desk) {
+  async round(harness) {
     for (const [name, values] of Object.entries(CHARTS)) {
-      const helm = (words) => desk.run(`helm ${words} -n ${name} --timeout=280s`);
-      const chart = desk.given(`charts/${name}`);
-      await desk.run(`kubectl create namespace ${name}`);
+      const helm = (args) => harness.run(`helm ${args} -n ${name} --timeout=280s`);
+      const chart = harness.given(`charts/${name}`);
+      await harness.run(`kubectl create namespace ${name}`);
       if (name === "ingress-nginx")
-        await desk.run(
+        await harness.run(
           `kubectl create secret generic ${name}-admission -n ${name} --from-literal=cert= --from-literal=key=`,
         );
       await helm(`install ${name} ${chart} --wait`);
       await helm(`upgrade ${name} ${chart} --set ${values} --wait`);
       await helm(`rollback ${name} 1 --wait`);
-      must(await desk.run(`helm history ${name} -n ${name}`), /^3 .*deployed .*Rollback to 1/m);
-      const program = name === "podinfo" ? await desk.operator(name, "deployment/podinfo", "podinfo") : undefined;
+      assertMatch(await harness.run(`helm history ${name} -n ${name}`), /^3 .*deployed .*Rollback to 1/m);
+      const program = name === "podinfo" ? await harness.operator(name, "deployment/podinfo", "podinfo") : undefined;
       await program?.ready();
       await helm(`test ${name}`);
       await program?.stop();
       await helm(`uninstall ${name} --wait --debug`);
-      await desk.run(`kubectl delete namespace ${name}`);
+      await harness.run(`kubectl delete namespace ${name}`);
     }
   },
 };

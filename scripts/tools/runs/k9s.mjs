@@ -1,4 +1,4 @@
-import { freePort, must, until } from "../desk.mjs";
+import { assertMatch, freePort, until } from "../harness.mjs";
 import { deployment, EXAMPLE, TICKER, versionIn } from "../objects.mjs";
 
 const VIEWS = {
@@ -14,26 +14,26 @@ export default {
   title: "k9s",
   does: "Lists seven kinds, and opens pulses and xray. Follows logs, describes a pod, opens a shell, forwards a port, and scales and restarts a Deployment.",
   needs: ["k9s", "tmux"],
-  version: async (desk) => versionIn(await desk.run("k9s version --short")),
+  version: async (harness) => versionIn(await harness.run("k9s version --short")),
 
-  async prepare(desk) {
-    await desk.run(`kubectl apply -f ${EXAMPLE}`);
-    await desk.apply(deployment("ticker", 1, TICKER));
-    await desk.run("kubectl rollout status statefulset/web");
-    desk.write(".config/k9s/config.yaml", { k9s: { skipLatestRevCheck: true } });
-    const tmux = (...words) => desk.run(["tmux", "-S", desk.file("tmux"), ...words]);
+  async prepare(harness) {
+    await harness.run(`kubectl apply -f ${EXAMPLE}`);
+    await harness.apply(deployment("ticker", 1, TICKER));
+    await harness.run("kubectl rollout status statefulset/web");
+    harness.write(".config/k9s/config.yaml", { k9s: { skipLatestRevCheck: true } });
+    const tmux = (...args) => harness.run(["tmux", "-S", harness.file("tmux"), ...args]);
     await tmux("new-session", "-d", "-x", "170", "-y", "45", "k9s -n default");
-    desk.atEnd(() => tmux("kill-server").catch(() => {}));
+    harness.atEnd(() => tmux("kill-server").catch(() => {}));
     /** Presses the keys, and waits until the screen matches. */
     const press = async (keys, pattern) => {
       if (keys.length > 0) await tmux("send-keys", ...keys);
-      return until(async () => must(await tmux("capture-pane", "-p"), pattern));
+      return until(async () => assertMatch(await tmux("capture-pane", "-p"), pattern));
     };
     await press([], /web-2/);
     return press;
   },
 
-  async round(desk, round, press) {
+  async round(harness, round, press) {
     const open = async (view, pattern) => {
       await press([":"], /🐶>/);
       return press([view, "Enter"], new RegExp(`^(?![^]*🐶>)[^]*${pattern.source}`));
@@ -48,7 +48,7 @@ export default {
     await press(["Escape"], /ticker +\d/);
     await press(["r"], /Restart deployment/i);
     await press(["Tab", "Enter"], /^(?![\s\S]*Restart deployment)/i);
-    await desk.shows(
+    await harness.shows(
       "kubectl get deployment ticker -o jsonpath={.metadata.annotations}",
       new RegExp(`revision":"${round + 1}"`),
     );
@@ -67,7 +67,7 @@ export default {
     await press(["F"], /Local Port:/);
     await press(["Tab", "C-u", String(port), "Tab", "Tab", "Enter"], /web-0 +Ⓕ/);
     await until(async () =>
-      must(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round + 1000}`)),
+      assertMatch(await (await fetch(`http://localhost:${port}`)).text(), new RegExp(`round-${round + 1000}`)),
     );
     await open("portforwards", new RegExp(String(port)));
     await press(["C-d"], /Delete/);

@@ -17,16 +17,16 @@ export default {
   title: "Kopf",
   does: "A Python operator manages a ConfigMap for a custom resource, writes status and Events, and uses a finalizer.",
   needs: ["kopf"],
-  version: async (desk) => versionIn(await desk.run("kopf --version")),
+  version: async (harness) => versionIn(await harness.run("kopf --version")),
 
-  async prepare(desk) {
+  async prepare(harness) {
     const spec = {
       group: "example.com",
       scope: "Namespaced",
       names: { kind: "Greeting", plural: "greetings" },
       versions,
     };
-    await desk.apply([
+    await harness.apply([
       object("apiextensions.k8s.io/v1", "CustomResourceDefinition", "greetings.example.com", { spec }),
       object(`${RBAC}/v1`, "ClusterRoleBinding", "greetings", {
         roleRef: { apiGroup: RBAC, kind: "ClusterRole", name: "cluster-admin" },
@@ -40,20 +40,20 @@ export default {
       }),
     ]);
     await (
-      await desk.operator("default", "deployment/greetings", `kopf run ${OPERATOR}`, {
+      await harness.operator("default", "deployment/greetings", `kopf run ${OPERATOR}`, {
         env: { PYTHONDONTWRITEBYTECODE: "1" },
       })
     ).ready();
   },
 
-  async round(desk, round) {
+  async round(harness, round) {
     for (const text of [`hello-${round}`, `again-${round}`]) {
-      await desk.apply(greeting(text));
-      await desk.shows("kubectl get configmap hello -o jsonpath={.data.text}", new RegExp(`^${text}$`));
-      await desk.shows("kubectl get greeting hello -o jsonpath={.status.write.text}", new RegExp(`^${text}$`));
+      await harness.apply(greeting(text));
+      await harness.shows("kubectl get configmap hello -o jsonpath={.data.text}", new RegExp(`^${text}$`));
+      await harness.shows("kubectl get greeting hello -o jsonpath={.status.write.text}", new RegExp(`^${text}$`));
     }
-    await desk.run("kubectl delete greeting hello");
-    await desk.shows("kubectl get configmaps", /^(?![\s\S]*hello)/);
-    await desk.shows("kubectl get events", new RegExp(`goodbye to again-${round}`));
+    await harness.run("kubectl delete greeting hello");
+    await harness.shows("kubectl get configmaps", /^(?![\s\S]*hello)/);
+    await harness.shows("kubectl get events", new RegExp(`goodbye to again-${round}`));
   },
 };

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { until } from "../desk.mjs";
+import { until } from "../harness.mjs";
 import { object, versionIn } from "../objects.mjs";
 
 const custom = (kind, name, spec) => object("tekton.dev/v1", kind, name, { spec });
@@ -9,14 +9,14 @@ export default {
   does: "The controller and webhook run a two-task pipeline with a volume to completion, and reject an invalid task.",
   differs: "Steps succeed without running their scripts, because Tekton's entrypoint is not simulated.",
   needs: ["manifests/tekton.yaml", "tekton-controller", "tekton-webhook"],
-  version: async (desk) =>
-    versionIn(/pipeline.tekton.dev\/release.*/.exec(readFileSync(desk.given("manifests/tekton.yaml"), "utf8"))[0]),
+  version: async (harness) =>
+    versionIn(/pipeline.tekton.dev\/release.*/.exec(readFileSync(harness.given("manifests/tekton.yaml"), "utf8"))[0]),
 
-  async prepare(desk) {
-    await desk.run(`kubectl apply --server-side -f ${desk.given("manifests/tekton.yaml")}`);
+  async prepare(harness) {
+    await harness.run(`kubectl apply --server-side -f ${harness.given("manifests/tekton.yaml")}`);
     const parts = await Promise.all(
       ["webhook", "controller"].map((part) =>
-        desk.operator("tekton-pipelines", `deployment/tekton-pipelines-${part}`, `tekton-${part}`),
+        harness.operator("tekton-pipelines", `deployment/tekton-pipelines-${part}`, `tekton-${part}`),
       ),
     );
     await Promise.all(parts.map(({ ready }) => ready()));
@@ -24,27 +24,27 @@ export default {
     const task = (name, more) => ({ name, taskRef: { name: "work" }, workspaces: [{ name: "shared" }], ...more });
     const workspaces = [{ name: "shared" }];
     await until(() =>
-      desk.apply([
+      harness.apply([
         custom("Task", "work", { workspaces, steps }),
         custom("Pipeline", "build", { workspaces, tasks: [task("first"), task("second", { runAfter: ["first"] })] }),
       ]),
     );
   },
 
-  async round(desk, round) {
+  async round(harness, round) {
     const volumeClaimTemplate = {
       spec: { storageClassName: "gp2", accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } },
     };
-    await desk.apply(
+    await harness.apply(
       custom("PipelineRun", `build-${round}`, {
         pipelineRef: { name: "build" },
         workspaces: [{ name: "shared", volumeClaimTemplate }],
       }),
     );
-    await desk.shows(`kubectl get pipelinerun build-${round}`, /True +Succeeded/);
-    await desk.apply(custom("Task", "wrong", { steps: [{ name: "no-image" }] }), {
+    await harness.shows(`kubectl get pipelinerun build-${round}`, /True +Succeeded/);
+    await harness.apply(custom("Task", "wrong", { steps: [{ name: "no-image" }] }), {
       fails: /webhook.pipeline.tekton.dev" denied/,
     });
-    await desk.run(`kubectl delete pipelinerun build-${round} --cascade=foreground`);
+    await harness.run(`kubectl delete pipelinerun build-${round} --cascade=foreground`);
   },
 };

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { wordsText } from "../../../scripts/facts/words.js";
+import { renderKindsByName } from "../../../scripts/facts/kinds-by-name.js";
 import { read } from "../../repository/files.js";
 
 const PODS = { group: "", version: "v1", resource: "pods" };
@@ -81,5 +81,5 @@ describe("get, list, logs, exec and events", () => {
 
 describe("kinds-by-name.ts", () => {
   it("matches the output of its generator script", () =>
-    expect(read("cluster/calls/kinds-by-name.ts")).toBe(wordsText()));
+    expect(read("cluster/calls/kinds-by-name.ts")).toBe(renderKindsByName()));
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../cluster/random.js";
-import { compareWithCoreDns } from "../../../scripts/bench/beside/coredns.js";
-import { namesOf } from "../../../scripts/bench/beside/names.js";
+import { compareWithCoreDns } from "../../../scripts/bench/compare/coredns.js";
+import { namesOf } from "../../../scripts/bench/compare/names.js";
 
 describe("the comparison with CoreDNS", () => {
   it("generates the same queries from the same seed, for all Service types", () => {

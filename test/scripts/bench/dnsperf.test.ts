@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { compareUnderLoad, readDnsperf } from "../../../scripts/bench/beside/dnsperf.js";
+import { compareUnderLoad, readDnsperf } from "../../../scripts/bench/compare/dnsperf.js";
 import { loadTable } from "../../../scripts/bench/table.js";
 
 const STATISTICS = [

@@ -1,8 +1,8 @@
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { mediansOf, ratiosOf } from "../../../scripts/bench/beside/compare.js";
-import { startUpstream } from "../../../scripts/bench/beside/upstream.js";
-import { besideTable } from "../../../scripts/bench/table.js";
+import { mediansOf, ratiosOf } from "../../../scripts/bench/compare/compare.js";
+import { startUpstream } from "../../../scripts/bench/compare/upstream.js";
+import { comparisonTable } from "../../../scripts/bench/table.js";
 import { ROOT } from "../../repository/files.js";
 
 describe("the benchmark against kube-apiserver and etcd", () => {
@@ -25,7 +25,7 @@ describe("the benchmark against kube-apiserver and etcd", () => {
   });
 
   it("formats the ratios as a table", () => {
-    const text = besideTable(
+    const text = comparisonTable(
       ratiosOf({ get: { perSecond: 7000.4, cpuMs: 0.1 } }, { get: { perSecond: 2000, cpuMs: 1.5 } }, {}),
     );
     expect(text.split("\n").map((line) => line.replace(/ {2,}/g, " | "))).toEqual([

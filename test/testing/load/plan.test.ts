@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../cluster/random.js";
 import { describeLoad, readDescription } from "../../../testing/load/description.js";
 import { type LoadStep, planLoad, spread } from "../../../testing/load/plan.js";
-import { type LoadRate, momentsOf } from "../../../testing/load/rate.js";
+import { type LoadRate, requestTimes } from "../../../testing/load/rate.js";
 import { compileTemplate } from "../../../testing/load/template.js";
 
 const AT = { folder: "/", name: "Shop 2" };
@@ -135,7 +135,7 @@ describe("a load plan", () => {
 describe("the request schedule", () => {
   const first = (rate: Partial<LoadRate>, count: number): number[] => {
     const moments: number[] = [];
-    for (const at of momentsOf({ rate: 0, burst: 1, stages: [], ...rate }))
+    for (const at of requestTimes({ rate: 0, burst: 1, stages: [], ...rate }))
       if (moments.push(Math.round(at)) === count) break;
     return moments;
   };

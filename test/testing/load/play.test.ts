@@ -199,9 +199,9 @@ describe("mockube load on a cluster", () => {
 
   it("shows its result as tables", async () => {
     const report = new LoadReport();
-    report.answered({ verb: "create", resource: "pods" }, 2);
-    report.answered({ verb: "create", resource: "pods" }, 1200, ["403 Forbidden", "no more pods"]);
-    report.answered({ verb: "create", resource: "pods" }, 3, ["403 Forbidden", "none at all"]);
+    report.recordResponse({ verb: "create", resource: "pods" }, 2);
+    report.recordResponse({ verb: "create", resource: "pods" }, 1200, ["403 Forbidden", "no more pods"]);
+    report.recordResponse({ verb: "create", resource: "pods" }, 3, ["403 Forbidden", "none at all"]);
     expect(formatSummary(report.summary(2)).slice(3)).toEqual([
       "create   pods       3       3.0 ms   1.2 s   2",
       "",

@@ -108,15 +108,15 @@ describe("load measurement", () => {
       spec: { nodeName },
       status: { phase },
     });
-    times.note("ADDED", pod("a"), 0);
-    times.note("ADDED", pod("b"), 0);
-    times.note("ADDED", pod("c"), 0);
-    times.note("MODIFIED", pod("a", "n"), 10);
-    times.note("MODIFIED", pod("a", "n"), 20);
-    times.note("MODIFIED", pod("a", "n", "Running"), 1000);
-    times.note("MODIFIED", pod("a", "n", "Running"), 2000);
-    times.note("DELETED", pod("b"), 50);
-    times.note("MODIFIED", pod("earlier", "n", "Running"), 60);
+    times.observe("ADDED", pod("a"), 0);
+    times.observe("ADDED", pod("b"), 0);
+    times.observe("ADDED", pod("c"), 0);
+    times.observe("MODIFIED", pod("a", "n"), 10);
+    times.observe("MODIFIED", pod("a", "n"), 20);
+    times.observe("MODIFIED", pod("a", "n", "Running"), 1000);
+    times.observe("MODIFIED", pod("a", "n", "Running"), 2000);
+    times.observe("DELETED", pod("b"), 50);
+    times.observe("MODIFIED", pod("earlier", "n", "Running"), 60);
     expect([times.scheduled.count, times.running.count, times.waiting]).toEqual([1, 1, 1]);
     expect(Math.round(times.running.quantile(0.5) ?? 0)).toBeCloseTo(1000, -2);
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { AuditEvent } from "../../../cluster/index.js";
-import { isPlayable, replayed } from "../../../testing/load/replay.js";
+import { isPlayable, toRequest } from "../../../testing/load/replay.js";
 
 const PATH = "/apis/apps/v1/namespaces/shop/deployments";
 const event = (more: Partial<AuditEvent>): AuditEvent => ({
@@ -51,11 +51,11 @@ describe("audit log replay", () => {
       { requestObject: { apiVersion: "apps/v1", kind: "Deployment" }, requestURI: `${PATH}/web?fieldManager=kubectl` },
     ],
   ])("infers the content type %s from a patch", (type, more) => {
-    expect(replayed(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
+    expect(toRequest(event(more), 0)).toMatchObject({ type, method: "PATCH", object: `${PATH}/web` });
   });
 
   it("strips UIDs, resourceVersions and preconditions, and reuses generated names", () => {
-    const bodyOf = (more: Partial<AuditEvent>): unknown => JSON.parse(replayed(event(more), 0)?.body ?? "null");
+    const bodyOf = (more: Partial<AuditEvent>): unknown => JSON.parse(toRequest(event(more), 0)?.body ?? "null");
     expect(
       bodyOf({ verb: "update", requestObject: { metadata: { name: "web", uid: "1", resourceVersion: "2" } } }),
     ).toEqual({ metadata: { name: "web" } });
@@ -79,8 +79,8 @@ describe("audit log replay", () => {
   });
 
   it("skips events without a requestObject, except for deletions", () => {
-    expect(replayed(event({ requestObject: undefined }), 0)).toBeUndefined();
-    expect(replayed(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({
+    expect(toRequest(event({ requestObject: undefined }), 0)).toBeUndefined();
+    expect(toRequest(event({ verb: "delete", requestObject: undefined }), 0)).toMatchObject({
       method: "DELETE",
       type: undefined,
       body: undefined,

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { afterAll, describe, expect, it } from "vitest";
-import { createNames } from "../../../testing/run/dns.js";
-import { argumentsOf, variablesOf, withRoot } from "../../../testing/run/plan.js";
+import { createResolver } from "../../../testing/run/dns.js";
+import { argumentsOf, processEnv, withRoot } from "../../../testing/run/plan.js";
 import { linkVolumes, writeVolume } from "../../../testing/run/volumes.js";
 import { scratch } from "../../storage/helpers.js";
 import { HOSTS } from "../../support/hosts.js";
@@ -34,7 +34,7 @@ describe("the environment for mockube run", () => {
 
   it("overlays the container's variables on the user's, and replaces KUBECONFIG", () => {
     expect(
-      variablesOf(own, container, {
+      processEnv(own, container, {
         root: "/r",
         unmounted: ["/tmp/certs"],
         kubeconfig: "/k",
@@ -47,7 +47,7 @@ describe("the environment for mockube run", () => {
   });
 
   it("adds cluster names to NO_PROXY in the pod's network", () => {
-    expect(variablesOf(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
+    expect(processEnv(own, container, { root: "/r", unmounted: [], kubeconfig: "/k" }).NO_PROXY).toBe(
       ".svc,.cluster.local,.internal,10.96.0.1",
     );
   });
@@ -112,7 +112,7 @@ describe("DNS in the pod's network", () => {
       Buffer.from([0, 0, 1, 0, 1]),
     ]);
   const answer = (name: string, code: number) =>
-    createNames(async () => message(name, code), ["cluster.local"]).answer(message(name));
+    createResolver(async () => message(name, code), ["cluster.local"]).answer(message(name));
 
   it("prefers the cluster's answer, and resolves the host's names to the gateway", async () => {
     expect(await answer("host.mockube.internal", 0)).toEqual(message("host.mockube.internal", 0));

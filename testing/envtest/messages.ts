@@ -24,16 +24,16 @@ export type EnvtestMessage =
   /** The API server has ended with this exit code. This is the last message. */
   | { readonly exit: number };
 
-export const say = (connection: Socket, what: EnvtestStart | EnvtestMessage): void =>
-  void connection.write(`${JSON.stringify(what)}\n`);
+export const sendMessage = (connection: Socket, message: EnvtestStart | EnvtestMessage): void =>
+  void connection.write(`${JSON.stringify(message)}\n`);
 
-export function hear(connection: Socket, heard: (line: EnvtestStart | EnvtestMessage) => void): void {
+export function readMessages(connection: Socket, onMessage: (line: EnvtestStart | EnvtestMessage) => void): void {
   const decoder = new StringDecoder("utf8");
   let rest = "";
   connection.on("data", (bytes: Buffer) => {
     const lines = (rest + decoder.write(bytes)).split("\n");
     rest = lines.pop() ?? "";
-    for (const line of lines) heard(JSON.parse(line));
+    for (const line of lines) onMessage(JSON.parse(line));
   });
 }
 

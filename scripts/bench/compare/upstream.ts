@@ -4,10 +4,10 @@ import { constants } from "node:fs";
 import { access, mkdtemp, rm, writeFile } from "node:fs/promises";
 import os from "node:os";
 import path from "node:path";
-import { end, freePort, ready } from "../server.js";
+import { freePort, terminate, waitForReadyz } from "../server.js";
 
 /** An API server to compare: how to reach it, and its processes. */
-export interface Compared {
+export interface ComparedServer {
   readonly kubeconfig: string;
   /** Its processes, whose memory and processor time are measured. */
   readonly pids: readonly number[];
@@ -30,19 +30,19 @@ const kubeconfigOf = (port: number, token: string): string =>
  * Starts etcd and kube-apiserver from `folder`, on loopback, with an empty data folder and only the flags that they
  * need. The time is measured from the start of both, because the API server waits for etcd.
  */
-export async function startUpstream(folder: string): Promise<Compared> {
+export async function startUpstream(folder: string): Promise<ComparedServer> {
   for (const program of ["etcd", "kube-apiserver"])
     await access(path.join(folder, program), constants.X_OK).catch(() => {
       throw new Error(`${path.join(folder, program)} is not there: scripts/bench/go/README.md says how it is built`);
     });
   const home = await mkdtemp(path.join(os.tmpdir(), "upstream-bench-"));
-  const at = (name: string): string => path.join(home, name);
+  const inHome = (name: string): string => path.join(home, name);
   const [port, client, peer] = [await freePort(), await freePort(), await freePort()];
   const token = randomBytes(16).toString("hex");
   const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
-  await writeFile(at("sa.key"), privateKey.export({ type: "pkcs1", format: "pem" }));
-  await writeFile(at("tokens"), `${token},bench,bench,"system:masters"\n`);
-  await writeFile(at("kubeconfig"), kubeconfigOf(port, token));
+  await writeFile(inHome("sa.key"), privateKey.export({ type: "pkcs1", format: "pem" }));
+  await writeFile(inHome("tokens"), `${token},bench,bench,"system:masters"\n`);
+  await writeFile(inHome("kubeconfig"), kubeconfigOf(port, token));
   const etcd = [`http://127.0.0.1:${client}`, `http://127.0.0.1:${peer}`] as const;
   const started = performance.now();
   const children: ChildProcess[] = [
@@ -50,7 +50,7 @@ export async function startUpstream(folder: string): Promise<Compared> {
       path.join(folder, "etcd"),
       // biome-ignore format: a flag and its value a line
       [
-        "--data-dir", at("etcd"),
+        "--data-dir", inHome("etcd"),
         "--listen-client-urls", etcd[0], "--advertise-client-urls", etcd[0],
         "--listen-peer-urls", etcd[1], "--initial-advertise-peer-urls", etcd[1], "--initial-cluster", `default=${etcd[1]}`,
         "--log-level", "error",
@@ -62,25 +62,25 @@ export async function startUpstream(folder: string): Promise<Compared> {
       // biome-ignore format: a flag and its value a line
       [
         "--etcd-servers", etcd[0],
-        "--secure-port", String(port), "--bind-address", "127.0.0.1", "--cert-dir", at("certs"),
-        "--service-account-key-file", at("sa.key"), "--service-account-signing-key-file", at("sa.key"), "--service-account-issuer", "https://kubernetes.default.svc",
+        "--secure-port", String(port), "--bind-address", "127.0.0.1", "--cert-dir", inHome("certs"),
+        "--service-account-key-file", inHome("sa.key"), "--service-account-signing-key-file", inHome("sa.key"), "--service-account-issuer", "https://kubernetes.default.svc",
         "--service-cluster-ip-range", "10.96.0.0/16",
-        "--token-auth-file", at("tokens"), "--authorization-mode", "RBAC",
+        "--token-auth-file", inHome("tokens"), "--authorization-mode", "RBAC",
       ],
       { stdio: "ignore" },
     ),
   ];
   const stop = async (): Promise<void> => {
-    for (const child of [...children].reverse()) await end(child);
+    for (const child of [...children].reverse()) await terminate(child);
     await rm(home, { recursive: true, force: true });
   };
   try {
-    await ready({ url: `https://127.0.0.1:${port}`, insecure: true, token }, () => {
-      const gone = children.find((child) => child.exitCode !== null);
-      if (gone) throw new Error(`${gone.spawnfile} ended with ${gone.exitCode} before it was ready`);
+    await waitForReadyz({ url: `https://127.0.0.1:${port}`, insecure: true, token }, () => {
+      const exited = children.find((child) => child.exitCode !== null);
+      if (exited) throw new Error(`${exited.spawnfile} ended with ${exited.exitCode} before it was ready`);
     });
     return {
-      kubeconfig: at("kubeconfig"),
+      kubeconfig: inHome("kubeconfig"),
       pids: children.map((child) => child.pid as number),
       startMs: performance.now() - started,
       stop,

@@ -7,11 +7,11 @@ import type { DnsReply } from "../../../dns/wire/read.js";
 import { type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { recordText } from "../../../dns/wire/text.js";
 import { typeName } from "../../../dns/wire/types.js";
-import { ask, needProgram, startCoreDns } from "./coredns-process.js";
+import { assertExecutable, queryDns, startCoreDns } from "./coredns-process.js";
 import { NAMESPACES, namesOf } from "./names.js";
 
 /** The result for one Corefile. */
-export interface Agreement {
+export interface DnsComparison {
   /** The lines in the braces of `kubernetes`. */
   readonly options: string;
   readonly questions: number;
@@ -45,12 +45,12 @@ const lineOf = (record: ResourceRecord): string =>
   recordText(record.data.type === TYPE.SOA ? { ...record, data: { ...record.data, serial: 0 } } : record);
 
 /** An answer in one line, with sorted records, because their order does not matter. */
-function shown(reading: DnsReply | undefined): string {
-  if (!reading) return "no answer";
-  const sections = [reading.answers, reading.authorities, reading.additionals].map((records) =>
+function formatReply(reply: DnsReply | undefined): string {
+  if (!reply) return "no answer";
+  const sections = [reply.answers, reply.authorities, reply.additionals].map((records) =>
     records.map(lineOf).sort().join(", "),
   );
-  return [reading.header.flags.toString(16), ...sections].join(" | ");
+  return [reply.header.flags.toString(16), ...sections].join(" | ");
 }
 
 /**
@@ -80,7 +80,7 @@ async function compareOne(
   options: string,
   { program, questions, seed }: CoreDnsOptions,
   folder: string,
-): Promise<Agreement> {
+): Promise<DnsComparison> {
   const corefile = path.join(folder, "Corefile");
   await writeFile(corefile, `. {\nkubernetes cluster.local in-addr.arpa ip6.arpa {\n${options}\n}\n}\n`);
   const filled: { cluster: Cluster; questions: readonly { name: string; type: number }[] } = await startFilled(
@@ -96,10 +96,10 @@ async function compareOne(
       const differences: string[] = [];
       for (const [i, { name, type }] of filled.questions.entries()) {
         const [ours, theirs] = await Promise.all([
-          ask(filled.cluster.dnsPort ?? 0, name, type, i & 0xffff),
-          ask(coredns.port, name, type, i & 0xffff),
+          queryDns(filled.cluster.dnsPort ?? 0, name, type, i & 0xffff),
+          queryDns(coredns.port, name, type, i & 0xffff),
         ]);
-        const [mine, other] = [shown(ours), shown(theirs)];
+        const [mine, other] = [formatReply(ours), formatReply(theirs)];
         if (mine !== other) differences.push(`${name} ${typeName(type)}\n  mockube: ${mine}\n  CoreDNS: ${other}`);
       }
       return { options, questions, differences };
@@ -115,14 +115,14 @@ async function compareOne(
  * Starts a CoreDNS that reads from mockube's API, and sends the same questions to it and to mockube's own DNS, with one
  * Corefile after the other. This tests both the API and the DNS.
  */
-export async function compareWithCoreDns(options: CoreDnsOptions): Promise<Agreement[]> {
-  await needProgram(options.program);
+export async function compareWithCoreDns(options: CoreDnsOptions): Promise<DnsComparison[]> {
+  await assertExecutable(options.program);
   const folder = await mkdtemp(path.join(os.tmpdir(), "coredns-bench-"));
   try {
-    const all: Agreement[] = [];
-    for (const [i, one] of CASES.entries()) {
-      options.onProgress?.(`kubernetes { ${one} }`);
-      all.push(await compareOne(one, { ...options, seed: options.seed + i }, folder));
+    const all: DnsComparison[] = [];
+    for (const [i, testCase] of CASES.entries()) {
+      options.onProgress?.(`kubernetes { ${testCase} }`);
+      all.push(await compareOne(testCase, { ...options, seed: options.seed + i }, folder));
     }
     return all;
   } finally {

@@ -6,30 +6,30 @@ import path from "node:path";
 import { type DnsReply, readMessage } from "../../../dns/wire/read.js";
 import { labelsOf, TYPE } from "../../../dns/wire/records.js";
 import { encode } from "../../../dns/wire/write.js";
-import { end, freePort, pause } from "../server.js";
+import { freePort, pause, terminate } from "../server.js";
 
-const LIMIT_MS = 30_000;
+const TIMEOUT_MS = 30_000;
 const RETRY_MS = 20;
 
 /** Throws if the program does not exist. */
-export async function needProgram(program: string): Promise<void> {
+export async function assertExecutable(program: string): Promise<void> {
   await access(program, constants.X_OK).catch(() => {
     throw new Error(`${program} is not there, or no program`);
   });
 }
 
 /** Sends one question over UDP; undefined if there is no answer in time. */
-export function ask(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
+export function queryDns(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
   const socket = createSocket("udp4");
   const query = encode(
     { id, flags: 0x0100, question: { labels: labelsOf(name), type, class: 1 }, edns: { size: 4096, ttl: 0 } },
     65_535,
   );
   return new Promise((resolve) => {
-    const done = (reading?: DnsReply): void => {
+    const done = (reply?: DnsReply): void => {
       clearTimeout(timer);
       socket.close();
-      resolve(reading);
+      resolve(reply);
     };
     const timer = setTimeout(done, 2000);
     socket.on("error", () => done());
@@ -71,14 +71,14 @@ export async function startCoreDns({
   const kubernetes = `kubernetes cluster.local in-addr.arpa ip6.arpa {\nkubeconfig ${kubeconfig}\n${options}\n}`;
   await writeFile(file, `.:${port} {\nbind 127.0.0.1\n${kubernetes}\n${plugins}\n}\n`);
   const child = spawn(program, ["-conf", file, "-quiet"], { stdio: "ignore" });
-  const limit = performance.now() + LIMIT_MS;
+  const deadline = performance.now() + TIMEOUT_MS;
   for (let id = 1; ; id++) {
-    if (child.exitCode !== null || performance.now() > limit) {
-      await end(child);
+    if (child.exitCode !== null || performance.now() > deadline) {
+      await terminate(child);
       throw new Error(`${program} does not answer with ${JSON.stringify(options)}`);
     }
-    const reading = await ask(port, last, TYPE.A, id);
-    if (reading?.answers.length) return { port, stop: () => end(child) };
+    const reply = await queryDns(port, last, TYPE.A, id);
+    if (reply?.answers.length) return { port, stop: () => terminate(child) };
     await pause(RETRY_MS);
   }
 }

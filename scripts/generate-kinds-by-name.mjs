@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 process.chdir(root);
 const { outputFiles } = await build({
   absWorkingDir: root,
-  entryPoints: ["scripts/facts/words.ts"],
+  entryPoints: ["scripts/facts/kinds-by-name.ts"],
   bundle: true,
   write: false,
   format: "esm",

@@ -1,7 +1,7 @@
 import { median } from "../load.js";
-import { pause, REST_MS, rssOf, startServer } from "../server.js";
+import { MEMORY_RELEASE_MS, pause, rssOf, startServer } from "../server.js";
 import { buildGoLoad, type GoFigures, type GoLoad } from "./go-load.js";
-import { type Compared, startUpstream } from "./upstream.js";
+import { type ComparedServer, startUpstream } from "./upstream.js";
 
 /** One figure of mockube compared with kube-apiserver and etcd. */
 export interface UpstreamRatio {
@@ -28,7 +28,7 @@ export interface CompareOptions {
   readonly workers: number;
   /** How many starts of each are timed. */
   readonly runs: number;
-  onProgress?(what: string): void;
+  onProgress?(step: string): void;
 }
 
 const PODS = 4000;
@@ -49,8 +49,8 @@ const NAMES: readonly (readonly [key: string, name: string])[] = [
 /** Measures mockube and kube-apiserver with etcd, in one run, with the same client. */
 export async function compareWithUpstream(options: CompareOptions): Promise<UpstreamRatio[]> {
   const { scale, workers } = options;
-  const say = (what: string): void => options.onProgress?.(what);
-  say("building the Go client");
+  const progress = (step: string): void => options.onProgress?.(step);
+  progress("building the Go client");
   const load = await buildGoLoad(options.sources);
   try {
     const pods = Math.max(16, Math.round(PODS * scale));
@@ -68,12 +68,14 @@ export async function compareWithUpstream(options: CompareOptions): Promise<Upst
     const sizes: number[] = [];
     for (const [i, start] of both.entries()) {
       const name = i === 0 ? "mockube" : "kube-apiserver and etcd";
-      say(`starting ${name}`);
+      progress(`starting ${name}`);
       starts.push(await timedStarts(start, options.runs));
-      say(`memory of ${name} with ${pods} pods`);
-      sizes.push(await sizeWith(start, load, flags));
+      progress(`memory of ${name} with ${pods} pods`);
+      sizes.push(await measureMemory(start, load, flags));
     }
-    const out = ratiosOf(...(await inTurns(both, load, size(pods * 2), size(Math.max(16, Math.round(pods / 8))), say)));
+    const out = ratiosOf(
+      ...(await measureInterleaved(both, load, size(pods * 2), size(Math.max(16, Math.round(pods / 8))), progress)),
+    );
     const [fast, slow] = starts.map(median) as [number, number];
     out.push({
       name: "start to the first 200 on /readyz",
@@ -113,12 +115,12 @@ export function ratiosOf(mockube: GoFigures, upstream: GoFigures, client: GoFigu
   return out;
 }
 
-async function startMockube(cli: string): Promise<Compared> {
+async function startMockube(cli: string): Promise<ComparedServer> {
   const server = await startServer(cli);
   return { kubeconfig: server.kubeconfig, pids: [server.pid], startMs: server.startMs, stop: server.stop };
 }
 
-async function timedStarts(start: () => Promise<Compared>, runs: number): Promise<number[]> {
+async function timedStarts(start: () => Promise<ComparedServer>, runs: number): Promise<number[]> {
   const times: number[] = [];
   for (let i = 0; i < runs; i++) {
     const server = await start();
@@ -128,11 +130,15 @@ async function timedStarts(start: () => Promise<Compared>, runs: number): Promis
   return times;
 }
 
-async function sizeWith(start: () => Promise<Compared>, load: GoLoad, flags: readonly string[]): Promise<number> {
+async function measureMemory(
+  start: () => Promise<ComparedServer>,
+  load: GoLoad,
+  flags: readonly string[],
+): Promise<number> {
   const server = await start();
   try {
     await load.run("--kubeconfig", server.kubeconfig, "--keep", ...flags);
-    await pause(REST_MS);
+    await pause(MEMORY_RELEASE_MS);
     let sum = 0;
     for (const pid of server.pids) sum += (await rssOf(pid)) ?? 0;
     return sum;
@@ -145,27 +151,27 @@ async function sizeWith(start: () => Promise<Compared>, load: GoLoad, flags: rea
  * Measures mockube and upstream, then the client alone. Both servers are measured in every round, because the load of
  * the machine changes over time.
  */
-async function inTurns(
-  starts: readonly (() => Promise<Compared>)[],
+async function measureInterleaved(
+  starts: readonly (() => Promise<ComparedServer>)[],
   load: GoLoad,
-  first: readonly string[],
-  few: readonly string[],
-  say: (what: string) => void,
+  warmupFlags: readonly string[],
+  roundFlags: readonly string[],
+  progress: (step: string) => void,
 ): Promise<[GoFigures, GoFigures, GoFigures]> {
-  const servers: Compared[] = [];
-  const found: [GoFigures[], GoFigures[]] = [[], []];
-  const run = ({ kubeconfig, pids }: Compared, flags: readonly string[]): Promise<GoFigures> =>
+  const servers: ComparedServer[] = [];
+  const results: [GoFigures[], GoFigures[]] = [[], []];
+  const run = ({ kubeconfig, pids }: ComparedServer, flags: readonly string[]): Promise<GoFigures> =>
     load.run("--kubeconfig", kubeconfig, "--pids", pids.join(","), ...flags);
   try {
     for (const start of starts) servers.push(await start());
-    say("a first round, which is not counted");
-    for (const server of servers) await run(server, first);
+    progress("a first round, which is not counted");
+    for (const server of servers) await run(server, warmupFlags);
     for (let round = 1; round <= ROUNDS; round++) {
-      say(`round ${round} of ${ROUNDS}`);
-      for (const [i, server] of servers.entries()) found[i].push(await run(server, few));
+      progress(`round ${round} of ${ROUNDS}`);
+      for (const [i, server] of servers.entries()) results[i].push(await run(server, roundFlags));
     }
-    say("the client's own ceiling");
-    return [mediansOf(found[0]), mediansOf(found[1]), await load.ceiling(servers[0].kubeconfig, few)];
+    progress("the client's own ceiling");
+    return [mediansOf(results[0]), mediansOf(results[1]), await load.ceiling(servers[0].kubeconfig, roundFlags)];
   } finally {
     for (const server of servers) await server.stop();
   }

@@ -7,7 +7,7 @@ import { BenchApi } from "../api.js";
 import { type Latency, latencyOf, median } from "../load.js";
 import { headlessService, inNamespace, statefulSet } from "../objects.js";
 import { freePort, startServer } from "../server.js";
-import { needProgram, startCoreDns } from "./coredns-process.js";
+import { assertExecutable, startCoreDns } from "./coredns-process.js";
 
 /** The result of one run of dnsperf. */
 export interface DnsperfRun {
@@ -32,7 +32,7 @@ export interface DnsperfReport {
 }
 
 /** The results of both servers for one Corefile and one kind of questions. */
-export interface UnderLoad {
+export interface DnsLoadComparison {
   readonly name: string;
   readonly mockube: DnsperfReport;
   readonly coredns: DnsperfReport;
@@ -127,28 +127,28 @@ async function compareLoad(
   file: string,
   { mockube, coredns }: { mockube: DnsperfTarget; coredns: DnsperfTarget },
   options: LoadOptions,
-): Promise<UnderLoad> {
+): Promise<DnsLoadComparison> {
   const seconds = Math.max(1, Math.round(SECONDS * Math.min(1, options.scale)));
-  const perf = async ({ port }: DnsperfTarget, more: readonly string[]): Promise<DnsperfRun> => {
-    const flags = ["-s", "127.0.0.1", "-p", String(port), "-d", file, "-l", String(seconds), "-t", "2", ...more];
+  const perf = async ({ port }: DnsperfTarget, extraFlags: readonly string[]): Promise<DnsperfRun> => {
+    const flags = ["-s", "127.0.0.1", "-p", String(port), "-d", file, "-l", String(seconds), "-t", "2", ...extraFlags];
     return readDnsperf(await outputOf(options.dnsperf, flags, path.join(path.dirname(file), "heard")));
   };
   const rounds: DnsperfRun[][] = [];
   for (let i = 0; i < ROUNDS; i++) rounds.push([await perf(mockube, []), await perf(coredns, [])]);
-  const rates = [0, 1].map((who) => median(rounds.map((round) => round[who].perSecond)));
+  const rates = [0, 1].map((serverIndex) => median(rounds.map((round) => round[serverIndex].perSecond)));
   const steadyRate = Math.floor(Math.min(...rates) / 2);
-  const heard = async (server: DnsperfTarget, who: 0 | 1): Promise<DnsperfReport> => {
+  const buildReport = async (server: DnsperfTarget, serverIndex: 0 | 1): Promise<DnsperfReport> => {
     const [full, steady] = [await perf(server, ["-v"]), await perf(server, ["-v", "-Q", String(steadyRate)])];
-    const all = [...rounds.map((round) => round[who]), full, steady];
+    const all = [...rounds.map((round) => round[serverIndex]), full, steady];
     const none = { p50: Number.NaN, p99: Number.NaN };
     return {
-      perSecond: rates[who],
+      perSecond: rates[serverIndex],
       lost: all.reduce((sum, { lost }) => sum + lost, 0),
       full: full.latency ?? none,
       steady: steady.latency ?? none,
     };
   };
-  return { name, mockube: await heard(mockube, 0), coredns: await heard(coredns, 1), steadyRate };
+  return { name, mockube: await buildReport(mockube, 0), coredns: await buildReport(coredns, 1), steadyRate };
 }
 
 /** Compares with one Corefile: a mockube with this many pods, and a CoreDNS that reads them from its API. */
@@ -156,7 +156,7 @@ async function compareOne(
   [name, plugins]: readonly [string, string],
   options: LoadOptions,
   folder: string,
-): Promise<UnderLoad[]> {
+): Promise<DnsLoadComparison[]> {
   const corefile = path.join(folder, "Corefile");
   const inside = "kubernetes cluster.local in-addr.arpa ip6.arpa {\npods insecure\n}";
   await writeFile(corefile, `. {\n${inside}\n${plugins}\n}\n`);
@@ -167,10 +167,13 @@ async function compareOne(
     return await inNamespace(api, "names", async (namespace) => {
       const replicas = Math.max(1, Math.round(PODS * options.scale));
       const sets = `/apis/apps/v1/namespaces/${namespace}/statefulsets`;
-      await api.must("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
+      await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);
       const { metadata } = await api.json("GET", sets);
       const ready = api.until(sets, "web", metadata.resourceVersion, (set) => set.status?.readyReplicas === replicas);
-      await Promise.all([ready, api.must("POST", sets, statefulSet({ replicas, policy: "Parallel", claims: false }))]);
+      await Promise.all([
+        ready,
+        api.requestOk("POST", sets, statefulSet({ replicas, policy: "Parallel", claims: false })),
+      ]);
       const { items } = await api.json("GET", `/api/v1/namespaces/${namespace}/pods`);
       const pods = items.map((pod: { metadata: { name: string }; status: { podIP: string } }) => ({
         name: pod.metadata.name,
@@ -187,7 +190,7 @@ async function compareOne(
       };
       const coredns = await startCoreDns(start);
       try {
-        const all: UnderLoad[] = [];
+        const all: DnsLoadComparison[] = [];
         for (const [kind, questions] of Object.entries(questionsOf(namespace, pods))) {
           options.onProgress?.(`${name}: ${kind}`);
           const file = path.join(folder, "questions");
@@ -208,11 +211,11 @@ async function compareOne(
 /**
  * Sends the same questions to mockube's DNS and to a CoreDNS that reads the same names from mockube's API, in one run.
  */
-export async function compareUnderLoad(options: LoadOptions): Promise<UnderLoad[]> {
-  for (const program of [options.coredns, options.dnsperf]) await needProgram(program);
+export async function compareUnderLoad(options: LoadOptions): Promise<DnsLoadComparison[]> {
+  for (const program of [options.coredns, options.dnsperf]) await assertExecutable(program);
   const folder = await mkdtemp(path.join(os.tmpdir(), "dnsperf-bench-"));
   try {
-    const all: UnderLoad[] = [];
+    const all: DnsLoadComparison[] = [];
     for (const corefile of COREFILES) all.push(...(await compareOne(corefile, options, folder)));
     return all;
   } finally {

@@ -11,12 +11,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 export const ROOT = path.resolve(import.meta.dirname, "../..");
 const MOCKUBE = [process.execPath, path.join(ROOT, "dist/cli/main.js")];
 /** No command and no wait takes longer, also on a machine that runs many tools. */
-export const LONGEST_MS = 300_000;
+export const TIMEOUT_MS = 300_000;
 
 /** A command is a list of words, or a text that is split at its spaces. */
-const wordsOf = (command) => (typeof command === "string" ? command.split(" ") : command);
+const toArgv = (command) => (typeof command === "string" ? command.split(" ") : command);
 
-export function must(text, pattern) {
+export function assertMatch(text, pattern) {
   if (!pattern.test(text)) throw new Error(`expected ${pattern} in: ${text.trim().slice(-600)}`);
   return text;
 }
@@ -31,7 +31,7 @@ export async function freePort() {
 
 /** Tries until `attempt` throws no more. */
 export async function until(attempt) {
-  for (const end = Date.now() + LONGEST_MS; ; await sleep(1000))
+  for (const end = Date.now() + TIMEOUT_MS; ; await sleep(1000))
     try {
       return await attempt();
     } catch (error) {
@@ -39,10 +39,10 @@ export async function until(attempt) {
     }
 }
 
-class Desk {
+class Harness {
   folder = "";
   #background = [];
-  #undo = [];
+  #cleanups = [];
 
   constructor(name, from) {
     this.name = name;
@@ -52,11 +52,11 @@ class Desk {
 
   /** A need is a program, or a path in the folder of the tools. */
   missing(needs) {
-    const isThere = (need) =>
+    const exists = (need) =>
       need.includes("/")
         ? existsSync(this.given(need))
-        : this.places.some((place) => existsSync(path.join(place, need)));
-    return ["kubectl", ...needs].filter((need) => !isThere(need));
+        : this.places.some((folder) => existsSync(path.join(folder, need)));
+    return ["kubectl", ...needs].filter((need) => !exists(need));
   }
 
   given(name) {
@@ -100,7 +100,7 @@ class Desk {
   }
 
   #spawn(command, log, env) {
-    const [program, ...args] = wordsOf(command);
+    const [program, ...args] = toArgv(command);
     const child = spawn(program, args, { cwd: this.folder, env: { ...this.env, ...env } });
     const started = { child, output: "", stdout: "" };
     appendFileSync(this.file(log), `$ ${[program, ...args].join(" ")}\n`);
@@ -119,20 +119,20 @@ class Desk {
   async run(command, { input, env, fails } = {}) {
     const started = this.#spawn(command, "commands.log", env);
     started.child.stdin.end(input);
-    const timer = setTimeout(() => started.child.kill("SIGKILL"), LONGEST_MS);
+    const timer = setTimeout(() => started.child.kill("SIGKILL"), TIMEOUT_MS);
     const code = await started.ended.finally(() => clearTimeout(timer));
     if ((code === 0) === Boolean(fails))
-      throw new Error(`${wordsOf(command).join(" ")} ended with ${code}: ${started.output.trim().slice(-1500)}`);
-    return fails ? must(started.output, fails) : started.stdout;
+      throw new Error(`${toArgv(command).join(" ")} ended with ${code}: ${started.output.trim().slice(-1500)}`);
+    return fails ? assertMatch(started.output, fails) : started.stdout;
   }
 
-  mockube(words) {
-    return this.run([...MOCKUBE, ...wordsOf(words)]);
+  mockube(args) {
+    return this.run([...MOCKUBE, ...toArgv(args)]);
   }
 
   /** Waits until the command prints something that matches. */
   shows(command, pattern) {
-    return until(async () => must(await this.run(command), pattern));
+    return until(async () => assertMatch(await this.run(command), pattern));
   }
 
   apply(objects, options) {
@@ -146,7 +146,7 @@ class Desk {
   background(name, command, env) {
     const started = Object.assign(this.#spawn(command, `${name}.log`, env), { name });
     started.stop = () => {
-      this.#background = this.#background.filter((one) => one !== started);
+      this.#background = this.#background.filter((other) => other !== started);
       started.child.kill();
       const timer = setTimeout(() => started.child.kill("SIGKILL"), 20_000);
       return started.ended.finally(() => clearTimeout(timer));
@@ -159,32 +159,32 @@ class Desk {
   async operator(namespace, workload, command, { flags = ["--network=pod"], env } = {}) {
     const started = this.background(
       path.basename(workload),
-      [...MOCKUBE, "run", workload, "-n", namespace, ...flags, "--", ...wordsOf(command)],
+      [...MOCKUBE, "run", workload, "-n", namespace, ...flags, "--", ...toArgv(command)],
       env,
     );
-    const [, pod] = /runs as (pod\/\S+)/.exec(await until(() => must(started.output, /runs as pod/)));
+    const [, pod] = /runs as (pod\/\S+)/.exec(await until(() => assertMatch(started.output, /runs as pod/)));
     started.ready = () => this.run(`kubectl wait -n ${namespace} ${pod} --for=condition=Ready --timeout=280s`);
     return started;
   }
 
-  atEnd(undo) {
-    this.#undo.push(undo);
+  atEnd(cleanup) {
+    this.#cleanups.push(cleanup);
   }
 
   /** No program has ended or was restarted, and the API server has had no error of its own. */
   async checkHealth() {
-    const gone = this.#background.find(({ child }) => child.exitCode !== null || child.signalCode !== null);
-    if (gone) throw new Error(`${gone.name} has ended: ${gone.output.trim().slice(-600)}`);
+    const exited = this.#background.find(({ child }) => child.exitCode !== null || child.signalCode !== null);
+    if (exited) throw new Error(`${exited.name} has ended: ${exited.output.trim().slice(-600)}`);
     const restarted = this.#background.find(({ output }) => output.includes("mockube: the program starts again"));
     if (restarted) throw new Error(`the kubelet has restarted ${restarted.name}`);
-    const complaint = /^.*\b(?:ERROR|bug)\b.*$/m.exec(this.#background[0].output);
-    if (complaint) throw new Error(`mockube says: ${complaint[0]}`);
+    const errorLine = /^.*\b(?:ERROR|bug)\b.*$/m.exec(this.#background[0].output);
+    if (errorLine) throw new Error(`mockube says: ${errorLine[0]}`);
   }
 
   async close() {
-    for (const undo of this.#undo.reverse()) await undo();
+    for (const cleanup of this.#cleanups.reverse()) await cleanup();
     for (const started of this.#background.toReversed()) await started.stop();
   }
 }
 
-export const openDesk = (name, from) => new Desk(name, from);
+export const createHarness = (name, from) => new Harness(name, from);

@@ -17,8 +17,8 @@ const KINDS = ["headless", "address", "alias", "unready"] as const;
 
 /** `random`: returns numbers from 0 up to 1. */
 export function namesOf(random: () => number, count: number): DnsWorkload {
-  const below = (n: number): number => Math.floor(random() * n);
-  const pick = <T>(list: readonly T[]): T => list[below(list.length)];
+  const randomInt = (n: number): number => Math.floor(random() * n);
+  const pick = <T>(list: readonly T[]): T => list[randomInt(list.length)];
   const services: DnsWorkload["services"][number][] = [];
   const slices: DnsWorkload["slices"][number][] = [];
   for (const namespace of NAMESPACES) {
@@ -26,13 +26,13 @@ export function namesOf(random: () => number, count: number): DnsWorkload {
       const name = `svc-${i}`;
       const kind = pick(KINDS);
       // a single port may have no name, several ports need names
-      const ports = random() < 0.3 ? [PORTS[2]] : PORTS.slice(0, 1 + below(2));
+      const ports = random() < 0.3 ? [PORTS[2]] : PORTS.slice(0, 1 + randomInt(2));
       const labels = { team: pick(["red", "blue"]) };
       const spec =
         kind === "alias"
           ? {
               type: "ExternalName",
-              externalName: pick(["www.example.com", `svc-${below(8)}.${pick(NAMESPACES)}.svc.cluster.local`]),
+              externalName: pick(["www.example.com", `svc-${randomInt(8)}.${pick(NAMESPACES)}.svc.cluster.local`]),
             }
           : {
               ports,
@@ -40,9 +40,9 @@ export function namesOf(random: () => number, count: number): DnsWorkload {
               publishNotReadyAddresses: kind === "unready",
             };
       services.push({ namespace, body: { apiVersion: "v1", kind: "Service", metadata: { name, labels }, spec } });
-      for (let part = 0; part < below(3); part++) {
-        const endpoints = Array.from({ length: below(4) }, (_, e) => ({
-          addresses: [`10.${below(2)}.${i}.${1 + below(20)}`],
+      for (let part = 0; part < randomInt(3); part++) {
+        const endpoints = Array.from({ length: randomInt(4) }, (_, e) => ({
+          addresses: [`10.${randomInt(2)}.${i}.${1 + randomInt(20)}`],
           ...(random() < 0.5 ? { hostname: `host-${e}` } : {}),
           ...(random() < 0.5 ? { targetRef: { kind: "Pod", name: `pod-${e}`, namespace } } : {}),
           conditions: { ready: random() < 0.8 },
@@ -63,15 +63,15 @@ export function namesOf(random: () => number, count: number): DnsWorkload {
     }
   }
   const nameFor = (): string => {
-    const at = `svc-${below(10)}.${pick([...NAMESPACES, "gone"])}.svc.cluster.local`;
+    const serviceName = `svc-${randomInt(10)}.${pick([...NAMESPACES, "gone"])}.svc.cluster.local`;
     return pick([
-      at,
-      `${pick(["host", "pod"])}-${below(4)}.${at}`,
-      `10-${below(2)}-${below(8)}-${1 + below(20)}.${at}`,
-      `_${pick(["http", "dns", "none"])}._${pick(["tcp", "udp"])}.${at}`,
-      `a.b.c.${at}`,
-      `10-${below(2)}-${below(8)}-${1 + below(20)}.${pick(NAMESPACES)}.pod.cluster.local`,
-      `${1 + below(20)}.${below(8)}.${below(2)}.10.in-addr.arpa`,
+      serviceName,
+      `${pick(["host", "pod"])}-${randomInt(4)}.${serviceName}`,
+      `10-${randomInt(2)}-${randomInt(8)}-${1 + randomInt(20)}.${serviceName}`,
+      `_${pick(["http", "dns", "none"])}._${pick(["tcp", "udp"])}.${serviceName}`,
+      `a.b.c.${serviceName}`,
+      `10-${randomInt(2)}-${randomInt(8)}-${1 + randomInt(20)}.${pick(NAMESPACES)}.pod.cluster.local`,
+      `${1 + randomInt(20)}.${randomInt(8)}.${randomInt(2)}.10.in-addr.arpa`,
       `${pick(NAMESPACES)}.svc.cluster.local`,
       "svc.cluster.local",
       "pod.cluster.local",
