@@ -12,7 +12,7 @@ export function ignoredInMemory(command: Command): string[] {
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
 }
 
-/** Flags that only apply to a new cluster, if the existing one was made with other values. */
+/** Flags that only apply to a new cluster, if the existing one was created with other values. */
 export async function ignoredByExistingCluster(
   command: Command,
   { client, made }: Cluster,

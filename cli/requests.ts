@@ -71,7 +71,7 @@ export function matchesFilters(event: AuditEvent, flags: Omit<RequestFlags, "out
     (!flags.writes || (objectRef !== undefined && !READS.includes(verb))) &&
     (!flags.user || userOf(event).endsWith(flags.user)) &&
     (!flags.namespace || objectRef?.namespace === flags.namespace) &&
-    // a request without an end, such as a watch, is shown when it begins
+    // a long-running request, such as a watch, is shown when it begins
     (stage === "ResponseStarted" || !isLongRunning(event))
   );
 }

@@ -88,7 +88,7 @@ function globalsIn(text) {
 export function collectDeclarations(entry) {
   const modules = new Map();
   const read = (file) => modules.get(file) ?? modules.set(file, moduleOf(file)).get(file);
-  /** The name of each declaration in the bundle, by its place. */
+  /** The name of each declaration in the bundle, keyed by file and original name. */
   const names = new Map();
   const used = new Set();
   const declarations = [];

@@ -25,8 +25,8 @@ const withoutLibraries = ["Server", "Cluster", "WithoutLibraries"].map((name) =>
 
 /**
  * The projects. `needs`: commands that succeed if the tools and libraries are installed. They do not check the
- * project's own code, so that a mistake there counts as a failure. `run`: the commands that must succeed. `install`:
- * the command for --download, if the tool does not download by itself.
+ * project's own code, so that an error there counts as a failure. `run`: the commands that must succeed. `install`: the
+ * command for --download, if the tool does not download by itself.
  */
 const PROJECTS = [
   {

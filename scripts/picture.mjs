@@ -1,5 +1,5 @@
-// Takes docs/page.png, the picture of the page in the README. It needs Chromium, and the program that `npm run build`
-// makes.
+// Takes docs/page.png, the screenshot of the web UI in the README. It needs Chromium, and the program that `npm run
+// build` makes.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
@@ -50,7 +50,7 @@ try {
   });
   await page.goto(url);
   await page.getByRole("combobox", { name: "Namespace" }).selectOption("shop");
-  // the fault comes last
+  // the failing pod appears last
   await page.locator(".map .tile.ready").nth(6).waitFor();
   await page.locator(".map .dns-name").nth(2).waitFor();
   await page.locator(".map .broken", { hasText: "ImagePullBackOff" }).waitFor();

@@ -69,7 +69,7 @@ const filesBelow = (folder) =>
     ),
   );
 
-// only a folder that this script has made is replaced
+// only a folder that this script has created is replaced
 if (existsSync(out) && readdirSync(out).length > 0 && !existsSync(path.join(out, "SHA256SUMS")))
   throw new Error(`${out} is not empty, and is no earlier release`);
 rmSync(out, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-// Writes the type declarations of the library. `node scripts/types.mjs FOLDER` adds them to a build that was made
+// Writes the type declarations of the library. `node scripts/types.mjs FOLDER` adds them to a build that was created
 // without them.
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

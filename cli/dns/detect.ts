@@ -11,7 +11,7 @@ export interface MachineFiles {
 /** Undefined for a resolver that mockube cannot configure. */
 export function detectResolver(platform: string, files: MachineFiles): ResolverName | undefined {
   if (platform === "darwin") return "macos";
-  // made by the running service, not by the package
+  // created by the running service, not by the package
   if (files.list("/run/systemd").includes("resolve")) return "systemd-resolved";
   return networkManagerUsesDnsmasq(files) ||
     files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d")
@@ -60,9 +60,9 @@ function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
 }
 
 /**
- * The folder from which dnsmasq reads files such as mockube.conf: `conf-dir` of its own file, or of Debian's service.
- * File endings can follow the folder: those with a star are read, those without are ignored. A machine that has neither
- * file gets the usual folder.
+ * The folder from which dnsmasq would read mockube.conf: `conf-dir` in dnsmasq.conf, or CONFIG_DIR in Debian's service
+ * defaults. Suffixes may follow the folder: those with a star are included, the others excluded. Defaults to
+ * /etc/dnsmasq.d if neither file exists.
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   const [config, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];

@@ -9,7 +9,7 @@ import { type CommandLines, isOurs, type ResolverRemoval, type ResolverSetup } f
 export interface ResolverMachine extends MachineFiles {
   write(file: string, text: string): void;
   remove(file: string): void;
-  /** Throws an Error that says what went wrong. */
+  /** Throws if the command fails. */
   run(command: readonly string[]): void;
 }
 
@@ -49,9 +49,7 @@ export function machineAt(root: string): ResolverMachine {
 
 const DENIED = new Set(["EACCES", "EPERM"]);
 
-/**
- * Changes one file. Where the system denies it, the error tells how to do it with sudo: `again` is that command line.
- */
+/** Changes one file. If permission is denied, the error suggests running `retryCommand` with sudo. */
 function changeFile(verb: string, file: string, retryCommand: string, action: () => void): void {
   try {
     action();
@@ -88,7 +86,8 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
 }
 
 /**
- * Writes the files and runs the commands, if anything differs. Returns one line for each thing done. Errors: UserError.
+ * Writes the files and runs the commands, if anything differs. Returns one line for each action taken. Throws a
+ * UserError on failure.
  */
 export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
@@ -112,8 +111,8 @@ export function findInstalled(
 }
 
 /**
- * Removes mockube's files and runs the commands before and after it. Returns one line for each thing done. Errors:
- * UserError.
+ * Removes mockube's files and runs the commands before and after it. Returns one line for each action taken. Throws a
+ * UserError on failure.
  */
 export function remove(
   machine: ResolverMachine,

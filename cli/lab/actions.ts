@@ -48,7 +48,7 @@ export async function sessionOf(flags: TargetFlags, command: Command): Promise<L
   return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
 }
 
-/** Prints what is missing, or why the solution works. Error: UserError if the step is not done. */
+/** Prints what is missing, or why the solution works. Throws a UserError if the step is not done. */
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const failure of failures)
@@ -62,7 +62,7 @@ export async function check(session: LabSession): Promise<void> {
   print(...readable(`✓ ${phrasesFor(session.progress).goOn}`));
 }
 
-/** Why the solution of the present step works. */
+/** Why the solution of the current step works. */
 function whyText({ lab, progress }: LabSession): readonly string[] {
   const { why } = textsAt(lab, progress) ?? {};
   return why ? readable(why) : [];

@@ -14,7 +14,7 @@ Examples:
   $ mockube lab next
 `;
 
-/** A command for the lab that has begun in the current cluster. */
+/** A command for the lab that is running in the current cluster. */
 const sessionCommand = (
   name: "check" | "hint" | "solution" | "next" | "reset" | "finish",
   description: string,

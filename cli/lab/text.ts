@@ -9,7 +9,7 @@ import type { StepTexts } from "../../labs/engine/texts.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
-/** Long lines are hard to read; a file gets them whole. */
+/** The wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
 const columns = (): number => (process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY);
 
 /** Formats Markdown for a terminal: headings stand out, and commands can be copied. */
@@ -38,7 +38,7 @@ const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | r
 /** Commands, as `readable` prints them. */
 export const codeText = (commands: string): readonly string[] => readable(`\`\`\`\n${commands}\n\`\`\``);
 
-/** The present step. `after`: the lab that follows, for a learner who has done the last step. */
+/** The current step. `after`: the lab that follows, for a learner who has done the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);

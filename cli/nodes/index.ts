@@ -1,4 +1,4 @@
-/** `mockube nodes`: simulated nodes in a cluster whose API server is elsewhere. */
+/** `mockube nodes`: simulated nodes for a remote cluster. */
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import type { Taint } from "../../api/kinds/schema/api/core.v1.js";

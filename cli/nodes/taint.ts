@@ -3,7 +3,7 @@ import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 
-/** `key=value:effect` or `key:effect`, as `kubectl taint` has them; "": none. */
+/** Parses `key=value:effect` or `key:effect`, as in `kubectl taint`. An empty string adds no taint. */
 export function taintFlag(text: string, before: readonly Taint[] = []): readonly Taint[] {
   if (text === "") return before;
   const [, key, value, effect = ""] = /^([^=:]+)(?:=([^:]*))?:([^:]+)$/.exec(text) ?? [];

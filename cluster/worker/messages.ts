@@ -9,11 +9,9 @@ import { WaitError } from "../calls/wait-error.js";
 /** What the worker thread gets at its start. */
 export interface ThreadPorts {
   readonly port: MessagePort;
-  /** For answers to a main thread that is blocked. */
+  /** Carries the replies to synchronous calls, while the main thread is blocked. */
   readonly now: MessagePort;
-  /**
-   * Two shared numbers: whether there is an answer for a blocked main thread, and whether the worker thread has ended.
-   */
+  /** Two shared flags: whether a synchronous reply is ready, and whether the worker thread has ended. */
   readonly signal: Int32Array;
 }
 export const REPLY_READY = 0;
@@ -26,11 +24,11 @@ export interface ThreadCall {
   readonly operation: string;
   /** The arguments, as values that can be cloned; a function is replaced by a `CallbackHandle`. */
   readonly args: readonly unknown[];
-  /** The main thread is blocked until it has the answer. */
+  /** A synchronous call: the main thread blocks until the reply arrives. */
   readonly now?: true;
 }
 
-/** Stands for a function of the caller that checks objects. */
+/** A reference to a predicate function in the main thread. */
 export interface CallbackHandle {
   readonly callbackId: number;
 }
@@ -44,7 +42,7 @@ export interface ThreadReply {
   readonly error?: ThreadError;
 }
 
-/** Asks the main thread to call such a function with an object. */
+/** Asks the main thread to call a predicate with an object. */
 export interface CallbackRequest extends CallbackHandle {
   readonly invocationId: number;
   readonly object: string;

@@ -44,7 +44,7 @@ describe("an operator in bad weather", () => {
     );
     await informer.start();
     await vi.waitUntil(() => cluster.requests({ verb: "watch", resource: "secrets" }).length === 1);
-    // the watches that are open now, and no later ones
+    // cuts only the watches that are open now
     const cut = cluster.fault({ watch: "cut", resource: "secrets" });
     await cut.end();
     expect(cut.hits).toBe(1);

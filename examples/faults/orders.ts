@@ -1,4 +1,4 @@
-/** A small operator: it writes down which orders it has seen, in a ConfigMap that others change, too. */
+/** A small operator that records the orders it has seen in a ConfigMap, which other clients also update. */
 import { type ApiException, CoreV1Api, type KubeConfig, type V1ConfigMap } from "@kubernetes/client-node";
 
 const LEDGER = { namespace: "default", name: "ledger" };
@@ -18,14 +18,14 @@ export function createLedger(config: KubeConfig) {
 
   return {
     /**
-     * Tries again with the latest state: after a conflict, when somebody else has made the ledger, and after a timeout,
-     * when nobody knows whether it was stored.
+     * Records an order. Retries with the latest state after a conflict, and after a timeout, which leaves the outcome
+     * unknown.
      */
     async see(order: string): Promise<void> {
       for (;;) {
         try {
           const current = await ledger();
-          // it was stored after all
+          // an earlier attempt that timed out was stored
           if (current.data?.[order]) return;
           await api.replaceNamespacedConfigMap({
             ...LEDGER,

@@ -1,4 +1,4 @@
-// An operator: it makes a Deployment for each Website, and writes into the Website how many of its pods are ready.
+// An operator that creates a Deployment for each Website, and reports the number of ready pods in the Website's status.
 import {
   AppsV1Api,
   CustomObjectsApi,
@@ -29,7 +29,7 @@ const websites = makeInformer<Website>(config, "/apis/example.com/v1/websites", 
 );
 const deployments = makeInformer(config, "/apis/apps/v1/deployments", () => apps.listDeploymentForAllNamespaces());
 
-/** The Deployment goes with its Website, because the Website owns it. */
+/** The owner reference makes the garbage collector delete the Deployment with its Website. */
 function deploymentOf({ metadata, spec }: Website): V1Deployment {
   const labels = { website: metadata?.name ?? "" };
   return {
@@ -78,7 +78,7 @@ async function reconcile(website: Website): Promise<void> {
   console.log(`${name}: ${ready} of ${website.spec.replicas} ready`);
 }
 
-/** One after the other, and each Website as it is by then. */
+/** Reconciles run one at a time, each with the Website's latest state. */
 let work = Promise.resolve();
 function enqueue(object: KubernetesObject): void {
   const { name = "", namespace } = object.metadata ?? {};

@@ -1,4 +1,4 @@
-// A certificate that has signed itself. Webhook configurations can name such a certificate as their caBundle.
+// Generates a self-signed certificate. Webhook configurations can name such a certificate as their caBundle.
 import { execFileSync } from "node:child_process";
 
 const PEM = /-----BEGIN (PRIVATE KEY|CERTIFICATE)-----.*?-----END \1-----\n/gs;

@@ -1,5 +1,5 @@
-// What the webhooks decide about Databases. Requests in v1 are asked about in v2, too: the API server converts them
-// first.
+// Defaulting, validation and conversion of Databases. Admission sees only v2, because the API server converts v1
+// requests first.
 import type { KubernetesObject, V1StorageClass } from "@kubernetes/client-node";
 
 export interface Database extends KubernetesObject {
@@ -11,8 +11,7 @@ interface DatabaseV1 extends KubernetesObject {
 }
 
 /**
- * A JSON patch with the cluster's default storage class. Another class can be the default when the next pod gets its
- * volume.
+ * A JSON patch that pins the default StorageClass, because the default may change before the next pod gets its volume.
  */
 export function defaults({ spec }: Database, classes: readonly V1StorageClass[]): object[] {
   const defaultClass = classes.find(
@@ -22,7 +21,7 @@ export function defaults({ spec }: Database, classes: readonly V1StorageClass[])
   return [{ op: "add", path: "/spec/volume/storageClassName", value: defaultClass.metadata?.name }];
 }
 
-/** What speaks against a Database, and what its user should know. */
+/** Validates a Database. Returns the reason to reject it, if any, and warnings. */
 export function check(
   { metadata, spec }: Database,
   old: Database | null,
@@ -41,7 +40,7 @@ export function check(
   };
 }
 
-/** v1 has the fields of the volume beside the others. */
+/** v1 has the volume's fields directly in `spec`. */
 export function convert(object: Database | DatabaseV1, apiVersion: string): KubernetesObject {
   if (object.apiVersion === apiVersion) return object;
   if ("volume" in object.spec) {

@@ -1,4 +1,4 @@
-// The webhooks of Databases: an HTTPS server, and what tells the API server about it.
+// The HTTPS server for the Database webhooks, and their registration with the API server.
 import { readFile } from "node:fs/promises";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -19,7 +19,7 @@ export interface Webhooks {
   stop(): void;
 }
 
-/** What an AdmissionReview or a ConversionReview asks. */
+/** The request in an AdmissionReview or a ConversionReview. */
 interface WebhookReviewRequest {
   readonly object: Database;
   readonly oldObject: Database | null;

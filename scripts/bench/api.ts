@@ -23,7 +23,7 @@ export class BenchApi {
   readonly #streams = new Set<BenchConnection>();
   constructor(readonly access: ServerAccess) {}
 
-  /** Returns any answer; rejects when the connection breaks. */
+  /** Returns the response, whatever its status. Rejects if the connection breaks. */
   async request(method: string, path: string, body?: unknown, type?: string): Promise<BenchReply> {
     let connection = this.#idle.pop();
     while (connection?.isClosed) connection = this.#idle.pop();
@@ -33,12 +33,12 @@ export class BenchApi {
     return reply;
   }
 
-  /** A successful answer as JSON; throws an Error that quotes any other. */
+  /** Returns the parsed response body. Throws unless the status is 2xx. */
   async json(method: string, path: string, body?: unknown, type?: string): Promise<BenchDocument> {
     return JSON.parse((await this.requestOk(method, path, body, type)).toString());
   }
 
-  /** The bytes of a successful answer; throws an Error that quotes any other. */
+  /** Returns the raw response body. Throws unless the status is 2xx. */
   async requestOk(method: string, path: string, body?: unknown, type?: string): Promise<Buffer> {
     const reply = await this.request(method, path, body, type);
     if (reply.code < 200 || reply.code > 299)
@@ -62,8 +62,8 @@ export class BenchApi {
   }
 
   /**
-   * Watches one object until `enough` returns true for it; resolves to performance.now() at that event. Rejects after
-   * `within` milliseconds. `collection` is the path of its resource, `version` the resourceVersion to start from.
+   * Watches one object until `predicate` returns true for it; resolves to performance.now() at that event. Rejects
+   * after `timeoutMs`. `collection` is the path of its resource, `version` the resourceVersion to start from.
    */
   until(
     collection: string,

@@ -15,8 +15,8 @@ const OFFLINE_FLAGS = [
   "--disable-gpu",
 ];
 /**
- * Features that ask servers elsewhere, or hold back pages. Playwright turns them off, too, but Chromium takes only the
- * last list: ours.
+ * Features that contact external servers or delay pages. Playwright disables them too, but Chromium uses only the last
+ * `--disable-features` flag, which is ours.
  */
 const DISABLED_FEATURES = [
   "MediaRouter",

@@ -69,7 +69,7 @@ export class BenchConnection {
       if (this.#socket.destroyed) return reject(new Error("the connection is closed"));
       if (this.#pending) return reject(new Error("a request is in flight already"));
       this.#pending = { resolve, reject, onData };
-      // without a body, the type is that of the answer
+      // without a body, `type` is sent as the Accept header
       const typed = body
         ? `Accept: ${JSON_TYPE}\r\nContent-Type: ${type}\r\nContent-Length: ${body.length}\r\n`
         : `Accept: ${type}\r\n`;

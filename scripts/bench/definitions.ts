@@ -1,6 +1,6 @@
 import type { BenchDocument } from "./api.js";
 
-/** Generates definitions about as large as those of real operators, and objects for them. */
+/** Generates CRDs about as large as those of real operators, and objects for them. */
 
 const TEXT =
   "What is to be done with it, told in so many words that people who read the reference know what to write here, and what follows from it.";

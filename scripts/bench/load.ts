@@ -24,7 +24,7 @@ export async function withCpu<T>(
   return [result, before === undefined || after === undefined ? undefined : (after - before) * 1000];
 }
 
-/** Runs and times `one(0)` … `one(total - 1)`, `workers` of them at a time. */
+/** Runs and times `task(0)` … `task(total - 1)`, `workers` of them at a time. */
 export async function load(workers: number, total: number, task: (index: number) => Promise<unknown>): Promise<Load> {
   const times: number[] = [];
   let next = 0;

@@ -100,7 +100,7 @@ export function statefulSet({ replicas, policy = "OrderedReady", claims, name }:
   };
 }
 
-/** Makes a namespace, and waits for its service account. */
+/** Creates a namespace, and waits for its service account. */
 export async function createNamespace(api: BenchApi, namespace: string): Promise<void> {
   await api.json("POST", "/api/v1/namespaces", { apiVersion: "v1", kind: "Namespace", metadata: { name: namespace } });
   for (
@@ -113,7 +113,7 @@ export async function createNamespace(api: BenchApi, namespace: string): Promise
   }
 }
 
-/** Makes a namespace, runs a function in it, and deletes it. */
+/** Creates a namespace, runs a function in it, and deletes it. */
 export async function inNamespace<T>(api: BenchApi, name: string, run: (namespace: string) => Promise<T>): Promise<T> {
   const namespace = `bench-${name}-${Math.random().toString(36).slice(2, 8)}`;
   await createNamespace(api, namespace);

@@ -26,8 +26,9 @@ const START_TIMEOUT_MS = 120_000;
 export const MEMORY_RELEASE_MS = 21_000;
 
 /**
- * Starts a server. `cli`: the path of the built cli/main.js; `more`: further flags of `up`. A simulated node takes
- * 1,100 pods. `folder`: the state folder of an earlier server, or "keep" for a new one that is not removed at the end.
+ * Starts a server. `cli`: the path of the built cli/main.js; `extraFlags`: further flags of `up`. A simulated node
+ * takes 1,100 pods. `folder`: the state folder of an earlier server, or "keep" for a new one that is not removed at the
+ * end.
  */
 export async function startServer(
   cli: string,

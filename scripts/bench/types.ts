@@ -47,7 +47,7 @@ export interface BenchSettings {
   readonly workers: number;
   /** The duration of the soak test. */
   readonly minutes: number;
-  /** The numbers of pods of the clusters that `scale` compares; it has its own by default. */
+  /** The cluster sizes, in pods, that override the defaults of the `scale` measurement. */
   readonly pods?: readonly number[];
 }
 

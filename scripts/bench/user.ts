@@ -13,8 +13,8 @@ const WORKLOAD_EVERY = 30;
 const MERGE = "application/merge-patch+json";
 
 /**
- * Simulates a user until the time is over; returns the number of turns. Throws if the cluster or a watch shows another
- * state than the answers did.
+ * Simulates a user until the time is over; returns the number of turns. Throws if the cluster or a watch disagrees with
+ * the acknowledged writes.
  */
 export async function simulateUser(api: BenchApi, namespace: string, isDone: () => boolean): Promise<number> {
   const maps = `/api/v1/namespaces/${namespace}/configmaps`;

@@ -51,7 +51,7 @@ function countOf(values, option) {
     : fail(`--${option} needs a number above 0, not "${values[option]}"`);
 }
 
-/** All names of the program that the options choose. */
+/** The names of the tests that the options select. */
 function selectTests(program, { list, focus }) {
   let matches;
   try {

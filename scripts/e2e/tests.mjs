@@ -1,4 +1,4 @@
-// The tests in Kubernetes' e2e.test program, and what its output says of one of them. Pure.
+// Selects tests from Kubernetes' e2e.test program, and parses their results. Pure.
 
 /** Labels of tests that take long, disturb others, or need what a cluster does not have by default. */
 const SPECIAL = /\[(Slow|Serial|Disruptive|Flaky|sig-windows|Provider:[^\]]*|Feature:[^\]]*|FeatureGate:[^\]]*)\]/;
@@ -6,14 +6,17 @@ const isConformance = (name) => name.includes("[Conformance]");
 /** Tests of storage run for each driver. These need no server outside the cluster. */
 const isOwnStorage = (name) => /\[Driver: (hostPath|hostPathSymlink|emptydir)\]/.test(name);
 
-/** The lists by name. `presubmit`: what guards each change of Kubernetes itself, without what `conformance` has. */
+/**
+ * The test lists by name. `presubmit` has the tests that gate Kubernetes' own pull requests, except for conformance
+ * tests.
+ */
 export const LISTS = {
   conformance: isConformance,
   presubmit: (name) =>
     !isConformance(name) && !SPECIAL.test(name) && (!name.startsWith("[sig-storage]") || isOwnStorage(name)),
 };
 
-/** The names in the output of `e2e.test --list-tests`, whose lines have the place in the sources first. */
+/** The names in the output of `e2e.test --list-tests`, whose lines start with a source location. */
 export const namesIn = (output) => [
   ...new Set([...output.matchAll(/^ +\S+\.go:\d+: (.+?) *$/gm)].map(([, name]) => name)),
 ];
@@ -24,7 +27,7 @@ export const isSerial = (name) => name.includes("[Serial]") || name.includes("Pr
 /** The regular expression, in Go's syntax, that selects one test. */
 export const focusOf = (name) => `${name.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&")}$`;
 
-/** What became of one test. `why`: the last message about it. */
+/** The result of one test. `why` is its last status message. */
 export function verdictOf(output, { code, isLate }) {
   const [, passed = "0", failed = "0"] = /(\d+) Passed \| (\d+) Failed/.exec(output) ?? [];
   const messages = [...output.matchAll(/\[(?:FAILED|TIMEDOUT|PANICKED|INTERRUPTED|SKIPPED)\] (?!in \[)(.*)/g)].map(

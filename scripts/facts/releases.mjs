@@ -52,7 +52,7 @@ function read(version) {
     go: text(sources, ".go-version").trim(),
     definitions: JSON.parse(text(sources, "api/openapi-spec/swagger.json")).definitions,
     gates: gatesOn(sources, version),
-    // the texts about Services, up to their first value
+    // the Service warnings, up to their first format placeholder
     warnings: [
       ...text(sources, "pkg/api/service/warnings.go").matchAll(/append\(warnings, (?:fmt\.Sprintf\()?"(spec[^"%]+)/g),
     ].map(([, beginning]) => beginning),
@@ -66,7 +66,7 @@ function read(version) {
   };
 }
 
-/** The fields for which `predicate` holds, by their structs. */
+/** The fields that satisfy `predicate`, by struct. */
 const fieldsWhere = (predicate) =>
   Object.fromEntries(
     Object.entries(structs)
@@ -86,8 +86,8 @@ function differencesOf(version) {
   const known = parse(
     text(folderOf(`k8s.io/kubernetes@${newest}`), "test/compatibility_lifecycle/reference/versioned_feature_list.yaml"),
   );
-  // a gate that the older version does not have yet guards something that it lacks, unless the gate was made to switch
-  // off what had always been there
+  // a gate missing from the older version means a missing feature, unless the gate was added to turn off existing
+  // behavior
   const isNew = (gate) => known.find(({ name }) => name === gate).versionedSpecs[0].version !== "1.0";
   const off = newestFacts.gates.filter((gate) => !olderFacts.gates.includes(gate) && isNew(gate));
   const commentOf = (struct, { name, inlineOf = struct }) =>

@@ -1,10 +1,10 @@
-// Makes the Go module of languages/go. Its path is that of the repository, where `go get` finds it. In a clone the
+// Creates the Go module of languages/go. Its path is that of the repository, where `go get` finds it. In a clone the
 // module is called `mockube`, as the go.mod files of its users say.
 import { zip } from "./archives.mjs";
 
 export const FOLDER = "languages/go";
 
-/** The repository as a Go module path, such as github.com/OWNER/mockube. undefined: Go cannot find it there. */
+/** The repository as a Go module path, such as github.com/OWNER/mockube. Undefined if Go cannot find it there. */
 export function modulePathOf(url) {
   const [, host, folder] =
     /^(?:\w+:\/\/)?(?:[^@/]+@)?([^:/]+\.[^:/]+)(?::\d+)?[:/]\/*(.+?)(?:\.git)?\/*$/.exec(url) ?? [];

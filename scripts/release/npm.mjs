@@ -1,5 +1,5 @@
-// Makes the npm package. It also works as an archive for users with Node: after unpacking,
-// `node package/dist/cli/main.js up` starts a cluster.
+// Creates the npm package. It also works as an archive for users with Node: after unpacking, `node
+// package/dist/cli/main.js up` starts a cluster.
 import { tarball } from "./archives.mjs";
 
 /** Whether users can run this file of the package. */

@@ -1,4 +1,4 @@
-// Makes a git repository with one commit, which contains the built packages. When its tags are in the public
+// Creates a git repository with one commit, which contains the built packages. When its tags are in the public
 // repository, `npm install git+URL#vVERSION` and `go get` install from them, and npm has nothing to build.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";

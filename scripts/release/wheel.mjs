@@ -1,4 +1,4 @@
-// Makes the wheel of languages/python: the plugin, and the built server, which it starts if no other is there. Python
+// Creates the wheel of languages/python: the plugin, and the built server, which it starts if no other is there. Python
 // needs no build tools for this.
 import { createHash } from "node:crypto";
 import { zip } from "./archives.mjs";

@@ -1,5 +1,5 @@
-// What the run of one tool works with: a folder, a cluster, and commands. All that commands print goes into log files
-// in the folder.
+// The test harness for one tool: a temporary folder, a cluster, and helpers that run commands. All command output is
+// logged to files in the folder.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
@@ -10,10 +10,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 export const ROOT = path.resolve(import.meta.dirname, "../..");
 const MOCKUBE = [process.execPath, path.join(ROOT, "dist/cli/main.js")];
-/** No command and no wait takes longer, also on a machine that runs many tools. */
+/** The timeout of every command and wait, generous enough for a busy machine. */
 export const TIMEOUT_MS = 300_000;
 
-/** A command is a list of words, or a text that is split at its spaces. */
+/** A command is an array of arguments, or a string that is split at spaces. */
 const toArgv = (command) => (typeof command === "string" ? command.split(" ") : command);
 
 export function assertMatch(text, pattern) {
@@ -29,7 +29,7 @@ export async function freePort() {
   return port;
 }
 
-/** Tries until `attempt` throws no more. */
+/** Retries `attempt` until it stops throwing. */
 export async function until(attempt) {
   for (const end = Date.now() + TIMEOUT_MS; ; await sleep(1000))
     try {
@@ -50,7 +50,7 @@ class Harness {
     this.places = [path.join(from, "bin"), ...process.env.PATH.split(path.delimiter)];
   }
 
-  /** A need is a program, or a path in the folder of the tools. */
+  /** Returns the missing prerequisites. Each is a program name, or a path in the tools folder. */
   missing(needs) {
     const exists = (need) =>
       need.includes("/")
@@ -67,7 +67,7 @@ class Harness {
     return path.join(this.folder, name);
   }
 
-  /** An object is written as JSON, which each reader of YAML takes. */
+  /** Objects are written as JSON, which is valid YAML. */
   write(name, content) {
     mkdirSync(path.dirname(this.file(name)), { recursive: true });
     writeFileSync(this.file(name), typeof content === "string" ? content : JSON.stringify(content, null, 2));
@@ -115,7 +115,7 @@ class Harness {
     return started;
   }
 
-  /** Returns what the command prints. With `fails`, it must fail, and say something that matches. */
+  /** Returns the command's stdout. With `fails`, the command must fail with output that matches this pattern. */
   async run(command, { input, env, fails } = {}) {
     const started = this.#spawn(command, "commands.log", env);
     started.child.stdin.end(input);
@@ -171,7 +171,7 @@ class Harness {
     this.#cleanups.push(cleanup);
   }
 
-  /** No program has ended or was restarted, and the API server has had no error of its own. */
+  /** Throws if a background program has exited or restarted, or mockube has logged an error. */
   async checkHealth() {
     const exited = this.#background.find(({ child }) => child.exitCode !== null || child.signalCode !== null);
     if (exited) throw new Error(`${exited.name} has ended: ${exited.output.trim().slice(-600)}`);

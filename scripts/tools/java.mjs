@@ -1,5 +1,5 @@
-// A run for a client library of Java. Its program stays for all rounds, so that its informer lives as long: each line
-// of its input starts one round.
+// A scenario for a Java client library. One process serves all rounds, so that its informer is long-lived. Each line on
+// stdin starts a round.
 import { readdirSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { assertMatch, until } from "./harness.mjs";

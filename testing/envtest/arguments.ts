@@ -83,6 +83,6 @@ function readShort(
 
 /** The last value counts. */
 export const getFlagValue = (flags: EnvtestFlags, name: string): string | undefined => flags.get(name)?.at(-1);
-/** All values, each a list with commas. */
+/** All values of a repeatable, comma-separated flag. */
 export const getFlagList = (flags: EnvtestFlags, name: string): readonly string[] | undefined =>
   flags.get(name)?.flatMap((text) => text.split(",").filter(Boolean));

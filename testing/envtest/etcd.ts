@@ -47,7 +47,7 @@ export async function beginEtcd(args: readonly string[], printError: (line: stri
   }
 }
 
-/** Listens at the address in the flags. Errors are those of the system. */
+/** Listens at the address in the flags. Rejects with the system error if that fails. */
 async function startEtcd(args: readonly string[]): Promise<Etcd> {
   const url = new URL(flagValue(args, "listen-client-urls", "http://localhost:2379").split(",")[0]);
   if (url.protocol !== "http:") throw new Error(`TLS is not supported, so it cannot listen at ${url}`);

@@ -39,5 +39,5 @@ export function readMessages(connection: Socket, onMessage: (line: EnvtestStart 
 
 /** The variable in which the script of `kube-apiserver` names its version of Kubernetes. */
 export const VERSION_VARIABLE = "MOCKUBE_ENVTEST_VERSION";
-/** The same for its request latency, in milliseconds. */
+/** The variable for the request latency, in milliseconds. */
 export const LATENCY_VARIABLE = "MOCKUBE_ENVTEST_LATENCY";

@@ -12,7 +12,7 @@ import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
 /**
  * The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws
- * an Error in kube-apiserver's words.
+ * kube-apiserver's error messages.
  */
 export async function optionsOf(
   flags: EnvtestFlags,

@@ -13,7 +13,7 @@ export function isOrphan(parent = originalParentPid(), platform = process.platfo
   return parent > 0 && (platform === "win32" ? !isProcessRunning(parent) : process.ppid !== parent);
 }
 
-/** Calls `then` once, at the first check after the parent has ended. Does not keep the process alive. */
+/** Calls `callback` once, at the first check after the parent has ended. Does not keep the process alive. */
 export function whenOrphaned(callback: () => void, parent = originalParentPid()): void {
   const timer = setInterval(() => {
     if (!isOrphan(parent)) return;

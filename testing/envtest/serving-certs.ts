@@ -18,7 +18,7 @@ const WINDOW_MS = 300;
 /** File timestamps can lag the clock by this much. */
 const LAG_MS = 20;
 
-/** Calls `then` once, when a client reads the namespace `default`. */
+/** Calls `callback` once, when a client reads the namespace `default`. */
 export function onDefaultNamespaceRead(callback: () => void): void {
   const onRequest = (message: unknown): void => {
     if ((message as { request: IncomingMessage }).request.url !== "/api/v1/namespaces/default") return;

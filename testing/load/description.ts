@@ -50,8 +50,8 @@ export async function readDescription(file: string): Promise<LoadDescription> {
 }
 
 /**
- * `at`: the folder from which paths of templates begin, and the name if the description has none. Throws an Error that
- * names the wrong field.
+ * Parses a load description. `origin` has the base folder for template paths, and the default name. Throws an error
+ * that names the invalid field.
  */
 export async function describeLoad(
   value: unknown,

@@ -5,13 +5,13 @@ import { UserError } from "../../client/user-error.js";
 import { collectionPath, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import { LOAD_LABEL } from "./description.js";
 
-/** An object that this run or an earlier one has made. */
+/** An object that this run or an earlier one has created. */
 export interface OwnedObject {
   readonly path: string;
   readonly uid: string;
 }
 
-/** Objects are deleted with their namespace; all others are looked for by their label. */
+/** Namespaced objects are deleted with their namespace. Cluster-scoped ones are found by label. */
 export const NAMESPACES: ResourceDescription = {
   apiVersion: "v1",
   kind: "Namespace",
@@ -74,7 +74,7 @@ export async function removeOwned(
 /** How long to wait for a new namespace's default ServiceAccount, which pods need. Some clusters never create it. */
 const SERVICE_ACCOUNT_TIMEOUT_MS = 5000;
 
-/** Makes a namespace, and waits until pods can be made in it. Undefined if there is one with this name. */
+/** Creates a namespace, and waits until it accepts pods. Undefined if it already exists. */
 export async function createNamespace(api: ClusterApi, name: string, load: string): Promise<OwnedObject | undefined> {
   const { code, body } = await api.ask("POST", collectionPath(NAMESPACES), {
     apiVersion: "v1",

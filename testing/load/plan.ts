@@ -31,7 +31,7 @@ interface Slot {
 }
 
 interface PlannedOperation {
-  /** Its place in the round. */
+  /** Its sort key within the round. */
   readonly order: number;
   readonly verb: LoadVerb;
   readonly slot: Slot;

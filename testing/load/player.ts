@@ -17,7 +17,7 @@ interface PlayOptions {
   readonly signal: AbortSignal;
   /** Runs before a request is sent. */
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
-  /** Receives the answer to each request that has created an object. */
+  /** Receives the response to each request that has created an object. */
   readonly created?: (request: LoadRequest, responseBody: string) => void;
 }
 
@@ -29,7 +29,7 @@ export async function play(
   const { signal } = options;
   const startedAt = performance.now();
   const inFlight = new Set<Promise<void>>();
-  // called when a request has its answer
+  // called when a request completes
   let onSlotFree = (): void => {};
   // the last in-flight request for each object
   const lastByObject = new Map<string, Promise<void>>();

@@ -17,7 +17,7 @@ export interface LoadRequest {
   /** The object's path. Requests about one object are sent one after the other. */
   readonly object: string;
   readonly namespace?: string;
-  /** Whether the answer with code 201 is a new object. */
+  /** Whether a 201 response means that an object was created. */
   readonly creates: boolean;
   /**
    * Whether to skip the request unless this run created the object, since another client's may have the same name. A

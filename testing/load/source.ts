@@ -15,7 +15,7 @@ export interface LoadSource {
   readonly namespaces: ReadonlySet<string>;
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
   readonly created?: (request: LoadRequest, response: string) => void;
-  /** What the run has made so far. */
+  /** What the run has created so far. */
   owned(): Promise<readonly OwnedObject[]>;
   /** What the report has to add at the end. */
   notes(): readonly string[];
@@ -85,7 +85,7 @@ async function resourcesOf({ objects }: LoadDescription, api: ClusterApi): Promi
   return found;
 }
 
-/** Plays an audit log. Namespaces that neither the cluster nor the log has are made. */
+/** Replays an audit log. Creates the namespaces that neither exist nor are created by the log. */
 export function recordedSource(file: string, speed: number, { api, isCleaned, signal }: LoadTarget): LoadSource {
   const counts: ReplayCounts = { playable: 0, incomplete: 0 };
   const namespaces = new Set<string>();

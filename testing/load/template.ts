@@ -48,7 +48,7 @@ function textFiller(text: string): Filler {
     });
 }
 
-/** Only texts with placeholders are made anew for each object; all else is shared. */
+/** Compiles a template. Values without placeholders are shared between the generated objects. */
 export function compileTemplate(value: unknown): Filler {
   if (typeof value === "string") return textFiller(value);
   if (typeof value !== "object" || value === null || !JSON.stringify(value).includes("{{")) return () => value;

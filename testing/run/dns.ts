@@ -1,6 +1,6 @@
 /**
- * Answers the DNS questions of a process that has the pod's network: with the cluster's DNS, and for other names with
- * the resolver of this machine.
+ * Answers the DNS queries of a process that has the pod's network: with the cluster's DNS, and for other names with the
+ * resolver of this machine.
  */
 import { lookup } from "node:dns/promises";
 import { parseAddress } from "../../dns/wire/address.js";

@@ -74,7 +74,7 @@ interface JoinedNamespaces {
   readonly network?: PodNetwork;
 }
 
-/** Undefined: the process runs without namespaces. */
+/** Undefined if the process runs without namespaces. */
 async function openNamespaces(
   folder: string,
   volumes: readonly PlacedVolume[],

@@ -46,7 +46,7 @@ function resolved(file: string): string {
   return existsSync(named) && statSync(named).isDirectory() ? realpathSync(named) : named;
 }
 
-/** Makes the file or folder on which `source` can be mounted. */
+/** Creates the file or folder on which `source` can be mounted. */
 function makeMountPoint(target: string, isFolder: boolean): void {
   mkdirSync(isFolder ? target : path.dirname(target), { recursive: true });
   if (!isFolder && !entryExists(target)) writeFileSync(target, "");
@@ -86,7 +86,7 @@ function mirror(root: string, folder: string, missing: readonly string[]): Folde
   });
 }
 
-/** Makes the new root, and returns what must be mounted in it, in this order. */
+/** Creates the new root, and returns what must be mounted in it, in this order. */
 function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBinding[] {
   const volumes = requested
     .map((volume) => ({ ...volume, path: resolved(volume.path) }))
@@ -115,8 +115,8 @@ const escaped = (file: string): string =>
   file.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
 /**
- * Makes the namespaces, with files below `folder`. With `hostname`, also those for the network and that name. Errors:
- * those of `hold`.
+ * Creates the namespaces, with their files below `folder`. With `hostname`, also creates network and UTS namespaces.
+ * Rejects as `hold` does.
  */
 export function openMounts(
   { unshare }: NamespaceTools,

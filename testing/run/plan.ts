@@ -33,7 +33,7 @@ export interface ProcessEnvOptions {
   readonly server?: URL | undefined;
 }
 
-/** `own`: the variables of the user's shell. */
+/** Merges the container's environment into that of the user's shell. */
 export function processEnv(
   hostEnv: NodeJS.ProcessEnv,
   container: RunContainer,

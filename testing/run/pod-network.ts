@@ -55,7 +55,7 @@ export interface ClusterSide {
 }
 
 export interface PodNetwork {
-  /** Connects to the process. `isLocal`: at 127.0.0.1 of the pod. Errors: the system's. */
+  /** Connects to the process, on the pod's 127.0.0.1 if `isLocal`. Rejects with the system error. */
   connect(port: number, isLocal: boolean): Promise<Socket>;
   /** Listens on the ports that are new in the cluster and on the machine. */
   update(): Promise<void>;
@@ -74,7 +74,7 @@ function machinePorts(): number[] {
   return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
 }
 
-/** `owner`: a process in the pod's namespaces. Errors: those of `hold`. */
+/** `owner`: a process in the pod's namespaces. Rejects as `hold` does. */
 export async function openPodNetwork(
   tools: NamespaceTools,
   owner: number,
@@ -120,8 +120,7 @@ export async function openPodNetwork(
   let isClosed = false;
   dns.on("message", async (query, from) => {
     const response = await names.answer(query);
-    // the process connects as soon as it has an address. Most questions are for names with a search domain, and get
-    // none
+    // the process connects as soon as it has an address. Most queries are for names with a search domain, and get none
     if (response?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
     if (response && !isClosed) dns.send(response, from.port, from.address);
   });

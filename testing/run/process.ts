@@ -29,7 +29,7 @@ export function withProgram([name = "", ...args]: readonly string[]): readonly s
   return [program, ...args];
 }
 
-/** Its output goes to this terminal, and to `hear`. */
+/** Starts the process. Its output goes to this terminal and to `onOutput`. */
 export function startProcess(
   [program, ...args]: readonly string[],
   env: NodeJS.ProcessEnv,

@@ -114,7 +114,7 @@ export function placeVolumes(folder: string, mounts: readonly RunMount[]): Place
   });
 }
 
-/** Links to `source`. Where links to inner volumes are already, each other entry gets its own link. */
+/** Links to `source`. If `link` is already a folder with links to nested volumes, links each entry instead. */
 function mergeLinks(link: string, source: string): void {
   const stats = lstatSync(link, { throwIfNoEntry: false });
   if (!stats) symlinkSync(source, link);

@@ -35,7 +35,7 @@ function hasFakeTimers(): boolean {
 /** `threadAdvice`: how to get a cluster in a worker thread with this runner. */
 export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
   const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
-  // sampled while the test runs, because its hooks restore the timers before the report is made
+  // sampled while the test runs, because its hooks restore the timers before the report is created
   let usedFakeTimers = false;
   const sampler = setInterval(() => {
     usedFakeTimers ||= hasFakeTimers();

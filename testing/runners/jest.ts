@@ -7,7 +7,7 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
 const START_TIMEOUT_MS = 30_000;
 
-/** What a test threw, and for most errors also where the test was declared. */
+/** What a test threw, and for most errors even if the test was declared. */
 type JestError = TestFailure | [thrown: TestFailure | string | undefined, declared: Error];
 
 /**

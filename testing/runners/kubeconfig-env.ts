@@ -29,7 +29,7 @@ current-context: none-because-several-tests-run-at-the-same-time
 const NO_CLUSTER = "/dev/null/none-because-no-test-with-a-cluster-runs";
 
 const active: ActiveKubeconfig[] = [];
-/** The environment that tests see, and the one that programs get which they start. */
+/** The environment that tests see, and the one that their child processes inherit. They differ under Jest. */
 const environments = [...new Set([process.env, realProcess.env])].map((env) => ({
   env,
   outside: CLUSTER_ENV_VARIABLES.map((name) => [name, env[name]] as const),
@@ -37,7 +37,7 @@ const environments = [...new Set([process.env, realProcess.env])].map((env) => (
 let lastApplied = process.env.KUBECONFIG;
 /** All values that this module has given to `KUBECONFIG`. */
 const appliedValues = new Set([NO_CLUSTER]);
-/** The value of `KUBECONFIG` while no test has a cluster. Absent: the original value. */
+/** The value of `KUBECONFIG` while no test has a cluster. If undefined, the original value is used. */
 let idleKubeconfig: string | undefined;
 
 /** Under `mockube exec`, tests may use the cluster that it provides. */

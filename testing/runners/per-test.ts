@@ -65,13 +65,13 @@ const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
 ]);
 
 /**
- * Returns an object that always stands for the cluster of the current test. Outside of tests it stands for the
- * original, so that each test has what hooks write before the tests.
+ * Returns a proxy for the current test's cluster. Outside of tests it refers to the base cluster, so that every test
+ * sees what `before` hooks wrote.
  */
 export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =>
   (({ thread = false, ...options }: ClusterOptions & { readonly thread?: boolean } = {}) => {
     validateOptionsStrictly("clusterPerTest", options);
-    // the types do not offer what a cluster in a thread lacks
+    // safe, because the `thread: true` overload hides the members that a ThreadCluster lacks
     const start = thread
       ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster>
       : () => startCluster(options);

@@ -39,7 +39,6 @@ interface WorkerFixtures extends ClusterFixtures {
   clusterFile: undefined;
 }
 
-/** `name`: the name of the fixture. */
 async function provideCluster<Name extends "cluster" | "threadCluster">(
   name: Name,
   options: object,

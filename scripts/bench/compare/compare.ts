@@ -13,7 +13,7 @@ export interface UpstreamRatio {
   readonly times: number;
   /** The servers' processor time for one request, in milliseconds. */
   readonly cpuMs?: readonly [mockube: number, upstream: number];
-  /** The limit of the client itself, measured with prepared answers. */
+  /** The limit of the client itself, measured with canned responses. */
   readonly client?: number;
 }
 

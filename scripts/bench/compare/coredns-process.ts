@@ -18,7 +18,7 @@ export async function assertExecutable(program: string): Promise<void> {
   });
 }
 
-/** Sends one question over UDP; undefined if there is no answer in time. */
+/** Sends one query over UDP; undefined if there is no answer in time. */
 export function queryDns(port: number, name: string, type: number, id: number): Promise<DnsReply | undefined> {
   const socket = createSocket("udp4");
   const query = encode(

@@ -121,7 +121,7 @@ interface DnsperfTarget {
   readonly port: number;
 }
 
-/** Measures both servers by turns, so that other load on the machine affects both. */
+/** Measures both servers alternately, so that other load on the machine affects both. */
 async function compareLoad(
   name: string,
   file: string,

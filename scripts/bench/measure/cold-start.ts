@@ -12,7 +12,7 @@ function node(...args: readonly string[]): number {
 
 /**
  * The time from starting the process with an empty state folder to the first 200 on /readyz, and how much of it is not
- * Node's own. Node, mockube and its library are measured by turns, so that other load on the machine affects all.
+ * Node's own. Node, mockube and its library are measured alternately, so that other load on the machine affects all.
  */
 export const coldStart: Measurement = {
   name: "coldstart",

@@ -10,7 +10,7 @@ import { idleRss } from "./statefulset.js";
 const DEFINITIONS = 300;
 const OBJECTS = 5000;
 /**
- * Custom objects and config maps are measured by turns, because code that V8 compiles for one kind also helps the
+ * Custom objects and config maps are measured alternately, because code that V8 compiles for one kind also helps the
  * other.
  */
 const ROUNDS = 10;

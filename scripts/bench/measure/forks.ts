@@ -9,7 +9,7 @@ import { type Measurement, scaled } from "../types.js";
 const CONFIG_MAPS = { group: "", version: "v1", resource: "configmaps" };
 const SETS = { group: "apps", version: "v1", resource: "statefulsets" };
 
-/** The first answer for a client on a new connection. */
+/** Sends one request on a new connection. */
 const firstRequest = ({ url, ca, token }: Cluster): Promise<void> =>
   new Promise((resolve, reject) => {
     const agent = new https.Agent();

@@ -5,7 +5,7 @@ import { inNamespace } from "../objects.js";
 import { pause } from "../server.js";
 import { type Measurement, scaled } from "../types.js";
 
-/** The pod in which `inside` runs a command. */
+/** A pod that runs a shell script. */
 export const scriptPod = (name: string, script: string): BenchDocument => ({
   apiVersion: "v1",
   kind: "Pod",

@@ -1,4 +1,4 @@
-/** How quickly the page responds to input in a large cluster. */
+/** How quickly the web UI responds to input in a large cluster. */
 import type { Browser, Page } from "playwright-core";
 import type { BenchApi } from "../api.js";
 import { deploymentOf, inNamespace, serviceOf } from "../objects.js";

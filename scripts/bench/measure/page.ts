@@ -86,7 +86,7 @@ const withPage = (bench: Bench, measure: typeof measureRollout, size: number): P
   }, 10);
 
 /**
- * The page in Chromium on the same machine: the time to its first picture, how smoothly it shows a rollout, and how
+ * The web UI in Chromium on the same machine: the time to its first paint, how smoothly it shows a rollout, and how
  * quickly it responds to input.
  */
 export const page: Measurement = {

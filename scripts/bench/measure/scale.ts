@@ -20,19 +20,19 @@ const REPLICAS = 30;
 const OWNERS = 10;
 /** The number of namespaces that are filled at a time. */
 const CONCURRENT_NAMESPACES = 5;
-/** The pause between two reads while the cluster grows, and between two looks at its memory. */
+/** The pause between two reads while the cluster grows, and between two memory samples. */
 const READ_MS = 1000;
 const POLL_INTERVAL_MS = 1000;
 /** What `kubectl get` asks for. */
 const TABLE = "application/json;as=Table;v=v1;g=meta.k8s.io";
 /** How often the cluster is read when it has all its pods. */
 const SAMPLE_COUNT = 50;
-/** The share of a processor below which a server rests. */
+/** The CPU utilization below which a server counts as idle. */
 const IDLE_CPU_SHARE = 0.1;
 
 /** A cluster that gets more and more pods. */
 interface GrowingCluster extends MeasuredServer {
-  /** Whether volumes are made for claims. */
+  /** Whether claims get provisioned volumes. */
   readonly hasVolumes: boolean;
 }
 
@@ -104,7 +104,7 @@ async function timed(times: number[], run: () => Promise<unknown>): Promise<void
   times.push(performance.now() - from);
 }
 
-/** Reads a namespace, and changes an object with this name that is watched, again and again until `isDone`. */
+/** Repeatedly times pod lists, and the watch event for an update of the ConfigMap `name`, until `isDone`. */
 async function sampleLatencies(
   api: BenchApi,
   namespace: string,
@@ -137,7 +137,7 @@ async function sampleLatencies(
   return samples;
 }
 
-/** Resolves when the server has hardly anything left to do, or after this many looks. */
+/** Resolves when the server is nearly idle, or after this many samples. */
 async function waitUntilIdle({ cpu }: Pick<MeasuredServer, "cpu">, samples = Number.POSITIVE_INFINITY): Promise<void> {
   for (let before = await cpu(), left = samples; left > 0; left--) {
     await pause(POLL_INTERVAL_MS);
@@ -177,7 +177,7 @@ async function measureGrowth(cluster: GrowingCluster, pods: number, scale: numbe
     const meanwhile = await probing;
     await sampling;
     const cpuMs = before === undefined || after === undefined ? undefined : ((after - before) * 1000) / pods;
-    // a real control plane never rests: it renews the Leases of its nodes
+    // a real control plane is never idle: it renews the Leases of its nodes
     await waitUntilIdle(cluster, 10);
     const later = await sampleLatencies(api, "scale-0", "afterwards", (samples) => samples === SAMPLE_COUNT, 0);
     const idleMemory = await idleRss(rss, scale);
@@ -218,7 +218,7 @@ async function waitForNewPod({ access }: BenchServer): Promise<void> {
 }
 
 async function measureSize({ start, scale, withSubject }: Bench, pods: number): Promise<Figure[]> {
-  // without volumes, because not every cluster makes them for claims
+  // without volumes, because not every cluster has a provisioner
   if (!start) return withSubject((subject) => measureGrowth({ ...subject, hasVolumes: false }, pods, scale));
   const nodes = Math.ceil(pods / PODS_PER_NODE);
   const first = await start(nodes, "keep");

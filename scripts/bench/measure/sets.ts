@@ -6,7 +6,7 @@ import { type Bench, type Figure, type Measurement, scaled } from "../types.js";
 import { idleRss } from "./statefulset.js";
 
 const SETS = 50;
-/** Of each of them. A small run has a single set, with fewer. */
+/** Replicas per StatefulSet. A small run has a single set with fewer. */
 const REPLICAS = 100;
 /** Enough nodes for all pods. */
 const NODES = 6;

@@ -11,7 +11,7 @@ import { idleRss } from "./statefulset.js";
 const USERS = 8;
 const SAMPLES = 24;
 /**
- * How long the server rests afterwards: as long as it worked, but at most until it has compacted twice, because only
+ * How long the server idles afterwards: as long as it worked, but at most until it has compacted twice, because only
  * then are all deleted objects gone.
  */
 const IDLE_MINUTES = 11;

@@ -5,8 +5,8 @@ import { MEMORY_RELEASE_MS, pause } from "../server.js";
 import { type Figure, type Measurement, scaled } from "../types.js";
 
 /**
- * Creates a service and a StatefulSet. Returns the milliseconds from the answer to the set's creation until
- * readyReplicas is `replicas`.
+ * Creates a service and a StatefulSet. Returns the milliseconds from the create response until readyReplicas is
+ * `replicas`.
  */
 async function toReady(api: BenchApi, set: BenchDocument, namespace: string): Promise<number> {
   await api.requestOk("POST", `/api/v1/namespaces/${namespace}/services`, headlessService);

@@ -21,7 +21,7 @@ interface TypedTimes {
   readonly commands: number[];
 }
 
-/** A learner's terminal, as the page opens it, with its first prompt. Error: the class has no terminals. */
+/** Opens a learner's terminal as the web UI does, and waits for the prompt. Rejects if the class has no terminals. */
 async function openTerminal(link: string) {
   const { origin, hash } = new URL(link);
   const socket = new WebSocket(`${origin.replace("http", "ws")}/terminal`, [SOCKET_PROTOCOL, hash.slice(1)], {
@@ -48,7 +48,7 @@ async function openTerminal(link: string) {
   send({ columns: 120, rows: 30 });
   await prompt;
   return {
-    /** Types keys, and returns how long it takes until the answer ends with `end`. */
+    /** Types keys, and returns how long it takes until the output ends with `end`. */
     async type(keys: string, end: string): Promise<number> {
       const from = performance.now();
       const echoed = waitForOutput(end);

@@ -25,7 +25,7 @@ export default {
     );
     await (await harness.operator("argocd", "deployment/argocd-redis", "redis-server")).ready();
     for (const [workload, name] of Object.entries(PARTS)) {
-      // the program is each of its parts, by the name under which it is started
+      // argocd is a multi-call binary: the name under which it starts selects the component
       symlinkSync((await harness.run("which argocd")).trim(), harness.file(name));
       await (
         await harness.operator("argocd", workload, harness.file(name), { env: { ARGOCD_GPG_ENABLED: "false" } })

@@ -1,7 +1,7 @@
 import { assertMatch } from "../harness.mjs";
 import { versionIn } from "../objects.mjs";
 
-/** Charts of ten makers, with the values for an upgrade. */
+/** Charts of ten projects, with the values for an upgrade. */
 const CHARTS = {
   podinfo: "replicaCount=2",
   alertmanager: "replicaCount=2",
