@@ -7,7 +7,7 @@ import { requirePosixShell } from "../testing/process/posix-shell.js";
 import { kubernetesVersionOption } from "./flags.js";
 import { print, warn } from "./print.js";
 
-/** A real API server takes milliseconds, so more than this is an error in the unit. */
+/** A real API server takes milliseconds, so more than this suggests a wrong unit. */
 const MAX_LATENCY_MS = 1000;
 
 function parseLatency(text: string): number {

@@ -27,8 +27,9 @@ export async function ignoredByExistingCluster(
   }
   if (isSetForExisting("nodePools")) {
     const { items } = await client.resource(NODES).list("");
-    const there = (pool: string): number => items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
-    if (flags.pools?.some(({ name, count = 1 }) => there(name) !== count))
+    const countNodes = (pool: string): number =>
+      items.filter(({ metadata }) => metadata.labels?.[POOL] === pool).length;
+    if (flags.pools?.some(({ name, count = 1 }) => countNodes(name) !== count))
       warnings.push(
         `--node-pools ${flags.nodePools} has no effect: the cluster already exists and keeps its nodes. Use \`mockube node add\` to add more`,
       );
@@ -36,12 +37,12 @@ export async function ignoredByExistingCluster(
   if (isSetForExisting("environment")) {
     const { items } = await client.resource(STORAGE_CLASSES).list("");
     const expected = storageClassesFor(flags.environment);
-    const there = expected.every((storageClass) =>
+    const allExist = expected.every((storageClass) =>
       items.some(
         (item) => item.metadata.name === storageClass.metadata.name && item.provisioner === storageClass.provisioner,
       ),
     );
-    if (!there || (expected.length === 0 && items.length > 0))
+    if (!allExist || (expected.length === 0 && items.length > 0))
       warnings.push(
         `--environment ${flags.environment} has no effect on storage classes: the cluster already exists and keeps its own`,
       );

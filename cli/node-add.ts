@@ -98,7 +98,7 @@ async function poolInFile(file: string, pool: string | undefined): Promise<NodeT
 async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
   const { count, pool, nodePools, capacity } = flags;
   if (capacity) {
-    const { validateCapacity: validateCapacity } = await import("../cluster/options/node-pools.js");
+    const { validateCapacity } = await import("../cluster/options/node-pools.js");
     const problems = [...validateCapacity(capacity, "--capacity ")];
     if (problems.length > 0) throw new UserError(problems);
   }

@@ -88,7 +88,7 @@ async function bind(api: ClusterApi, name: string, role: string, namespace: stri
 
 /** Refuses to replace a file that is not a kubeconfig of the same user. */
 async function assertReplaceable(file: string, name: string): Promise<void> {
-  const { contextName: contextName } = await import("../client/kubeconfig/render.js");
+  const { contextName } = await import("../client/kubeconfig/render.js");
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {
     if (error.code === "ENOENT") return "";
     throw error;
@@ -98,7 +98,7 @@ async function assertReplaceable(file: string, name: string): Promise<void> {
 }
 
 async function write(file: string, { access }: ClusterApi, user: UserCredential, namespace: string): Promise<string> {
-  const { renderUserKubeconfig: renderUserKubeconfig } = await import("../client/kubeconfig/render.js");
+  const { renderUserKubeconfig } = await import("../client/kubeconfig/render.js");
   const text = renderUserKubeconfig(
     { server: access.url, ca: access.insecure ? undefined : access.ca?.toString() },
     user,

@@ -6,7 +6,7 @@ import path from "node:path";
 /** Written at the end of a build. The code that V8 compiled for dist/ only fits one version of Node. */
 const STAMP = "node-version";
 /** The sources of dist/. Other files are ignored, because users run examples in a clone and leave files there. */
-export const SOURCES = [
+export const MADE_OF = [
   ...[
     "api",
     "cli",
@@ -46,5 +46,5 @@ export function isCurrent(root) {
     return false;
   }
   const { mtimeMs } = statSync(file);
-  return readdirSync(root).every((name) => !SOURCES.includes(name) || lastModified(path.join(root, name)) < mtimeMs);
+  return readdirSync(root).every((name) => !MADE_OF.includes(name) || lastModified(path.join(root, name)) < mtimeMs);
 }

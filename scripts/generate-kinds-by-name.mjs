@@ -15,7 +15,7 @@ const { outputFiles } = await build({
   platform: "node",
   define: { "import.meta.url": JSON.stringify(new URL("../api/kinds/schema/index.ts", import.meta.url).href) },
 });
-const { wordsText } = await import(
+const { renderKindsByName } = await import(
   `data:text/javascript;base64,${Buffer.from(outputFiles[0].text).toString("base64")}`
 );
-writeFileSync("cluster/calls/kinds-by-name.ts", wordsText());
+writeFileSync("cluster/calls/kinds-by-name.ts", renderKindsByName());

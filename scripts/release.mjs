@@ -95,7 +95,7 @@ if (modulePath) {
   const { mod, files: served } = makeModule({
     go: filesBelow(FOLDER),
     license: files.get("LICENSE"),
-    place: modulePath,
+    modulePath,
     version,
   });
   for (const [name, content] of served) write(`go/${name}`, content);

@@ -32,9 +32,7 @@ Examples:
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await assertMockube(api, `mockube record ${folder}`);
-  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
-    "../../cluster/copies/import-export/index.js"
-  );
+  const { exportTo, createJsonApiClient } = await import("../../cluster/copies/import-export/index.js");
   const client = createJsonApiClient(api.access);
   try {
     print(...describeExport(await exportTo(folder, client, { all: flags.all })));

@@ -19,9 +19,7 @@ export const addDataFlags = (command: Command): Command =>
 
 export async function exportOnExit({ url, ca, token }: Cluster, { exportOnExit: folder }: DataFlags): Promise<void> {
   if (folder === undefined) return;
-  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
-    "../../cluster/copies/import-export/index.js"
-  );
+  const { exportTo, createJsonApiClient } = await import("../../cluster/copies/import-export/index.js");
   const client = createJsonApiClient({ url, ca, token });
   try {
     printStderr(...describeExport(await exportTo(folder, client)));

@@ -30,12 +30,9 @@ Examples:
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
   const api = await connect(kubeconfigOf(command, flags));
   await assertMockube(api, `kubectl apply -R -f ${paths[0]}`);
-  const {
-    importInto,
-    readObjects,
-    readPath,
-    createJsonApiClient: createJsonApiClient,
-  } = await import("../../cluster/copies/import-export/index.js");
+  const { importInto, readObjects, readPath, createJsonApiClient } = await import(
+    "../../cluster/copies/import-export/index.js"
+  );
   const manifests = [];
   for (const path of paths)
     manifests.push(path === "-" ? await readObjects(await readStdin(), "standard input") : await readPath(path));

@@ -49,9 +49,7 @@ async function record(folder: string, flags: RecordFlags): Promise<void> {
   const access = await readKubeconfig(files, flags.context).catch((error: Error) => {
     throw prefixError(`${files.join(", ")} cannot be read as a kubeconfig`, error);
   });
-  const { exportTo, createJsonApiClient: createJsonApiClient } = await import(
-    "../../cluster/copies/import-export/index.js"
-  );
+  const { exportTo, createJsonApiClient } = await import("../../cluster/copies/import-export/index.js");
   const client = createJsonApiClient(access);
   try {
     const result = await exportTo(folder, client, {

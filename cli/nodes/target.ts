@@ -50,7 +50,7 @@ export async function confirmRealNodes(
 
 /** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
-  const [{ isSimulated }, { forEachConcurrently: forEachConcurrently }] = await Promise.all([
+  const [{ isSimulated }, { forEachConcurrently }] = await Promise.all([
     import("../../cluster/remote-nodes/simulated.js"),
     import("../../client/concurrently.js"),
   ]);

@@ -157,9 +157,9 @@ export function createSimulatedPods({
     random,
     now: () => clock.now(),
     api,
-    early: (address) => kubelet.inside.podAt(address),
-    names: nameServer,
-    async ask(message) {
+    podAtAddress: (address) => kubelet.inside.podAt(address),
+    dnsAddress: nameServer,
+    async queryDns(message) {
       const response = await dns()?.exchange(Buffer.from(message), "tcp", PEER);
       return response && toForwardedAnswer(response);
     },

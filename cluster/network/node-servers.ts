@@ -35,7 +35,7 @@ export interface NodeServers {
 export function createNodeServers(
   informers: () => Informers,
   options: KubeletServerOptions,
-  { usedBy, ...around }: NodeHost,
+  { usedBy, ...sharedHost }: NodeHost,
 ): NodeServers {
   const nodes = (): readonly Node[] => informers().informer<Node>(NODES).list();
   const volumeUsageOn =
@@ -55,7 +55,7 @@ export function createNodeServers(
     const pods = indexByNode(informers().informer<Pod>(PODS));
     return (
       node && {
-        ...around,
+        ...sharedHost,
         room: volumeUsageOn(name),
         node,
         pods: [...pods(name)].sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1)),

@@ -28,10 +28,10 @@ interface NetworkOptions {
   now(): number;
   api(): InProcessListener | undefined;
   /** The pod with this address, if its status does not show the address yet. */
-  early(address: string): { readonly namespace: string; readonly name: string } | undefined;
+  podAtAddress(address: string): { readonly namespace: string; readonly name: string } | undefined;
   /** The cluster DNS address for pods. */
-  readonly names: string;
-  ask(message: Uint8Array): Promise<Uint8Array | undefined>;
+  readonly dnsAddress: string;
+  queryDns(message: Uint8Array): Promise<Uint8Array | undefined>;
 }
 
 interface ClusterNetwork {
@@ -40,7 +40,7 @@ interface ClusterNetwork {
 }
 
 /** DNS over TCP: the length precedes each message. Source: RFC 1035, 4.2.2. */
-export function serveDnsOverTcp(connection: Duplex, ask: NetworkOptions["ask"]): void {
+export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["queryDns"]): void {
   let rest = Buffer.alloc(0);
   connection.on("error", () => connection.destroy());
   connection.on("end", () => connection.end());
@@ -50,7 +50,7 @@ export function serveDnsOverTcp(connection: Duplex, ask: NetworkOptions["ask"]):
       const end = 2 + rest.readUInt16BE();
       const message = rest.subarray(2, end);
       rest = rest.subarray(end);
-      const response = await ask(message);
+      const response = await queryDns(message);
       if (!response || connection.writableEnded) continue;
       const length = Buffer.alloc(2);
       length.writeUInt16BE(response.length);
@@ -62,7 +62,14 @@ export function serveDnsOverTcp(connection: Duplex, ask: NetworkOptions["ask"]):
 const isDnsAddress = (address: string, port: number): boolean =>
   address === NAME_SERVER.address && port === NAME_SERVER.port;
 
-export function createNetwork({ informers, names, ask, api, early, ...rest }: NetworkOptions): ClusterNetwork {
+export function createNetwork({
+  informers,
+  dnsAddress,
+  queryDns: ask,
+  api,
+  podAtAddress,
+  ...rest
+}: NetworkOptions): ClusterNetwork {
   let components:
     | {
         readonly proxy: ServiceProxy;
@@ -73,7 +80,7 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
   /** Created on the first connection, because many clusters never need them. */
   const getComponents = () => {
     if (components) return components;
-    const addresses: Addresses = createAddresses(informers(), early);
+    const addresses: Addresses = createAddresses(informers(), podAtAddress);
     const shared = { ...rest, informers: informers(), addresses };
     components = {
       proxy: createProxy(shared),
@@ -89,9 +96,11 @@ export function createNetwork({ informers, names, ask, api, early, ...rest }: Ne
       route(to, from, protocol) {
         const route = getComponents().proxy(to, from, protocol);
         // the built-in DNS server answers, unless the Service has a simulated pod as an endpoint
-        const isClusterDns = to.address === names && to.port === NAME_SERVER.port;
+        const isClusterDns = to.address === dnsAddress && to.port === NAME_SERVER.port;
         const hasSimulatedEndpoint =
-          isClusterDns && typeof route === "object" && route.places.some(({ address }) => early(address) !== undefined);
+          isClusterDns &&
+          typeof route === "object" &&
+          route.places.some(({ address }) => podAtAddress(address) !== undefined);
         return isClusterDns && !hasSimulatedEndpoint ? { places: [NAME_SERVER] } : route;
       },
       answers: ({ address, port }) => (isDnsAddress(address, port) ? ask : undefined),

@@ -134,7 +134,7 @@ export function validateNodePools(pools: unknown): string[] {
 
 export const countNodes = (pools: readonly NodePool[]): number => pools.reduce((sum, { count = 1 }) => sum + count, 0);
 
-/** Reads the pools in a YAML or JSON file. Throws an error with a line for each error. */
+/** Reads the pools in a YAML or JSON file. Throws an error with a line for each problem. */
 export async function readNodePools(file: string): Promise<readonly NodePool[]> {
   const value = await readYamlFile(file);
   const { nodePools, ...others } = (isObject(value) ? value : {}) as PoolFields;

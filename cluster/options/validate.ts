@@ -246,7 +246,7 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
 }
 
 /**
- * Checks the options of a call that the first release did not have, so every error is an error. `without`: options that
+ * Checks the options of a call that the first release did not have, so nothing is tolerated. `without`: options that
  * the call does not accept.
  */
 export function validateOptionsStrictly(

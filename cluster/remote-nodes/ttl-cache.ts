@@ -10,17 +10,17 @@ export class TtlCache<T> {
     const cached = this.entries.get(key);
     if (cached && this.now() < cached.expiresAt) return cached.value;
     this.entries.delete(key);
-    const entry = { answer: load(), until: Number.POSITIVE_INFINITY };
+    const entry = { value: load(), expiresAt: Number.POSITIVE_INFINITY };
     this.entries.set(key, entry);
-    entry.answer.then(
+    entry.value.then(
       (value) => {
-        entry.until = this.now() + (typeof ttlMs === "number" ? ttlMs : ttlMs(value));
+        entry.expiresAt = this.now() + (typeof ttlMs === "number" ? ttlMs : ttlMs(value));
       },
       () => {
         if (this.entries.get(key) === entry) this.entries.delete(key);
       },
     );
     if (this.entries.size > TtlCache.MAX_ENTRIES) this.entries.delete(this.entries.keys().next().value as string);
-    return entry.answer;
+    return entry.value;
   }
 }

@@ -169,7 +169,7 @@ export class RunSession {
     if (message.type === "refused") {
       this.pendingConnections.get(message.id)?.(undefined);
       this.pendingConnections.delete(message.id);
-    } else if (message.type === "ask") void this.answer(message.id, Buffer.from(message.message, "base64"));
+    } else if (message.type === "ask") void this.answerDnsQuery(message.id, Buffer.from(message.message, "base64"));
     else if (owner?.start !== message.start) return;
     else if (message.type === "output")
       owner.member.process[message.stream].write(Buffer.from(message.bytes, "base64")).catch(() => {});
@@ -186,7 +186,7 @@ export class RunSession {
     this.chooseOwner();
   }
 
-  private async answer(id: number, query: Buffer): Promise<void> {
+  private async answerDnsQuery(id: number, query: Buffer): Promise<void> {
     const response = await this.network?.ask(query).catch(() => undefined);
     // the process connects as soon as it knows the address
     this.sendPorts();

@@ -82,10 +82,7 @@ export function serializeError(error: unknown): ThreadError {
 
 const ERRORS: Readonly<Record<string, new (message: string) => Error>> = { WaitError, TypeError, RangeError };
 
-/**
- * Creates an error of the same class again. `caller`: has the stack that it shows, so that it looks like an error of
- * the main thread.
- */
+/** Recreates an error with its original class. It gets the stack of `caller`, the call site in the main thread. */
 export function deserializeError({ name, message, status, headers, more }: ThreadError, caller: Error): Error {
   const error = status ? new ApiError(status, headers) : Object.assign(new (ERRORS[name] ?? Error)(message), more);
   if (error.name !== name) error.name = name;

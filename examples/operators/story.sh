@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# story.sh typescript|python: runs the operator, and a Website from its beginning to its end.
+# story.sh typescript|python: runs the operator, and takes a Website from creation to deletion.
 set -euo pipefail
 cd "$(dirname "$0")"
 

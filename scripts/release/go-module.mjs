@@ -14,8 +14,8 @@ export function modulePathOf(url) {
 const withModulePath = (mod, module) => mod.toString().replace(/^module .*$/m, `module ${module}`);
 
 /** The files of a Go module proxy: `files` by their path below the proxy's address. */
-export function makeModule({ go, license, place, version }) {
-  const module = `${place}/${FOLDER}`;
+export function makeModule({ go, license, modulePath, version }) {
+  const module = `${modulePath}/${FOLDER}`;
   const mod = withModulePath(go.get("go.mod"), module);
   const files = new Map([[`${module}@v${version}/LICENSE`, license]]);
   // the example is a separate module

@@ -7,8 +7,8 @@ export const isProgram = (name) => name === "dist/cli/main.js";
 
 /** The package.json for users of the package, without the parts for development. */
 export function publicManifest(text) {
-  const { scripts, devDependencies, allowScripts, ...told } = JSON.parse(text);
-  return `${JSON.stringify(told, null, 2)}\n`;
+  const { scripts, devDependencies, allowScripts, ...published } = JSON.parse(text);
+  return `${JSON.stringify(published, null, 2)}\n`;
 }
 
 /** Whether an entry of package.json's `files` matches this file. */

@@ -6,8 +6,8 @@ import { assertMatch, until } from "./harness.mjs";
 import { EXAMPLE, versionIn } from "./objects.mjs";
 
 /** `folder` has the library's jars, and `jar` matches the name of the main one. */
-export const javaRun = ({ folder, jar, source, ...words }) => ({
-  ...words,
+export const javaRun = ({ folder, jar, source, ...description }) => ({
+  ...description,
   needs: ["java", folder],
   version: (harness) => versionIn(readdirSync(harness.given(folder)).find((name) => jar.test(name))),
   prepare: (harness) =>

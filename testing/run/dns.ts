@@ -15,14 +15,14 @@ export const MACHINE_ADDRESS = "169.254.1.1";
 const TTL = 5;
 
 export interface RunResolver {
-  answer(question: Buffer): Promise<Buffer | undefined>;
+  resolve(message: Buffer): Promise<Buffer | undefined>;
   /** Whether the address came from the host's resolver. */
   isExternal(address: string): boolean;
 }
 
 /** `search`: the domains that the pod's resolver appends to names. */
 export function createResolver(
-  queryCluster: (question: Buffer) => Promise<Buffer | undefined>,
+  queryCluster: (message: Buffer) => Promise<Buffer | undefined>,
   search: readonly string[],
 ): RunResolver {
   const externalAddresses = new Set<string>();
@@ -36,9 +36,9 @@ export function createResolver(
 
   return {
     isExternal: (address) => externalAddresses.has(address),
-    async answer(question) {
-      const query = receive(question, "udp4")?.query;
-      const clusterResponse = await queryCluster(question);
+    async resolve(message) {
+      const query = receive(message, "udp4")?.query;
+      const clusterResponse = await queryCluster(message);
       const name = nameOf(query?.question.labels ?? []).toLowerCase();
       const isUnknown = !clusterResponse || (clusterResponse[3] & 15) === RCODE.NXDOMAIN;
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;

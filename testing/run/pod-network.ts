@@ -51,7 +51,7 @@ export interface ClusterSide {
   ports(): readonly number[];
   /** Rejects if no program answers there. */
   connect(address: string, port: number): Promise<Duplex>;
-  ask(query: Buffer): Promise<Buffer | undefined>;
+  queryDns(query: Buffer): Promise<Buffer | undefined>;
 }
 
 export interface PodNetwork {
@@ -88,7 +88,7 @@ export async function openPodNetwork(
   const resolver = mounts
     .flatMap((mount) => (mount.kind === "file" && mount.path === "/etc/resolv.conf" ? mount.content : []))
     .join("");
-  const names = createResolver(cluster.ask, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
+  const names = createResolver(cluster.queryDns, /^search (.*)/m.exec(resolver)?.[1].split(" ") ?? []);
   const servers = new Map<number, Promise<Server | undefined>>();
 
   async function forward(socket: Socket): Promise<void> {
@@ -119,7 +119,7 @@ export async function openPodNetwork(
   dns.on("error", () => {});
   let isClosed = false;
   dns.on("message", async (query, from) => {
-    const response = await names.answer(query);
+    const response = await names.resolve(query);
     // the process connects as soon as it has an address. Most queries are for names with a search domain, and get none
     if (response?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
     if (response && !isClosed) dns.send(response, from.port, from.address);

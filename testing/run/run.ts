@@ -62,7 +62,7 @@ class WorkloadRun {
       open("run/connect", { run: this.run, address, port });
     this.settings = {
       ...settings,
-      cluster: { ports: () => this.ports, connect: connectTo, ask: (query) => this.ask(query) },
+      cluster: { ports: () => this.ports, connect: connectTo, queryDns: (query) => this.queryDns(query) },
     };
     this.send = exchangeMessages<ToProcess, FromProcess>(
       socket,
@@ -87,7 +87,7 @@ class WorkloadRun {
     });
   }
 
-  private ask(query: Buffer): Promise<Buffer | undefined> {
+  private queryDns(query: Buffer): Promise<Buffer | undefined> {
     const id = ++this.lastId;
     this.send({ type: "ask", id, message: query.toString("base64") });
     return new Promise((resolve) => this.pendingDnsQueries.set(id, resolve));

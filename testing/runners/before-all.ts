@@ -12,7 +12,7 @@ interface FixtureClusters {
   readonly threadCluster: ThreadCluster;
 }
 type FixtureName = keyof FixtureClusters;
-type FixtureWriter = (given: Partial<FixtureClusters>) => unknown;
+type FixtureWriter = (fixtures: Partial<FixtureClusters>) => unknown;
 
 /** A suite or a file in Vitest. */
 export interface Suite {
@@ -33,18 +33,18 @@ function* enclosingSuites(inner: Suite): Iterable<Suite> {
 }
 
 /** The fixture that a hook takes, read from the text of the function, as Vitest does. */
-export function requestedFixture(hook: (...given: never[]) => unknown): FixtureName | undefined {
+export function requestedFixture(hook: (...args: never[]) => unknown): FixtureName | undefined {
   const [, pattern = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
   return /\bthreadCluster\b/.test(pattern) ? "threadCluster" : /\bcluster\b/.test(pattern) ? "cluster" : undefined;
 }
 
 /** The argument of a hook. Throws if the hook takes another fixture, which would be missing. */
-const given = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
+const hookArgument = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
   new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
-    get(fixtures, wanted) {
-      if (wanted === name) return fixtures[name];
+    get(fixtures, requested) {
+      if (requested === name) return fixtures[name];
       throw new Error(
-        `test.beforeAll: a hook that takes ${name} cannot also take ${String(wanted)}: use a separate hook`,
+        `test.beforeAll: a hook that takes ${name} cannot also take ${String(requested)}: use a separate hook`,
       );
     },
   });
@@ -89,11 +89,11 @@ export function createHookLayers(
         async before(suite: Suite, options: object | undefined): Promise<void> {
           const own: HookLayer = {
             name,
-            clusters: createBaseClusterCache(async (wanted: object) => {
-              const fork = await (await latestClusters(name, suite, own).getOrStart(wanted)).fork();
+            clusters: createBaseClusterCache(async (clusterOptions: object) => {
+              const fork = await (await latestClusters(name, suite, own).getOrStart(clusterOptions)).fork();
               const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, own);
               try {
-                const teardown = await runHook(fork, () => write(given(name, fork)));
+                const teardown = await runHook(fork, () => write(hookArgument(name, fork)));
                 if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
               } finally {
                 restoreKubeconfig();

@@ -108,9 +108,9 @@ const SYSTEM_NAMESPACES = ["default", "kube-system", "kube-public", "kube-node-l
 
 /** Whether the object is an unmodified system namespace or default ServiceAccount. */
 export function isEmptyDefaultObject({ apiVersion, kind, metadata, ...content }: ApiObject): boolean {
-  const { name = "", namespace: _, ...more } = metadata;
+  const { name = "", namespace: _, ...otherMetadata } = metadata;
   const isDefault =
     apiVersion === "v1" &&
     ((kind === "Namespace" && SYSTEM_NAMESPACES.includes(name)) || (kind === "ServiceAccount" && name === "default"));
-  return isDefault && Object.keys(more).length === 0 && Object.keys(content).length === 0;
+  return isDefault && Object.keys(otherMetadata).length === 0 && Object.keys(content).length === 0;
 }

@@ -37,7 +37,7 @@ export async function syncExportFolder(
   { stays = none, isSecret = none }: FolderRules = {},
 ): Promise<FolderSyncResult> {
   const oldIndex = await readExportIndex(folder);
-  const changes: [place: string, text: string][] = [];
+  const changes: [relativePath: string, text: string][] = [];
   const newIndex = new Map<string, string>();
   for (const [relativePath, text] of files) {
     const existing = await readIfExists(folder, relativePath);

@@ -93,7 +93,7 @@ const LABELS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Removes the fields outside of metadata that the server and its controllers set, by kind. */
-const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, isThere: (uid: string) => boolean], void>>> =
+const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exists: (uid: string) => boolean], void>>> =
   {
     "/Namespace": (object) => {
       delete object.spec;

@@ -29,7 +29,7 @@ export interface IngressHost {
   /** The first location that matches is used. */
   readonly locations: readonly IngressPath[];
   /** For paths that match no location. */
-  readonly fallback?: Pick<IngressPath, "largestBody"> & { readonly backend: ServiceBackend };
+  readonly fallback?: Pick<IngressPath, "maxBodyBytes"> & { readonly backend: ServiceBackend };
   /** `namespace/name` of the Secret with the certificate. */
   readonly secret?: string;
   readonly isRedirected: boolean;
@@ -110,7 +110,7 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
     const target = annotation("rewrite-target");
     const maxBodyBytes = parseBodySize(annotation("proxy-body-size"));
     const rest = defaultBackend && toServiceBackend(ingress, defaultBackend);
-    const fallback = rest && { backend: rest, largestBody: maxBodyBytes };
+    const fallback = rest && { backend: rest, maxBodyBytes };
     if (fallback && rules.length === 0) getOrAddHost(ANY_HOST).fallback ??= fallback;
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);

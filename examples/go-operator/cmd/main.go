@@ -1,4 +1,4 @@
-// The operator: looks after the Databases of a cluster.
+// The operator, which reconciles the Databases of a cluster.
 package main
 
 import (
@@ -44,7 +44,7 @@ func main() {
 	}
 }
 
-// newManager puts the operator together.
+// newManager creates the manager with the controller and the webhooks.
 func newManager(config *rest.Config, options ctrl.Options) (ctrl.Manager, error) {
 	options.Scheme = runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, datav1.AddToScheme, datav2.AddToScheme} {

@@ -1,8 +1,8 @@
-//! Code as programs have it. The tests are in `tests/shop.rs`.
+//! The application code under test. The tests are in `tests/shop.rs`.
 use k8s_openapi::api::core::v1::ConfigMap;
 use kube::{Api, Client, Error, api::PostParams};
 
-/// Writes the colour into the settings. It tries again when somebody else was faster.
+/// Writes the colour into the settings, and retries after a conflict.
 pub async fn paint(client: Client, color: &str) -> Result<ConfigMap, Error> {
     let settings: Api<ConfigMap> = Api::namespaced(client, "default");
     loop {

@@ -22,15 +22,15 @@ const protobufType = "application/vnd.kubernetes.protobuf"
 // Canned gives the same answer to all requests for a resource, and sends an event to every watcher when an object is created. It shows the limit of the client
 // itself.
 type Canned struct {
-	// answers and lists by resource
-	one, all map[string][]byte
-	event    []byte
+	// canned objects and lists, by resource
+	objects, all map[string][]byte
+	event        []byte
 
 	mu       sync.Mutex
 	watchers map[chan struct{}]bool
 }
 
-// newCanned takes its answers from a cluster, where it creates one object of each kind.
+// newCanned records its responses from a cluster, where it creates one object of each kind.
 func newCanned(ctx context.Context, client kubernetes.Interface, pods int) (*Canned, error) {
 	ns, err := newNamespace(ctx, client)
 	if err != nil {
@@ -48,17 +48,17 @@ func newCanned(ctx context.Context, client kubernetes.Interface, pods int) (*Can
 	for range pods {
 		list.Items = append(list.Items, *pod)
 	}
-	c := &Canned{one: map[string][]byte{}, all: map[string][]byte{}, watchers: map[chan struct{}]bool{}}
+	c := &Canned{objects: map[string][]byte{}, all: map[string][]byte{}, watchers: map[chan struct{}]bool{}}
 	whole, bare := protobuf.NewSerializer(scheme.Scheme, scheme.Scheme), protobuf.NewRawSerializer(scheme.Scheme, scheme.Scheme)
 	for _, each := range []struct {
 		to       map[string][]byte
 		resource string
 		object   runtime.Object
 	}{
-		{c.one, "pods", pod},
-		{c.one, "configmaps", config},
-		{c.one, "namespaces", &corev1.Namespace{}},
-		{c.one, "serviceaccounts", &corev1.ServiceAccount{}},
+		{c.objects, "pods", pod},
+		{c.objects, "configmaps", config},
+		{c.objects, "namespaces", &corev1.Namespace{}},
+		{c.objects, "serviceaccounts", &corev1.ServiceAccount{}},
 		{c.all, "pods", list},
 		{c.all, "configmaps", &corev1.ConfigMapList{ListMeta: metav1.ListMeta{ResourceVersion: "1"}}},
 	} {
@@ -71,7 +71,7 @@ func newCanned(ctx context.Context, client kubernetes.Interface, pods int) (*Can
 			return nil, err
 		}
 	}
-	event := &metav1.WatchEvent{Type: "ADDED", Object: runtime.RawExtension{Raw: c.one["configmaps"]}}
+	event := &metav1.WatchEvent{Type: "ADDED", Object: runtime.RawExtension{Raw: c.objects["configmaps"]}}
 	body, err := runtime.Encode(bare, event)
 	c.event = protobufFrame(body)
 	return c, err
@@ -101,7 +101,7 @@ func (c *Canned) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPost && resource == "configmaps" {
 			c.tell()
 		}
-		_, _ = w.Write(c.one[resource])
+		_, _ = w.Write(c.objects[resource])
 	}
 }
 
@@ -115,13 +115,13 @@ func (c *Canned) tell() {
 
 func (c *Canned) watch(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", protobufType+";stream=watch")
-	made := make(chan struct{}, 1<<16)
+	events := make(chan struct{}, 1<<16)
 	c.mu.Lock()
-	c.watchers[made] = true
+	c.watchers[events] = true
 	c.mu.Unlock()
 	defer func() {
 		c.mu.Lock()
-		delete(c.watchers, made)
+		delete(c.watchers, events)
 		c.mu.Unlock()
 	}()
 	out := http.NewResponseController(w)
@@ -129,12 +129,12 @@ func (c *Canned) watch(w http.ResponseWriter, r *http.Request) {
 		select {
 		case <-r.Context().Done():
 			return
-		case <-made:
+		case <-events:
 		}
 		_, _ = w.Write(c.event)
 		// sends the waiting events in the same write
-		for range len(made) {
-			<-made
+		for range len(events) {
+			<-events
 			_, _ = w.Write(c.event)
 		}
 		_ = out.Flush()

@@ -26,8 +26,8 @@ type Figure struct {
 	CPUMs float64 `json:"cpuMs,omitempty"`
 }
 
-// load runs one(0) … one(total-1), several at a time. It stops at the first error.
-func load(ctx context.Context, workers, total int, one func(ctx context.Context, index int) error) (Figure, error) {
+// load runs task(0) … task(total-1), several at a time. It stops at the first error.
+func load(ctx context.Context, workers, total int, task func(ctx context.Context, index int) error) (Figure, error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	times := make([]time.Duration, total)
@@ -38,7 +38,7 @@ func load(ctx context.Context, workers, total int, one func(ctx context.Context,
 		wait.Go(func() {
 			for index := int(next.Add(1)) - 1; index < total && ctx.Err() == nil; index = int(next.Add(1)) - 1 {
 				from := time.Now()
-				if err := one(ctx, index); err != nil {
+				if err := task(ctx, index); err != nil {
 					cancel(err)
 				}
 				times[index] = time.Since(from)

@@ -63,8 +63,8 @@ func Measure(ctx context.Context, client kubernetes.Interface, size Size) (map[s
 		figure.CPUMs = (size.Pids.cpuMs() - before) / float64(total)
 		figures[what] = figure
 	}
-	rate := func(what string, total int, one func(ctx context.Context, i int) error) {
-		note(what, total, func() (Figure, error) { return load(ctx, size.Workers, total, one) })
+	rate := func(what string, total int, task func(ctx context.Context, i int) error) {
+		note(what, total, func() (Figure, error) { return load(ctx, size.Workers, total, task) })
 	}
 	rate("create", size.Pods, func(ctx context.Context, i int) error {
 		_, err := pods.Create(ctx, podOf(name(i)), metav1.CreateOptions{})

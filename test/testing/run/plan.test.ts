@@ -112,7 +112,7 @@ describe("DNS in the pod's network", () => {
       Buffer.from([0, 0, 1, 0, 1]),
     ]);
   const answer = (name: string, code: number) =>
-    createResolver(async () => message(name, code), ["cluster.local"]).answer(message(name));
+    createResolver(async () => message(name, code), ["cluster.local"]).resolve(message(name));
 
   it("prefers the cluster's answer, and resolves the host's names to the gateway", async () => {
     expect(await answer("host.mockube.internal", 0)).toEqual(message("host.mockube.internal", 0));

@@ -6,7 +6,7 @@ import (
 	v2 "mockube/go-operator/api/v2"
 )
 
-// ConvertTo makes a v2 of this v1.
+// ConvertTo converts this Database to the hub version, v2.
 func (db *Database) ConvertTo(hub conversion.Hub) error {
 	to := hub.(*v2.Database)
 	to.ObjectMeta = db.ObjectMeta
@@ -19,7 +19,7 @@ func (db *Database) ConvertTo(hub conversion.Hub) error {
 	return nil
 }
 
-// ConvertFrom makes this v1 of a v2.
+// ConvertFrom converts a Database from the hub version, v2.
 func (db *Database) ConvertFrom(hub conversion.Hub) error {
 	from := hub.(*v2.Database)
 	db.ObjectMeta = from.ObjectMeta

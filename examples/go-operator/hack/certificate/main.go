@@ -1,4 +1,4 @@
-// certificate FOLDER HOST: makes a certificate for HOST, as tls.crt and tls.key, and prints what a caBundle has to be.
+// certificate FOLDER HOST: writes tls.crt and tls.key for HOST, and prints the matching caBundle.
 package main
 
 import (

@@ -1,4 +1,4 @@
-// Package controller makes out of each Database a StatefulSet with a headless Service.
+// Package controller reconciles each Database into a StatefulSet and a headless Service.
 package controller
 
 import (
@@ -61,8 +61,8 @@ func (r *DatabaseReconciler) Reconcile(ctx context.Context, req ctrl.Request) (c
 	return ctrl.Result{}, r.report(ctx, db, set)
 }
 
-// shutDown ends the pods before the Database goes. Pods of a deleted StatefulSet end in any order. When it is scaled to zero
-// instead, the last one goes first, and the seed goes last.
+// shutDown scales the StatefulSet to zero before the Database is deleted, so that pods stop in reverse order and the seed
+// stops last. Deleting the StatefulSet would stop them in any order.
 func (r *DatabaseReconciler) shutDown(ctx context.Context, db *datav2.Database) error {
 	set := &appsv1.StatefulSet{}
 	err := r.Get(ctx, client.ObjectKeyFromObject(db), set)
@@ -81,7 +81,7 @@ func (r *DatabaseReconciler) shutDown(ctx context.Context, db *datav2.Database) 
 	return client.IgnoreNotFound(r.Update(ctx, db))
 }
 
-// applyService makes the Service that gives each pod a name, such as orders-0.orders. The seed needs its own before it is ready.
+// applyService applies the Service that gives each pod a DNS name, such as orders-0.orders. The seed needs its name before it is ready.
 func (r *DatabaseReconciler) applyService(ctx context.Context, db *datav2.Database) error {
 	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Name: db.Name, Namespace: db.Namespace}}
 	_, err := controllerutil.CreateOrUpdate(ctx, r.Client, service, func() error {
@@ -107,7 +107,7 @@ func (r *DatabaseReconciler) applyStatefulSet(ctx context.Context, db *datav2.Da
 	return set, err
 }
 
-// newStatefulSet has what stays as it is. A pod is ready when it has joined, and only then the next one starts.
+// newStatefulSet sets the fields that never change. A pod is ready when it has joined, and only then does the next one start.
 func newStatefulSet(db *datav2.Database) appsv1.StatefulSetSpec {
 	return appsv1.StatefulSetSpec{
 		ServiceName: db.Name,
@@ -135,7 +135,7 @@ func newStatefulSet(db *datav2.Database) appsv1.StatefulSetSpec {
 	}
 }
 
-// growVolumes asks for more space where a claim is smaller than the Database says: the template of a StatefulSet cannot change.
+// growVolumes expands claims that are smaller than the Database requests, because a StatefulSet's claim templates are immutable.
 func (r *DatabaseReconciler) growVolumes(ctx context.Context, db *datav2.Database) error {
 	claims := &corev1.PersistentVolumeClaimList{}
 	if err := r.List(ctx, claims, client.InNamespace(db.Namespace), client.MatchingLabels(labels(db))); err != nil {

@@ -24,12 +24,12 @@ var _ = Describe("A Database", func() {
 	var db *datav2.Database
 	var set *appsv1.StatefulSet
 
-	// get reads an object anew, and says so when it is gone.
+	// get rereads an object, and reports an error if it is gone.
 	get := func(object client.Object) error {
 		return k8sClient.Get(ctx, client.ObjectKeyFromObject(object), object)
 	}
 
-	// podsOf writes what the StatefulSet's controller would: there is none in envtest.
+	// podsOf writes the status in place of the StatefulSet controller, which envtest does not run.
 	podsOf := func(set *appsv1.StatefulSet, pods int32) {
 		GinkgoHelper()
 		Expect(get(set)).To(Succeed())
@@ -108,7 +108,7 @@ var _ = Describe("A Database", func() {
 		Consistently(get, "300ms").WithArguments(db).Should(Succeed())
 		podsOf(set, 0)
 		Eventually(get).WithArguments(db).Should(MatchError(apierrors.IsNotFound, "is not found"))
-		// Real binaries of envtest collect no garbage. mockube does, if it is told to.
+		// envtest's real binaries have no garbage collector. mockube has one that can be enabled.
 		if strings.Contains(os.Getenv("MOCKUBE_CONTROLLERS"), "gc") {
 			Eventually(get).WithArguments(set).Should(MatchError(apierrors.IsNotFound, "is not found"))
 		}

@@ -6,7 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 )
 
-// Operator is how the operator logs in. It may do what the manifests in this folder let it do, so a right that they lack fails a test.
+// Operator returns the operator's credentials. They have only the permissions in this folder's manifests, so a missing rule fails a test.
 func Operator(testEnv *envtest.Environment, rbac string) (*rest.Config, error) {
 	admin, err := testEnv.AddUser(envtest.User{Name: "admin", Groups: []string{"system:masters"}}, nil)
 	if err != nil {

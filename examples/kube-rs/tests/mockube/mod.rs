@@ -10,13 +10,13 @@ use std::{mem::take, sync::Mutex};
 
 mod server;
 
-/// A cluster of a test's own. It ends with this value.
+/// One test's cluster, which is released when this value is dropped.
 pub struct Cluster {
     pub client: Client,
     id: String,
 }
 
-/// Those that have ended, but are there still: `drop` cannot wait for an answer.
+/// Dropped forks that still have to be deleted, because `drop` cannot await a request.
 static ENDED: Mutex<Vec<String>> = Mutex::new(Vec::new());
 
 impl Drop for Cluster {
@@ -34,7 +34,7 @@ struct Fork {
 }
 
 impl Cluster {
-    /// Makes one, in about a millisecond. The first test starts mockube.
+    /// Creates a fork, in about a millisecond. The first test starts mockube.
     pub async fn new() -> Cluster {
         let origin = client_of(server::kubeconfig()).await;
         let ended = ENDED
@@ -67,12 +67,12 @@ impl Cluster {
         .await
     }
 
-    /// Lets requests fail: `fault("verb=update&resource=configmaps&error=409&times=2")`.
+    /// Injects a fault: `fault("verb=update&resource=configmaps&error=409&times=2")`.
     pub async fn fault(&self, options: &str) {
         ask::<Value>(&self.client, "POST", &format!("faults?{options}"), "").await;
     }
 
-    /// What clients have asked so far, as events of the audit log: `requests("verb=update&resource=configmaps")`.
+    /// The requests of clients so far, as audit events: `requests("verb=update&resource=configmaps")`.
     pub async fn requests(&self, selection: &str) -> Vec<Value> {
         let list: Value = ask(
             &self.client,
@@ -85,7 +85,7 @@ impl Cluster {
     }
 }
 
-/// Asks mockube. An error fails the test with the message of the cluster.
+/// Calls mockube's control API. An error fails the test with the cluster's message.
 async fn ask<T: DeserializeOwned>(client: &Client, method: &str, route: &str, body: &str) -> T {
     let request = Request::builder()
         .method(method)

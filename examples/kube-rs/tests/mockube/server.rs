@@ -28,7 +28,7 @@ fn start(flags: &[&str]) -> Result<(Child, String), String> {
     let folder = env::temp_dir().join(format!("mockube-rust-{}-{now}", id()));
     fs::create_dir_all(&folder).map_err(|error| error.to_string())?;
     let started = start_in(&folder, flags);
-    // what stands there is known now
+    // the folder's files have been read, and are no longer needed
     let _ = fs::remove_dir_all(&folder);
     started
 }
@@ -69,7 +69,7 @@ fn start_in(folder: &Path, flags: &[&str]) -> Result<(Child, String), String> {
         })?;
     let begin = Instant::now();
     loop {
-        // the file comes as a whole, when the cluster is ready
+        // the file is written atomically when the cluster is ready
         if let Ok(text) = fs::read_to_string(&file) {
             return Ok((process, text));
         }
@@ -92,7 +92,7 @@ fn command() -> Vec<String> {
         .ok()
         .filter(|named| !named.trim().is_empty())
     {
-        // a path with a space in it is one word
+        // an existing path is not split at spaces
         return if Path::new(&named).is_file() {
             vec![named]
         } else {

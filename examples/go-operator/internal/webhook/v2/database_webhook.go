@@ -1,4 +1,4 @@
-// Package v2 has the decisions about Databases that need a look at other objects. The definition has the rules that do not.
+// Package v2 has the defaulting and validation of Databases that depend on other objects. The CRD has the remaining rules.
 // Requests in v1 come here too: the API server converts them first.
 package v2
 
@@ -21,7 +21,7 @@ import (
 // +kubebuilder:webhook:path=/validate-data-example-com-v2-database,mutating=false,failurePolicy=fail,sideEffects=None,groups=data.example.com,resources=databases,verbs=create;update,versions=v2,name=vdatabase-v2.kb.io,admissionReviewVersions=v1
 // +kubebuilder:rbac:groups=storage.k8s.io,resources=storageclasses,verbs=get;list
 
-// DatabaseWebhook reads StorageClasses without a cache, so that a class counts as soon as it is there.
+// DatabaseWebhook reads StorageClasses without a cache, so that it sees a new class immediately.
 type DatabaseWebhook struct{ client.Reader }
 
 func SetupDatabaseWebhookWithManager(mgr ctrl.Manager) error {
@@ -29,7 +29,7 @@ func SetupDatabaseWebhookWithManager(mgr ctrl.Manager) error {
 	return ctrl.NewWebhookManagedBy(mgr, &datav2.Database{}).WithDefaulter(hook).WithValidator(hook).Complete()
 }
 
-// Default writes down the cluster's default class. Another class can be the default when the next pod gets its volume.
+// Default pins the default StorageClass, because the default may change before the next pod gets its volume.
 func (h DatabaseWebhook) Default(ctx context.Context, db *datav2.Database) error {
 	if db.Spec.Volume.StorageClassName != nil {
 		return nil

@@ -50,7 +50,7 @@ var _ = BeforeSuite(func() {
 	ctx, cancel = context.WithCancel(context.Background())
 	config := filepath.Join("..", "..", "..", "config")
 
-	// envtest finds in the scheme that Databases can be converted, and says in the definition who does it.
+	// envtest detects from the scheme that Databases are convertible, and adds the conversion webhook to the CRD.
 	Expect(datav1.AddToScheme(scheme.Scheme)).To(Succeed())
 	Expect(datav2.AddToScheme(scheme.Scheme)).To(Succeed())
 	testEnv := &envtest.Environment{

@@ -25,14 +25,14 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
 /**
- * A Kubernetes cluster of mockube. It needs nothing but the JDK: clients are made of the {@code kubeconfig}. Answers are JSON. Errors are
+ * A mockube cluster. This class needs only the JDK: create clients from the {@code kubeconfig}. Responses are JSON. Errors are
  * IllegalStateExceptions with the message of the cluster.
  */
 public record Cluster(String url, String token, String kubeconfig, HttpClient http, Runnable end) implements AutoCloseable {
 
   /** An isolated copy, in about a millisecond. */
   public Cluster fork() {
-    // somebody may look at it in a debugger for long
+    // a long idle timeout, so that the fork survives a debugging session
     String told = ask("POST", "forks", BodyPublishers.noBody(), "idle=24h");
     Runnable end = () -> ask("DELETE", "forks", BodyPublishers.noBody(), "id=" + text(told, "id"));
     // forks have the certificate authority of their origin
@@ -62,19 +62,19 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
     return ask("POST", "wait", BodyPublishers.noBody(), "object=" + object, "for=" + until);
   }
 
-  /** Lets time pass, and all happen that is due by then. The server must have been started with {@code --clock manual}. */
+  /** Advances the clock, and runs all timers that are due. The server must have been started with {@code --clock manual}. */
   public void advance(Duration by) {
     ask("POST", "clock/advance", BodyPublishers.noBody(), "by=" + by.toMillis() + "ms");
   }
 
-  /** Lets requests fail: {@code fault("verb=update", "resource=configmaps", "error=409", "times=2")}. */
+  /** Injects a fault: {@code fault("verb=update", "resource=configmaps", "error=409", "times=2")}. */
   public void fault(String... options) {
     ask("POST", "faults", BodyPublishers.noBody(), options);
   }
 
   /** How many requests clients have made so far: {@code requests("verb=update", "resource=configmaps")}. */
   public long requests(String... selection) {
-    // each is an event of the audit log, with an ID; inside of texts, quotes are escaped
+    // each audit event has one ID field; quotes inside strings are escaped, so they cannot match
     return Pattern.compile("(?<!\\\\)\"auditID\":").matcher(ask("GET", "requests/recorded", BodyPublishers.noBody(), selection)).results().count();
   }
 
@@ -102,7 +102,7 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
     return pair.substring(0, at + 1) + URLEncoder.encode(pair.substring(at + 1), UTF_8);
   }
 
-  /** A text in a JSON object without others in it. */
+  /** Reads a string field of a flat JSON object. */
   private static String text(String json, String name) {
     String found = Pattern.compile("\"" + name + "\":\\s*\"((?:[^\"\\\\]|\\\\.)*+)\"").matcher(json).results().findFirst().map(one -> one.group(1)).orElse(json);
     return Pattern.compile("\\\\(?:u(....)|(.))").matcher(found).replaceAll(Cluster::character);
@@ -120,7 +120,7 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
     return Matcher.quoteReplacement(String.valueOf(one));
   }
 
-  /** Believes this authority (PEM), and no other. */
+  /** Trusts only this CA certificate (PEM). */
   static HttpClient trusting(String ca) {
     try {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());

@@ -41,7 +41,7 @@ public final class Server implements AutoCloseable {
         command.addAll(List.of("--kubeconfig", kubeconfig.toString()));
         command.addAll(List.of(flags));
         Process process = begin(new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile()));
-        // the file comes as a whole, when the cluster is ready
+        // the file is written atomically when the cluster is ready
         for (long end = System.nanoTime() + START.toNanos(); !Files.exists(kubeconfig);) {
           boolean ended = process.waitFor(5, TimeUnit.MILLISECONDS);
           if (!ended && System.nanoTime() < end) continue;
@@ -50,7 +50,7 @@ public final class Server implements AutoCloseable {
         }
         return new Server(process, clusterIn(Files.readString(kubeconfig)));
       } finally {
-        // what stands there is known now
+        // the folder's files have been read, and are no longer needed
         for (Path file : List.of(kubeconfig, log, folder)) Files.deleteIfExists(file);
       }
     } catch (IOException error) {
@@ -61,7 +61,7 @@ public final class Server implements AutoCloseable {
     }
   }
 
-  /** The cluster that forks are copies of. What it is given is there in each of them. */
+  /** The base cluster. Every fork starts with the objects applied to it. */
   public Cluster cluster() {
     return cluster;
   }
@@ -84,7 +84,7 @@ public final class Server implements AutoCloseable {
   private static List<String> command() {
     String named = System.getenv("MOCKUBE_COMMAND");
     if (named != null && !named.isBlank()) {
-      // a path with a space in it is one word
+      // an existing path is not split at spaces
       return new ArrayList<>(new File(named).isFile() ? List.of(named) : List.of(named.strip().split("\\s+")));
     }
     for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {

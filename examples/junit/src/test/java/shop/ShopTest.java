@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(MockubeExtension.class)
 class ShopTest {
 
-  /** Code as programs have it: it tries again when somebody else was faster. */
+  /** Typical application code, which retries after a conflict. */
   static ConfigMap paint(KubernetesClient client, String color) {
     while (true) {
       ConfigMap settings = client.configMaps().inNamespace("default").withName("settings").require();
