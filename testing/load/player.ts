@@ -10,7 +10,7 @@ const REQUEST_TIMEOUT_MS = 70_000;
 /** Requests that are skipped do no I/O, so the loop yields to signal handlers after this many. */
 const REQUESTS_PER_TURN = 1000;
 
-interface PlayOptions {
+interface LoadPlayerOptions {
   readonly server: RestTransport;
   readonly report: LoadReport;
   /** Stops the run. Requests in flight still complete. */
@@ -24,7 +24,7 @@ interface PlayOptions {
 /** Sends each request at its scheduled time, with at most 50 in flight. */
 export async function play(
   requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>,
-  options: PlayOptions,
+  options: LoadPlayerOptions,
 ): Promise<void> {
   const { signal } = options;
   const startedAt = performance.now();
@@ -64,7 +64,7 @@ export async function play(
 
 async function send(
   request: LoadRequest,
-  { server, report, created }: PlayOptions,
+  { server, report, created }: LoadPlayerOptions,
   refused: Set<string>,
 ): Promise<void> {
   const { method, path, type, body, creates, object } = request;
