@@ -57,8 +57,7 @@ const show = ({ data }: ResourceRecord): string =>
   "address" in data ? formatAddress(data.address) : "target" in data ? `${data.target}` : "?";
 
 /** Queries "name TYPE". Returns the record data, NODATA, NXDOMAIN, or "next" on fallthrough. */
-function ask(text: string, options: Partial<KubernetesOptions>): string {
-  const zone = cluster();
+function ask(text: string, options: Partial<KubernetesOptions>, zone = cluster()): string {
   const all = { ...DIRECTIVE_DEFAULTS, zones: ["cluster.local", "in-addr.arpa"], ...options };
   const next: DnsAnswer = { rcode: 5, aa: false, answers: [], authorities: [], additionals: [], by: "next" };
   const q = question(text);
@@ -198,5 +197,29 @@ describe("DNS kubernetes plugin options", () => {
 
   it("returns NODATA for a TXT query on a Service", () => {
     expect(ask(`web.${D} ${TYPE.TXT}`, {})).toBe("NODATA");
+  });
+});
+
+describe("DNS kubernetes plugin with a label selector", () => {
+  it("stops serving an EndpointSlice whose labels no longer match", () => {
+    const added = slice("web-b", "web", ["10.0.0.3"], ["p:80/TCP"]);
+    const zone = put(cluster(), labelled(added, { dns: "yes" }));
+    expect(ask(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2 10.0.0.3");
+    put(zone, labelled(added, { dns: "no" }));
+    expect(ask(`web.${D}`, { labels: yes }, zone)).toBe("10.0.0.1 10.0.0.2");
+  });
+
+  it("stops serving a pod whose labels no longer match", () => {
+    const pod = {
+      apiVersion: "v1",
+      kind: "Pod",
+      metadata: { name: "r", namespace: "default" },
+      status: { podIPs: [{ ip: "10.0.0.3" }] },
+    };
+    const zone = put(cluster(), labelled(pod, { dns: "yes" }));
+    const resolve = (): string => ask("10-0-0-3.default.pod.cluster.local", { labels: yes, pods: "verified" }, zone);
+    expect(resolve()).toBe("10.0.0.3");
+    put(zone, labelled(pod, { dns: "no" }));
+    expect(resolve()).toBe("NXDOMAIN");
   });
 });

@@ -3,7 +3,7 @@ import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type OpenedStore, openStore } from "../../../storage/index.js";
 import { type Database, driver, type SqliteDriver } from "../../../storage/sqlite/driver.js";
-import { readSeal } from "../../../storage/sqlite/seal.js";
+import { parseSealPage, readSeal } from "../../../storage/sqlite/seal.js";
 import { waitFor } from "../../support/wait-for.js";
 import { contents, put, scratch } from "../helpers.js";
 import { openFolding } from "./folding.js";
@@ -313,5 +313,11 @@ describe("a WAL checkpoint", () => {
     await put(store, "/c");
     const { store: recovered, notices } = open(killed(file, "killed"));
     expect([stateOf(recovered), notices]).toEqual([["/a=v@2", "/b=v@3", "/c=v@4"], []]);
+  });
+});
+
+describe("parseSealPage", () => {
+  it("returns undefined for a truncated page", () => {
+    expect(parseSealPage(Buffer.from([0x0d]))).toBeUndefined();
   });
 });

@@ -41,6 +41,22 @@ describe("lazy loading from SQLite after a restart", () => {
     },
   );
 
+  it("keeps the previous value of a watch event readable after compaction", async () => {
+    const file = folder.path("previous.db");
+    const first = openStore({ file });
+    // Two keys, because the reader caches the last row.
+    const keys = ["/events/a", "/events/b"];
+    for (const key of keys) await put(first, key, "old");
+    await first.close();
+
+    const store = openStore({ file, seldomRead: "/events/" });
+    const watch = record(store, "/");
+    for (const key of keys) await put(store, key, "new");
+    await store.compact(store.revision);
+    expect(watch.lines()).toEqual(["4 put /events/a new@4<old@2", "5 put /events/b new@5<old@3"]);
+    await store.close();
+  });
+
   it.each(findDrivers())(
     "leaves all values of a large store on disk, and keeps their create revisions ($name)",
     async (sqlite) => {

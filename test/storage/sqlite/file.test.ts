@@ -353,3 +353,18 @@ describe("opening a SQLite store", () => {
     edit(other, (db) => db.exec("CREATE TABLE probe (x)"));
   });
 });
+
+describe("schema creation", () => {
+  it.each([
+    ["OFF without fsync", false, 0],
+    ["NORMAL with fsync", true, 1],
+  ])("uses synchronous=%s", (_, fsync, expected) => {
+    let synchronous: unknown;
+    const create = (db: Database): void => {
+      synchronous = db.pragma("synchronous", { simple: true });
+      schema.create(db);
+    };
+    openDatabase(folder.path("new.db"), { ...schema, create }, { fsync }).close();
+    expect(synchronous).toBe(expected);
+  });
+});

@@ -2,6 +2,7 @@ import { statSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { openStore, type Store } from "../../../storage/index.js";
 import { driver } from "../../../storage/sqlite/driver.js";
+import { vacuumIfMostlyFree } from "../../../storage/sqlite/vacuum.js";
 import { contents, put, remove, scratch } from "../helpers.js";
 
 const MB = 1024 * 1024;
@@ -43,6 +44,17 @@ describe("the database file", () => {
     expect(statSync(file).size).toBeLessThan(5 * MB);
   });
 
+  it("keeps its free pages if large writes arrive during compaction", async () => {
+    const file = folder.path("a.db");
+    const store = openStore({ file });
+    await churn(store, 12_000);
+    await Promise.all([store.compact(store.revision), put(store, "/late", "x".repeat(17 * MB))]);
+    await store.close();
+    const db = driver().open(file);
+    expect(db.pragma("freelist_count", { simple: true })).toBeGreaterThan(512);
+    db.close();
+  });
+
   it("is converted at the next start if it was created without auto_vacuum", async () => {
     const file = folder.path("old.db");
     await openStore({ file }).close();
@@ -60,5 +72,22 @@ describe("the database file", () => {
     await again.compact(again.revision);
     await again.close();
     expect(statSync(file).size).toBeLessThan(5 * MB);
+  });
+});
+
+describe("vacuumIfMostlyFree", () => {
+  it.each([
+    ["leaves a file with 512 free pages unchanged", 512, 512],
+    ["rewrites a file with 513 free pages", 513, 0],
+  ])("%s", (_, before, after) => {
+    const db = driver().open(":memory:");
+    const freePages = (): number => db.pragma("freelist_count", { simple: true }) as number;
+    // Each empty table takes one page.
+    db.exec("CREATE TABLE filler AS SELECT zeroblob(520 * 4096); DROP TABLE filler");
+    for (let i = 0; freePages() > before; i++) db.exec(`CREATE TABLE t${i} (a)`);
+    expect(freePages()).toBe(before);
+    vacuumIfMostlyFree(db);
+    expect(freePages()).toBe(after);
+    db.close();
   });
 });
