@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { modelOf } from "../../../controllers/volume/driver/models.js";
 import { claimOf, classOf, EBS, podOf, secretOf, sized, staticPair, usingClaim, VolumeScenario } from "./scenario.js";
 
 const RBD = "rbd.csi.ceph.com";
@@ -239,5 +240,11 @@ describe("a fault injected for a claim", () => {
     expect(await at.messages("pvc/c", "VolumeResizeFailed")).toEqual([
       expect.stringContaining("the volume could not be resized"),
     ]);
+  });
+});
+
+describe("the Ceph RBD driver", () => {
+  it.each([RBD, `rook-ceph.${RBD}`])("supports clones and snapshots as %s", (name) => {
+    expect(modelOf(name)).toMatchObject({ clones: true, snapshotHandle: expect.any(Function) });
   });
 });
