@@ -1,4 +1,4 @@
-import { quietJson } from "../api/kinds/text.js";
+import { escapeJsonControls } from "../api/kinds/text.js";
 import type { Logger } from "../cluster/index.js";
 
 /** Levels of --log-level, quietest first. */
@@ -9,7 +9,7 @@ export async function createLog(level: string): Promise<Logger | undefined> {
   if (level === "silent") return undefined;
   const { default: pino } = await import("pino");
   const stderr = pino.destination({ dest: 2, sync: false });
-  const logger = pino({ level }, { write: (line: string) => void stderr.write(quietJson(line)) });
+  const logger = pino({ level }, { write: (line: string) => void stderr.write(escapeJsonControls(line)) });
   return {
     debug: (fields, message) => logger.debug(fields, message),
     info: (fields, message) => logger.info(fields, message),

@@ -4,7 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import pc from "picocolors";
-import { oneLine, quietJson } from "../api/kinds/text.js";
+import { escapeJsonControls, oneLine } from "../api/kinds/text.js";
 
 /** A placeholder for the start of mockube's own escape codes. It is random, so untrusted text cannot contain it. */
 const ESCAPE_PLACEHOLDER = pc.isColorSupported ? randomUUID() : undefined;
@@ -42,7 +42,7 @@ export const progress = (text = ""): void =>
 /** Splits a text that is meant to have several lines, such as that of a lab. */
 export const linesOf = (text: string): readonly string[] => text.split("\n");
 
-export const printJson = (json: string): void => void process.stdout.write(`${quietJson(json)}\n`);
+export const printJson = (json: string): void => void process.stdout.write(`${escapeJsonControls(json)}\n`);
 
 /** Prints a file unchanged on standard output. */
 export const printFile = (text: string): void => void process.stdout.write(text);

@@ -1,4 +1,4 @@
-import { isConvertedOutside, type Kind, storageKey, storagePrefix } from "../api/kinds/kind.js";
+import { type Kind, storageKey, storagePrefix, usesConversionWebhook } from "../api/kinds/kind.js";
 import type { ApiObject } from "../api/kinds/object.js";
 import { KINDS } from "../api/kinds/registry.js";
 import { serves } from "../api/kinds/releases/index.js";
@@ -56,7 +56,7 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
  * nothing but labels and annotations.
  */
 const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
-  if (!isConvertedOutside(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
+  if (!usesConversionWebhook(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);
   entry.memo ??= readWrittenObject(entry, kind);
   return entry.memo as ApiObject;
 };

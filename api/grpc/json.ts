@@ -49,7 +49,7 @@ function callerOf(
 }
 
 /** Implements a service with one function per method. `toStatus` converts a thrown error to a gRPC status. */
-export function inJson(
+export function jsonService(
   descriptor: DescService,
   methods: Readonly<Record<string, JsonMethod>>,
   toStatus: (error: unknown) => GrpcErrorStatus,

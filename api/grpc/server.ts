@@ -69,7 +69,7 @@ export async function listenGrpc(
 }
 
 /** Serves gRPC on connections that another server has accepted. */
-export function takeGrpc(options: GrpcOptions): { enter(socket: Socket): void; stop(): void } {
+export function createGrpcInjector(options: GrpcOptions): { enter(socket: Socket): void; stop(): void } {
   const server = serverOf(options);
   const injector = server.createConnectionInjector(credentialsOf(options));
   return {

@@ -312,7 +312,7 @@ export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max
 export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
 
 /** Whether a webhook converts between the versions of a kind, so that reading its objects may have to wait. */
-export const isConvertedOutside = (kind: Kind): boolean => kind.versions?.convert !== undefined;
+export const usesConversionWebhook = (kind: Kind): boolean => kind.versions?.convert !== undefined;
 
 /** Converts an object between two versions of the same resource. Returns the object itself when both are the same. */
 export function convert(object: ApiObject, from: Kind, to: Kind): ApiObject {

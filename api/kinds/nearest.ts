@@ -41,7 +41,7 @@ export function nearest(
  * The known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be valid:
  * `routes` is not a typo of `roles`.
  */
-export const slipOf = (word: string, words: Iterable<string>): string | undefined =>
+export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
   nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);
 
 /** ` Did you mean "pods"?`, or nothing. */

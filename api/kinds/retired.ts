@@ -20,7 +20,7 @@ export const internalPackage = (group: string): string =>
   group === "" || group === "events.k8s.io" ? "core" : group.split(".")[0];
 
 /** Whether upstream still has a type for a kind in this version, although it is not served. */
-export function isRetiredForm(
+export function isRetiredKindVersion(
   { group, kind }: { readonly group: string; readonly kind: string },
   apiVersion: string,
 ): boolean {

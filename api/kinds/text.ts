@@ -56,7 +56,7 @@ export const oneLine = (text: string): string =>
   );
 
 /** Escapes terminal control characters in JSON or Go-quoted text. JSON itself escapes only those below U+0020. */
-export const quietJson = (json: string): string =>
+export const escapeJsonControls = (json: string): string =>
   json.replace(/[\x7f-\x9f\u2028-\u202e\u2066-\u2069]/g, (char) => `\\u${hex(char, 4)}`);
 
 /** An error with several messages, each in its own line. */

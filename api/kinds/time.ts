@@ -130,7 +130,7 @@ export function canonicalMicroTime(text: string): string | null {
 export const ZERO_TIME = "0001-01-01T00:00:00Z";
 
 /** A time as Go writes it in JSON, and so in errors. */
-export const shownTime = (text: string | null | undefined): string | null =>
+export const timeOrNull = (text: string | null | undefined): string | null =>
   text === ZERO_TIME ? null : (text ?? null);
 
 /** Milliseconds since the epoch → metav1.Time. */

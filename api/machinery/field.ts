@@ -95,7 +95,7 @@ const isFull = ({ errors, characters }: NonNullable<typeof collector>): boolean 
   errors.length >= MAX_FIELD_ERRORS || characters >= MAX_CHARACTERS;
 
 /** Runs a validation to its end, or until its errors reach the limit. */
-export function findSome(validate: () => FieldError[]): FieldError[] {
+export function collectErrors(validate: () => FieldError[]): FieldError[] {
   const outer = collector;
   const current = { errors: [], characters: 0 };
   collector = current;

@@ -21,11 +21,11 @@ import { indexBySelector, listByLabels } from "../runtime/label-index.js";
 import type { ServedResources } from "../runtime/served-resources.js";
 import { explainBudget } from "./explanations.js";
 import {
-  disrupted,
+  countHealthyPods,
   expectation,
   failedStatus,
+  findDisruptedPods,
   getDisruptionTimeout,
-  healthy,
   needsControllerScale,
   statusOf,
 } from "./plan.js";
@@ -98,7 +98,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
         }
       }
       const now = clock.now();
-      const disruptions = disrupted(budget, selectedPods, now);
+      const disruptions = findDisruptedPods(budget, selectedPods, now);
       const { namespace } = budget.metadata;
       // upstream's text has the namespace twice
       for (const pod of disruptions.overdue)
@@ -113,7 +113,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
         statusOf(
           budget,
           expectation(budget.spec, selectedPods.length, scale),
-          healthy(selectedPods, disruptions.pods, now),
+          countHealthyPods(selectedPods, disruptions.pods, now),
           disruptions.pods,
           now,
         ),

@@ -1,5 +1,5 @@
 /** Computes the status of a PodDisruptionBudget. Source: pkg/controller/disruption trySync. Times in milliseconds. */
-import { disruptionNews, withDisruptionCondition } from "../../api/kinds/policy/poddisruptionbudget/condition.js";
+import { disruptionCondition, withDisruptionCondition } from "../../api/kinds/policy/poddisruptionbudget/condition.js";
 import type { PodDisruptionBudgetStatus } from "../../api/kinds/schema/api/policy.v1.js";
 import type { Pod, PodDisruptionBudget } from "../../client/api.js";
 import { isPodReady, isPodTerminal, podCondition } from "../../client/helpers/pod-util.js";
@@ -49,7 +49,7 @@ interface Disrupted {
   readonly recheckAt?: number;
 }
 
-export function disrupted(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
+export function findDisruptedPods(budget: PodDisruptionBudget, pods: readonly Pod[], now: number): Disrupted {
   const out: Record<string, string> = {};
   const overdue: Pod[] = [];
   let recheckAt: number | undefined;
@@ -67,7 +67,11 @@ export function disrupted(budget: PodDisruptionBudget, pods: readonly Pod[], now
 }
 
 /** Counts the ready pods that are neither terminating nor recently evicted. */
-export const healthy = (pods: readonly Pod[], disruptedPods: Readonly<Record<string, string>>, now: number): number =>
+export const countHealthyPods = (
+  pods: readonly Pod[],
+  disruptedPods: Readonly<Record<string, string>>,
+  now: number,
+): number =>
   pods.filter((pod) => {
     const since = disruptedPods[pod.metadata.name ?? ""];
     const isEvicted = since !== undefined && (parseTime(since) ?? 0) + DELETION_TIMEOUT > now;
@@ -92,7 +96,12 @@ export function statusOf(
     currentHealthy,
     desiredHealthy: desired,
     expectedPods: expected,
-    conditions: withDisruptionCondition(budget.status?.conditions, disruptionNews(allowed), generation, timestamp(now)),
+    conditions: withDisruptionCondition(
+      budget.status?.conditions,
+      disruptionCondition(allowed),
+      generation,
+      timestamp(now),
+    ),
   };
 }
 

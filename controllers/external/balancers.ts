@@ -13,11 +13,11 @@ import { explainFailedLoadBalancer } from "./explanations.js";
 import {
   addressesOf,
   balancerAddresses,
-  CLEANUP,
-  concernsBalancer,
+  CLEANUP_FINALIZER,
   hasCleanupFinalizer,
-  isBalanced,
+  isBackendNode,
   neededStep,
+  needsLoadBalancerUpdate,
 } from "./plan.js";
 
 const BY_ADDRESS = "external/address";
@@ -43,7 +43,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
     const backendNodeNames = (): string =>
       nodes
         .list()
-        .filter(isBalanced)
+        .filter(isBackendNode)
         .map(({ metadata }) => metadata.name)
         .join();
 
@@ -57,7 +57,10 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
           ? undefined
           : {
               ...current,
-              metadata: { ...current.metadata, finalizers: [...(current.metadata.finalizers ?? []), CLEANUP] },
+              metadata: {
+                ...current.metadata,
+                finalizers: [...(current.metadata.finalizers ?? []), CLEANUP_FINALIZER],
+              },
             },
       );
       const backendNodes = backendNodeNames();
@@ -84,7 +87,7 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
       hosts.delete(keyOf(service));
       await modifyIfSameUid(client, service, ({ metadata, ...current }) => ({
         ...current,
-        metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP) },
+        metadata: { ...metadata, finalizers: metadata.finalizers?.filter((name) => name !== CLEANUP_FINALIZER) },
       }));
       recordEvent("DeletedLoadBalancer", "Deleted load balancer");
       if (addressesOf(service).length > 0 && !service.metadata.deletionTimestamp)
@@ -142,14 +145,14 @@ export const createBalancerController = (environment: ClusterEnvironment): Contr
           else if (neededStep(service)) queue.add(keyOf(service));
         },
         update: (service, old) => {
-          if (neededStep(service) === "delete" || concernsBalancer(service, old)) queue.add(keyOf(service));
+          if (neededStep(service) === "delete" || needsLoadBalancerUpdate(service, old)) queue.add(keyOf(service));
         },
         delete: (service) => void hosts.delete(keyOf(service)),
       }),
       nodes.handle({
         add: onNodeChange,
         update: (node, old) => {
-          if (isBalanced(node) !== isBalanced(old)) onNodeChange();
+          if (isBackendNode(node) !== isBackendNode(old)) onNodeChange();
         },
         delete: onNodeChange,
       }),

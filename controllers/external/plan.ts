@@ -6,7 +6,7 @@ import type { LoadBalancerIngress, Node, Service, ServiceSpec } from "../../api/
 import { semanticEqual } from "../../api/kinds/validation/equality.js";
 import type { ClusterEnvironment } from "../runtime/environment.js";
 
-export const CLEANUP = "service.kubernetes.io/load-balancer-cleanup";
+export const CLEANUP_FINALIZER = "service.kubernetes.io/load-balancer-cleanup";
 const AWS = "service.beta.kubernetes.io/aws-load-balancer-";
 const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
@@ -14,7 +14,8 @@ const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 /** A service with a class is left to the controller of that class. */
 export const wantsBalancer = ({ spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
-export const hasCleanupFinalizer = ({ metadata }: Service): boolean => metadata.finalizers?.includes(CLEANUP) === true;
+export const hasCleanupFinalizer = ({ metadata }: Service): boolean =>
+  metadata.finalizers?.includes(CLEANUP_FINALIZER) === true;
 export const addressesOf = ({ status }: Service): LoadBalancerIngress[] => status?.loadBalancer?.ingress ?? [];
 
 /** Whether the Service's load balancer must be ensured or deleted. */
@@ -36,14 +37,14 @@ const LOAD_BALANCER_FIELDS: readonly (keyof ServiceSpec)[] = [
 ];
 
 /** Whether a change to a Service requires an update of its load balancer. Source: needsUpdate. */
-export const concernsBalancer = (current: Service, old: Service): boolean =>
+export const needsLoadBalancerUpdate = (current: Service, old: Service): boolean =>
   wantsBalancer(current) !== wantsBalancer(old) ||
   current.metadata.uid !== old.metadata.uid ||
   !semanticEqual(current.metadata.annotations, old.metadata.annotations) ||
   LOAD_BALANCER_FIELDS.some((field) => !semanticEqual(current.spec?.[field], old.spec?.[field]));
 
 /** Whether load balancers send connections to the node. Source: stableNodeSetPredicates. */
-export const isBalanced = ({ metadata, spec }: Node): boolean =>
+export const isBackendNode = ({ metadata, spec }: Node): boolean =>
   !metadata.deletionTimestamp &&
   ["0", "f", "F", "false", "FALSE", "False", undefined].includes(metadata.labels?.[EXCLUDED]) &&
   !spec?.taints?.some(({ key }) => key === "ToBeDeletedByClusterAutoscaler");

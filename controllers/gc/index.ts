@@ -48,13 +48,13 @@ class GarbageCollector implements RunningController {
   private readonly client;
   private readonly recorder;
   private readonly graph = new Graph();
-  private readonly followed = new Map<string, ResourceMonitor>();
+  private readonly monitors = new Map<string, ResourceMonitor>();
   private readonly byKind = new Map<string, ResourceMonitor>();
   /** The queue keys of dependents that name an owner in a version that is not served. */
   private readonly unmapped = new Set<string>();
   private readonly queue;
   private readonly unsubscribe: (() => void) | undefined;
-  private readonly unasked: () => void;
+  private readonly stopExplaining: () => void;
 
   constructor(
     private readonly ctx: ControllerContext,
@@ -67,7 +67,7 @@ class GarbageCollector implements RunningController {
       workers: 64,
       reconcile: (key) => this.reconcile(parseGraphKey(key)),
     });
-    this.unasked = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
+    this.stopExplaining = ctx.journal.source("garbage-collector-controller", (object) => this.why(object));
     this.syncMonitors();
     this.unsubscribe = resources.onChange?.(() => {
       for (const key of this.unmapped) this.queue.add(key);
@@ -87,17 +87,17 @@ class GarbageCollector implements RunningController {
 
   stop(): void {
     this.unsubscribe?.();
-    this.unasked();
-    for (const f of this.followed.values()) f.stop();
+    this.stopExplaining();
+    for (const f of this.monitors.values()) f.stop();
     this.queue.stop();
   }
 
   /** Starts to watch new resources, and returns them. */
   private syncMonitors(): ResourceMonitor[] {
     const wanted = this.resources.list().filter((r) => !ignored(r));
-    const added = syncWatchedResources(this.followed, wanted).map((resource): ResourceMonitor => {
+    const added = syncWatchedResources(this.monitors, wanted).map((resource): ResourceMonitor => {
       const f: ResourceMonitor = { resource, informer: this.ctx.informers.informer(resource), stop: () => {} };
-      this.followed.set(groupResourceKey(resource), f);
+      this.monitors.set(groupResourceKey(resource), f);
       this.byKind.set(`${resource.group}/${resource.kind}`, f);
       return f;
     });
@@ -123,7 +123,7 @@ class GarbageCollector implements RunningController {
   }
 
   private why(about: NamedObject): DecisionStatement[] {
-    const f = [...this.followed.values()].find(({ resource }) => resource.kind === about.kind);
+    const f = [...this.monitors.values()].find(({ resource }) => resource.kind === about.kind);
     const object = f?.informer.get(about.namespace ?? "", about.name);
     if (!object?.metadata.deletionTimestamp) return [];
     const blocking = this.graph.dependentsOf(object.metadata.uid).filter((graphKey) => {
@@ -132,7 +132,7 @@ class GarbageCollector implements RunningController {
     });
     const named = blocking.map(
       (graphKey): NamedObject => ({
-        kind: this.followed.get(graphKey.resource)?.resource.kind ?? graphKey.resource,
+        kind: this.monitors.get(graphKey.resource)?.resource.kind ?? graphKey.resource,
         ...(graphKey.namespace ? { namespace: graphKey.namespace } : {}),
         name: graphKey.name,
       }),
@@ -211,7 +211,7 @@ class GarbageCollector implements RunningController {
   }
 
   private object(graphKey: GraphKey): ApiObject | undefined {
-    return this.followed.get(graphKey.resource)?.informer.get(graphKey.namespace, graphKey.name);
+    return this.monitors.get(graphKey.resource)?.informer.get(graphKey.namespace, graphKey.name);
   }
 
   private async reconcile(graphKey: GraphKey): Promise<ReconcileResult> {
@@ -261,7 +261,7 @@ class GarbageCollector implements RunningController {
   }
 
   private resource(graphKey: GraphKey) {
-    return this.client.resource((this.followed.get(graphKey.resource) as ResourceMonitor).resource);
+    return this.client.resource((this.monitors.get(graphKey.resource) as ResourceMonitor).resource);
   }
 
   /** Changes metadata of the object, if it still has this UID. */
@@ -346,7 +346,7 @@ class GarbageCollector implements RunningController {
         !f.informer.list().some((o) => o.metadata.uid === ref.uid && o.metadata.namespace !== graphKey.namespace)
       )
         continue;
-      const { group, version, kind } = (this.followed.get(graphKey.resource) as ResourceMonitor).resource;
+      const { group, version, kind } = (this.monitors.get(graphKey.resource) as ResourceMonitor).resource;
       const about = object.kind ? object : { apiVersion: group ? `${group}/${version}` : version, kind, ...object };
       this.recorder.event(
         about,

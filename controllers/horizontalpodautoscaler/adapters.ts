@@ -3,7 +3,7 @@
  * k8s.io/metrics pkg/client, pkg/controller/podautoscaler/metrics/client.go.
  */
 
-import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
+import type { AggregatedApiRequest } from "../../api/kinds/apiregistration/request.js";
 import { groupOf } from "../../api/kinds/kind.js";
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
 import type {
@@ -27,7 +27,7 @@ const EXTERNAL_VERSION = "v1beta1";
 const WINDOW_SECONDS = 60;
 
 /** Resolves to the JSON response, or rejects with client-go's message. */
-export type AskServer = (question: AggregatedQuestion) => Promise<string>;
+export type AskServer = (question: AggregatedApiRequest) => Promise<string>;
 
 interface MetricValue {
   readonly describedObject?: { readonly name?: string };

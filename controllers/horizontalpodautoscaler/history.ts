@@ -189,7 +189,7 @@ function applyBehaviorLimits(
 }
 
 /** Applies stabilization and scaling limits to the replica count that the metrics propose. */
-export function allow(history: ScaleHistory, request: ScalingRequest): NormalizedReplicas {
+export function normalizeDesiredReplicas(history: ScaleHistory, request: ScalingRequest): NormalizedReplicas {
   const { behavior } = request;
   const up = behavior?.scaleUp ?? {};
   const down = { stabilizationWindowSeconds: STABILIZATION, ...behavior?.scaleDown };
@@ -214,7 +214,7 @@ export function allow(history: ScaleHistory, request: ScalingRequest): Normalize
 }
 
 /** The history after the target was resized. */
-export function remember(
+export function recordScaleEvent(
   history: ScaleHistory,
   behavior: HorizontalPodAutoscalerBehavior | undefined,
   from: number,

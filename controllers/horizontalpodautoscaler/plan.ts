@@ -12,7 +12,7 @@ import { scaledValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { timestamp } from "../../client/helpers/time.js";
 import { isSettling, type Tolerances } from "./calculator.js";
-import { allow, beginHistory, remember, type ScaleHistory } from "./history.js";
+import { beginHistory, normalizeDesiredReplicas, recordScaleEvent, type ScaleHistory } from "./history.js";
 import { type MetricFailure, type MetricProposal, type MetricsContext, metricProposal } from "./metrics.js";
 
 export type Autoscaler = HorizontalPodAutoscaler;
@@ -239,7 +239,7 @@ function planMetrics(
     return { ...failed(hpa, statusOf(hpa, current, 0, conditions, statuses), events, error), waits };
   }
   const active = `the HPA was able to successfully calculate a replica count from ${highest.name}`;
-  const allowed = allow(before, {
+  const allowed = normalizeDesiredReplicas(before, {
     now,
     current,
     desired: highest.replicas,
@@ -300,6 +300,6 @@ export function planAfterRescale(
   return {
     status: { ...statusOf(hpa, currentReplicas, replicas, rescaled, currentMetrics), lastScaleTime: timestamp(now) },
     events: withEvent("Normal", "SuccessfulRescale", `New size: ${replicas}; reason: ${reason}`),
-    history: before.history && remember(before.history, hpa.spec.behavior, currentReplicas, replicas, now),
+    history: before.history && recordScaleEvent(before.history, hpa.spec.behavior, currentReplicas, replicas, now),
   };
 }

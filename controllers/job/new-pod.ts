@@ -10,7 +10,7 @@ import {
   ignoredIndexFailures,
   indexFailures,
 } from "./pods.js";
-import { judgeFailure } from "./policies.js";
+import { matchPodFailurePolicy } from "./policies.js";
 
 export const JOB: Gvk = { apiVersion: "batch/v1", kind: "Job" };
 
@@ -35,7 +35,7 @@ function withIndexVariable<T extends Container>(container: T): T {
 
 /** The failure counts of the index. `replaced` is its last failed pod. */
 function failureCounts(job: Job, replaced: Pod | undefined): Record<string, string> {
-  const counts = replaced ? judgeFailure(job.spec.podFailurePolicy, replaced).counts : false;
+  const counts = replaced ? matchPodFailurePolicy(job.spec.podFailurePolicy, replaced).counts : false;
   const failures = replaced ? indexFailures(replaced) + (counts ? 1 : 0) : 0;
   const ignored = replaced ? ignoredIndexFailures(replaced) + (counts ? 0 : 1) : 0;
   return { [FAILURE_COUNT]: String(failures), ...(ignored > 0 ? { [IGNORED_FAILURE_COUNT]: String(ignored) } : {}) };

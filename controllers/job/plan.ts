@@ -12,7 +12,7 @@ import { sortPodsForDeletion } from "../runtime/active-pods.js";
 import { remainingTime, remainingTimeOfIndex } from "./backoff.js";
 import { Indexes } from "./intervals.js";
 import { completionIndex, isPodFailed, isValidIndex, replacesOnlyFailed } from "./pods.js";
-import { judgeFailure, successOf } from "./policies.js";
+import { matchPodFailurePolicy, matchSuccessPolicy } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
 /** The maximum number of pods created or deleted in one sync. */
@@ -53,7 +53,7 @@ function restartsExceedLimit(job: Job, pods: readonly Pod[]): boolean {
 function failureMessage(job: Job, pods: readonly Pod[]): string | undefined {
   if (!job.spec.podFailurePolicy) return undefined;
   for (const pod of pods) {
-    const message = isPodFailed(pod, job) ? judgeFailure(job.spec.podFailurePolicy, pod).failsJob : undefined;
+    const message = isPodFailed(pod, job) ? matchPodFailurePolicy(job.spec.podFailurePolicy, pod).failsJob : undefined;
     if (message !== undefined) return message;
   }
   return undefined;
@@ -95,7 +95,7 @@ export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number
     if (count > 0 && count + indexes.succeeded.total >= completions)
       return failure("FailedIndexes", "Job has failed indexes");
   }
-  const success = successOf(job.spec.successPolicy, completions, indexes.succeeded);
+  const success = matchSuccessPolicy(job.spec.successPolicy, completions, indexes.succeeded);
   return success === undefined ? undefined : condition("SuccessCriteriaMet", "True", "SuccessPolicy", success, now);
 }
 

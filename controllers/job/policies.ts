@@ -50,7 +50,7 @@ function matched(rule: PodFailurePolicyRule, pod: Pod): string | undefined {
 }
 
 /** The first matching rule decides; without one, the failure counts. */
-export function judgeFailure(policy: PodFailurePolicy | undefined, pod: Pod): FailureVerdict {
+export function matchPodFailurePolicy(policy: PodFailurePolicy | undefined, pod: Pod): FailureVerdict {
   for (const [i, rule] of (policy?.rules ?? []).entries()) {
     const what = matched(rule, pod);
     if (what === undefined) continue;
@@ -63,7 +63,7 @@ export function judgeFailure(policy: PodFailurePolicy | undefined, pod: Pod): Fa
 }
 
 /** The message of the first success rule that is met. */
-export function successOf(
+export function matchSuccessPolicy(
   policy: SuccessPolicy | undefined,
   completions: number,
   succeeded: Indexes,

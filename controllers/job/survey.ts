@@ -16,7 +16,7 @@ import {
   isTracked,
   isValidIndex,
 } from "./pods.js";
-import { judgeFailure } from "./policies.js";
+import { matchPodFailurePolicy } from "./policies.js";
 
 export interface Survey {
   readonly pods: readonly Pod[];
@@ -71,7 +71,7 @@ const validIndexes = (job: Job, pods: readonly Pod[], filter: (pod: Pod) => bool
 
 function failsIndex(job: Job, pod: Pod): boolean {
   if (!isPodFailed(pod, job)) return false;
-  const verdict = judgeFailure(job.spec.podFailurePolicy, pod);
+  const verdict = matchPodFailurePolicy(job.spec.podFailurePolicy, pod);
   return verdict.failsIndex || (verdict.counts && indexFailures(pod) >= (job.spec.backoffLimitPerIndex ?? 0));
 }
 
@@ -97,7 +97,7 @@ export function survey(job: Job, pods: readonly Pod[], record: BackoffRecord): S
   const newlySucceeded = uncounted(job, pods, countedSucceeded, isPodSucceeded);
   const newlyFailed = uncounted(job, pods, countedFailed, (pod) => isPodFailed(pod, job));
   const policy = job.spec.podFailurePolicy;
-  const counting = newlyFailed.filter((pod) => judgeFailure(policy, pod).counts);
+  const counting = newlyFailed.filter((pod) => matchPodFailurePolicy(policy, pod).counts);
   const base = {
     pods,
     active,

@@ -7,7 +7,7 @@ import type { Job, Pod } from "../../client/api.js";
 import { Indexes } from "./intervals.js";
 import { condition } from "./plan.js";
 import { completionIndex, isPodFailed, isPodSucceeded, isTracked, isValidIndex } from "./pods.js";
-import { judgeFailure } from "./policies.js";
+import { matchPodFailurePolicy } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
 /** Limits the size of the lists of UIDs. */
@@ -105,7 +105,7 @@ export function track(
       }
     } else if ((isFailed || (finished && finished.type !== "SuccessCriteriaMet")) && !known.failed.has(uid) && valid) {
       // Once a Job is finished, all pods that have not ended by then count as failed.
-      if (judgeFailure(job.spec.podFailurePolicy, pod).counts) {
+      if (matchPodFailurePolicy(job.spec.podFailurePolicy, pod).counts) {
         failed.push(uid);
         changed = true;
       }

@@ -21,7 +21,7 @@ interface TimedEviction {
   readonly uid: string | undefined;
   /** When the pod is deleted, in milliseconds; later changes of its tolerations do not move this. */
   readonly due: number;
-  told?: boolean;
+  isAnnounced?: boolean;
 }
 
 /**
@@ -73,8 +73,8 @@ export const taintEvictionController: Controller = {
         const eviction: TimedEviction = evictions.get(key) ?? { uid: pod.metadata.uid, due: now + tolerationMs };
         evictions.set(key, eviction);
         if (eviction.due > now) return { requeueAfterMs: eviction.due - now };
-        if (!eviction.told) recordEvent(key, "Marking for deletion");
-        eviction.told = true;
+        if (!eviction.isAnnounced) recordEvent(key, "Marking for deletion");
+        eviction.isAnnounced = true;
         await addConditionAndDeletePod(
           client,
           pod,

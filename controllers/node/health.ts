@@ -51,14 +51,14 @@ export function observe(
 }
 
 /** Whether the node has not reported for too long. */
-export const isSilent = ({ probe, reported }: NodeHealth, now: number): boolean =>
+export const isUnresponsive = ({ probe, reported }: NodeHealth, now: number): boolean =>
   now > probe + (reported ? GRACE_MS : STARTUP_GRACE_MS);
 
 /** The control plane sets NetworkUnavailable, not the node. */
 const KUBELET_CONDITIONS = ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"];
 
 /** The conditions of an unresponsive node; undefined when its Ready condition is Unknown already. `now` is RFC 3339. */
-export function silentConditions(node: Node, now: string): NodeCondition[] | undefined {
+export function unknownConditions(node: Node, now: string): NodeCondition[] | undefined {
   if (readyCondition(node)?.status === "Unknown") return undefined;
   const conditions = node.status?.conditions ?? [];
   const unknown = (c: NodeCondition): NodeCondition =>

@@ -9,7 +9,7 @@ import { indexByNode, podCondition, withPodCondition } from "../../client/helper
 import { timestamp } from "../../client/helpers/time.js";
 import { createWorkQueue } from "../../client/workqueue/work-queue.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { isSilent, type NodeHealth, observe, silentConditions } from "./health.js";
+import { isUnresponsive, type NodeHealth, observe, unknownConditions } from "./health.js";
 import { isEvictionTaint, missingEvictionTaint } from "./plan.js";
 import { Zones } from "./zones.js";
 
@@ -75,7 +75,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const withUnknownConditions = (current: Node): Node | undefined => {
       // the node has reported meanwhile
       if (readyCondition(current)?.lastHeartbeatTime !== readyCondition(node)?.lastHeartbeatTime) return undefined;
-      const conditions = silentConditions(current, timestamp(ctx.clock.now()));
+      const conditions = unknownConditions(current, timestamp(ctx.clock.now()));
       wasReady = conditions !== undefined && readyCondition(current)?.status === "True";
       return conditions && { ...current, status: { ...current.status, conditions } };
     };
@@ -99,7 +99,7 @@ export function runMonitor(ctx: ControllerContext, enqueue: (node: string) => vo
     const ready = readyCondition(node);
     if (!saved && ready?.status === "Unknown") unmarked.add(name);
     if (ready?.status === "True") unmarked.delete(name);
-    if (isSilent(health, now) && silentConditions(node, "")) await markUnresponsive(node);
+    if (isUnresponsive(health, now) && unknownConditions(node, "")) await markUnresponsive(node);
     else if (unmarked.has(name)) await markPodsNotReady(name);
     if (missingEvictionTaint(node)) enqueue(name);
   };

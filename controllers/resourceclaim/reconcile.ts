@@ -58,12 +58,12 @@ export class ResourceClaims {
         throw error;
       }
     }
-    if (created.some(({ name: entry, resourceClaimName }) => !this.isTold(pod, entry, resourceClaimName)))
+    if (created.some(({ name: entry, resourceClaimName }) => !this.isInPodStatus(pod, entry, resourceClaimName)))
       await this.updatePodStatus(namespace, name, created);
     if (pod.spec.nodeName) await this.reserve(namespace, pod);
   }
 
-  private isTold = (pod: Pod, entry: string, claim: string): boolean =>
+  private isInPodStatus = (pod: Pod, entry: string, claim: string): boolean =>
     pod.status?.resourceClaimStatuses?.some((status) => status.name === entry && status.resourceClaimName === claim) ??
     false;
 

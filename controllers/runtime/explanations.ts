@@ -64,7 +64,7 @@ export function explainBlockedDeletion(
   about: NamedObject,
   left: readonly NamedObject[],
   name: (object: NamedObject) => string,
-  verb: readonly [one: Phrase, several: Phrase],
+  verb: readonly [singular: Phrase, plural: Phrase],
   rule: Phrase,
 ): DecisionStatement {
   const waitsFor = left.slice(0, MAX_NAMES_SHOWN);

@@ -63,7 +63,7 @@ export class BindingCycle {
   }
 
   /** Call this when a PersistentVolumeClaim or ResourceClaim changes, or a volume or pod that refers to it. */
-  claimMoved(key: string): void {
+  onClaimChange(key: string): void {
     for (const waiter of this.waiters.get(key) ?? []) waiter.check();
   }
 

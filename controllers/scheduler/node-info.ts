@@ -153,7 +153,7 @@ export class ClusterInfo {
   private readonly placements = new Map<string, { node: NodeInfo; info: PodInfo }>();
   private readonly claimUsers = new Map<string, number>();
   /** Pods with anti-affinity: a new pod without affinity must be checked only against these. */
-  readonly repelling = new Map<string, { node: NodeInfo; info: PodInfo }>();
+  readonly withAntiAffinity = new Map<string, { node: NodeInfo; info: PodInfo }>();
   readonly preferences = new PlacedPreferences();
   private readonly matching = new MatchingPods();
 
@@ -226,7 +226,7 @@ export class ClusterInfo {
     this.count(info, node, 1);
     const placement = { node, info };
     this.placements.set(info.key, placement);
-    if (info.antiAffinity.length) this.repelling.set(info.key, placement);
+    if (info.antiAffinity.length) this.withAntiAffinity.set(info.key, placement);
     for (const claim of info.claims) this.claimUsers.set(claim, (this.claimUsers.get(claim) ?? 0) + 1);
   }
 
@@ -241,7 +241,7 @@ export class ClusterInfo {
     if (!placement) return;
     this.count(placement.info, placement.node, -1);
     this.placements.delete(key);
-    this.repelling.delete(key);
+    this.withAntiAffinity.delete(key);
     for (const claim of placement.info.claims) {
       const users = (this.claimUsers.get(claim) ?? 0) - 1;
       if (users > 0) this.claimUsers.set(claim, users);

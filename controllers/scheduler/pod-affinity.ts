@@ -60,7 +60,7 @@ export function affinityState(
   namespaceLabels: NamespaceLabels,
 ): AffinityState | undefined {
   const existing = new Map<string, number>();
-  for (const { node, info: other } of cluster.repelling.values())
+  for (const { node, info: other } of cluster.withAntiAffinity.values())
     for (const raw of other.antiAffinity) {
       const term = affinityTerm(raw, other.pod, namespaceLabels);
       if (term.matches(info.pod)) bump(existing, node, term.topologyKey);

@@ -119,20 +119,20 @@ export class Scheduler implements RunningController {
           pods.list(namespace).filter((pod) => !isPodTerminal(pod) && claimKeysOf(pod).includes(key));
         return claim ? explainUnscheduledClaim(claim, users(keyOf(claim)), volumes) : [];
       }),
-      ...this.view.watch(this.changed, (claim) => this.binding.claimMoved(claim)),
+      ...this.view.watch(this.changed, (claim) => this.binding.onClaimChange(claim)),
       devices.claims.handle({
         add: (claim) => this.deviceClaimSeen(claim),
         update: (claim) => this.deviceClaimSeen(claim),
       }),
       pods.handle({
-        add: (pod) => this.podSeen(pod),
-        update: (pod, old) => this.podSeen(pod, old),
+        add: (pod) => this.onPodChange(pod),
+        update: (pod, old) => this.onPodChange(pod, old),
         delete: (pod) => this.podGone(pod),
       }),
     );
   }
 
-  private podSeen(pod: Pod, old?: Pod): void {
+  private onPodChange(pod: Pod, old?: Pod): void {
     // The pod was replaced without a deletion event.
     if (old && old.metadata.uid !== pod.metadata.uid) this.podGone(old);
     if (isPodTerminal(pod)) this.podGone(pod);
@@ -204,12 +204,12 @@ export class Scheduler implements RunningController {
     pod.spec.resourceClaims !== undefined && deviceClaims(pod, this.view.facts.devices) === undefined;
 
   private deviceClaimSeen(claim: ResourceClaim): void {
-    this.binding.claimMoved(keyOf(claim));
+    this.binding.onClaimChange(keyOf(claim));
     for (const pod of podsUsingClaim(this.view.pods, keyOf(claim))) {
       // A failed binding changes the claim, too, and must not be repeated at once.
       if (this.queue.isDelayed(keyOf(pod))) continue;
       if (this.queue.has(keyOf(pod))) this.queue.add(keyOf(pod));
-      else this.podSeen(pod);
+      else this.onPodChange(pod);
     }
   }
 
@@ -219,9 +219,9 @@ export class Scheduler implements RunningController {
     this.dequeue(key);
     if (this.view.assumed.get(key) === pod.metadata.uid) this.view.assumed.delete(key);
     this.leaves(pod);
-    for (const claim of claimKeysOf(pod)) this.binding.claimMoved(claim);
+    for (const claim of claimKeysOf(pod)) this.binding.onClaimChange(claim);
     if (usesClaims(pod))
-      for (const name of podClaimNames(pod)) this.binding.claimMoved(`${pod.metadata.namespace}/${name}`);
+      for (const name of podClaimNames(pod)) this.binding.onClaimChange(`${pod.metadata.namespace}/${name}`);
   }
 
   private leaves(pod: Pod): void {

@@ -95,18 +95,18 @@ export class SchedulerCache {
   }
 
   /**
-   * Watches everything but pods, nodes first; returns functions that stop this. `claimMoved` is called forevery change
+   * Watches everything but pods, nodes first; returns functions that stop this. `onClaimChange` is called forevery change
    * of a claim or of its volume.
    */
-  watch(changed: Changed, claimMoved: (key: string) => void): (() => void)[] {
+  watch(changed: Changed, onClaimChange: (key: string) => void): (() => void)[] {
     const classes = changeHandlers("Class", changed);
     const onVolume = (current: PersistentVolume | undefined, old?: PersistentVolume): void => {
       const ref = (current ?? old)?.spec.claimRef;
-      if (ref?.name) claimMoved(`${ref.namespace}/${ref.name}`);
+      if (ref?.name) onClaimChange(`${ref.namespace}/${ref.name}`);
       changed("Volume", current, old);
     };
     const onClaim = (claim: PersistentVolumeClaim, old?: PersistentVolumeClaim): void => {
-      claimMoved(keyOf(claim));
+      onClaimChange(keyOf(claim));
       changed("Claim", claim, old);
     };
     return [
@@ -131,7 +131,7 @@ export class SchedulerCache {
       ),
       // A deleted claim helps no pod: pods that wait for it keep their last message.
       this.claims.handle(
-        { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => claimMoved(keyOf(claim)) },
+        { add: (claim) => onClaim(claim), update: onClaim, delete: (claim) => onClaimChange(keyOf(claim)) },
         CHANGES_ONLY,
       ),
       ...this.devices.watch(changed),

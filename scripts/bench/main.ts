@@ -119,7 +119,7 @@ if (flags.beside) {
     ...flags,
     cli: built("../cli/main.js"),
     upstream: flags.beside,
-    sources: built("../../bench/go"),
+    sources: built("../../scripts/bench/go"),
     onProgress: (step) => process.stderr.write(`${step} …\n`),
   });
   await printResults(ratios, comparisonTable(ratios));

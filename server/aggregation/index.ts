@@ -4,7 +4,7 @@
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { apiService } from "../../api/kinds/apiregistration/apiservice/index.js";
-import type { AggregatedQuestion } from "../../api/kinds/apiregistration/question.js";
+import type { AggregatedApiRequest } from "../../api/kinds/apiregistration/request.js";
 import { storageKey, storagePrefix } from "../../api/kinds/kind.js";
 import type { APIServiceSpec, APIServiceStatus } from "../../api/kinds/schema/api/apiregistration.v1.js";
 import { publicMessage } from "../../api/machinery/engine-errors.js";
@@ -217,7 +217,7 @@ export class Aggregator {
    * Reads JSON for the HorizontalPodAutoscaler controller. `about` names the resource in errors, which have client-go's
    * text.
    */
-  async read({ group, version, path, query, about }: AggregatedQuestion): Promise<string> {
+  async read({ group, version, path, query, about }: AggregatedApiRequest): Promise<string> {
     const found = this.find(group, version);
     const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
     const fetchResponse = async (): Promise<AggregatedResponse> => {

@@ -1,6 +1,6 @@
 import { mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import path from "node:path";
-import { quietJson } from "../../api/kinds/text.js";
+import { escapeJsonControls } from "../../api/kinds/text.js";
 
 export interface LogFileOptions {
   /** `-` is standard output. */
@@ -77,7 +77,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
   };
   return {
     write(line) {
-      const sanitized = quietJson(line);
+      const sanitized = escapeJsonControls(line);
       stream.write(sanitized);
       size += sanitized.length;
       if (isFile && maxSize > 0 && size >= maxSize * MEGABYTE)

@@ -1,6 +1,6 @@
 /** Matches requests against resource names as kubectl accepts them, using the kinds served at request time. */
 import type { Kind } from "../../api/kinds/kind.js";
-import { didYouMean, nearest, slipOf } from "../../api/kinds/nearest.js";
+import { correctTypo, didYouMean, nearest } from "../../api/kinds/nearest.js";
 import { kindNamed } from "../../api/kinds/resource-name.js";
 import { invalidFault, oneOf } from "./check.js";
 import { compilePattern } from "./pattern.js";
@@ -80,16 +80,17 @@ function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined 
   const [first, qualifier] = splitGroup(word.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
-  if (qualifier === undefined) return slipOf(name, namesOf(own));
+  if (qualifier === undefined) return correctTypo(name, namesOf(own));
   const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, of: string): string => (of ? `${found}.${of}` : found);
   const inGroup = own.filter((kind) => kind.group === group);
   // the group of a CustomResourceDefinition must have a dot, so a group without one is built in
-  const found = group.includes(".") ? slipOf(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
+  const found = group.includes(".") ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
   const named = own.filter(({ resource, singular }) => [resource, singular].includes(name));
   const similar =
-    named.find((kind) => slipOf(group, [kind.group]) !== undefined) ?? (group.includes(".") ? undefined : named[0]);
+    named.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
+    (group.includes(".") ? undefined : named[0]);
   return similar && withGroup(name, similar.group);
 }
 
@@ -129,7 +130,7 @@ export function checkResource(text: string, { all }: ServedKinds): void {
 /** Throws a 400 for a misspelled subresource. Aggregated APIs may have any other subresource. */
 export function checkSubresource(text: string, { all }: ServedKinds): void {
   const names = new Set(all.flatMap(subresourcesOf));
-  const meant = text === "" || text.endsWith("*") || names.has(text) ? undefined : slipOf(text, names);
+  const meant = text === "" || text.endsWith("*") || names.has(text) ? undefined : correctTypo(text, names);
   if (meant !== undefined)
     throw invalidFault(`there is no subresource ${JSON.stringify(text)}. Did you mean ${JSON.stringify(meant)}?`);
 }

@@ -1,4 +1,4 @@
-import { isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
+import { type Kind, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { EncodedValue, KeyValue, WriteDecision } from "../../storage/store.js";
 import { retryWhilePending, write } from "./deciding.js";
@@ -119,6 +119,6 @@ export async function commit<T extends ApiObject>(
   // an object in another version is converted, which may need a webhook
   const read = (): ApiObject => (entry ? decodeEntry(entry, kind) : object);
   const responseObject =
-    response ?? (kind.storedAs || isConvertedOutside(kind) ? await retryWhilePending(read) : read());
+    response ?? (kind.storedAs || usesConversionWebhook(kind) ? await retryWhilePending(read) : read());
   return { object: responseObject, entry, action, created: outcome.previous === undefined };
 }

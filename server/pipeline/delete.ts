@@ -1,4 +1,4 @@
-import { apiVersionOf, isConvertedOutside, type Kind, storageKey, storedKind } from "../../api/kinds/kind.js";
+import { apiVersionOf, type Kind, storageKey, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import { milliseconds } from "../../api/machinery/int64.js";
 import { contains } from "../../api/machinery/lists.js";
@@ -63,7 +63,7 @@ export async function remove(
   // deletion needs only metadata, so it works on the storage version
   const kind = storedKind(target.kind);
   warnOfPropagation(kind, ctx, options);
-  if (!ctx.trusted && isConvertedOutside(target.kind)) await readOne(services, target, () => {});
+  if (!ctx.trusted && usesConversionWebhook(target.kind)) await readOne(services, target, () => {});
   const key = storageKey(kind, target.namespace, target.name);
   const deletion: Deletion = { target, options, origin };
   let outcome: DeletionOutcome = "gone";

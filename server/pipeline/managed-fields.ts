@@ -1,7 +1,7 @@
-import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../api/kinds/kind.js";
+import { apiVersionOf, convert, type Kind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { knownIn } from "../../api/kinds/releases/rules.js";
-import { isRetiredForm } from "../../api/kinds/retired.js";
+import { isRetiredKindVersion } from "../../api/kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
 import { canonicalize, timestamp } from "./objects.js";
@@ -38,7 +38,7 @@ export function createVersionConverter(
 ): Pick<WriteContext, "convert" | "isForm"> {
   const { kinds } = services;
   // a version that is no longer served is assumed to have the current version's fields
-  const isForm = (apiVersion: string): boolean => isRetiredForm(kind, apiVersion);
+  const isForm = (apiVersion: string): boolean => isRetiredKindVersion(kind, apiVersion);
   if (!kind.versions && !kinds.hasForms(kind)) return { isForm };
   return {
     isForm,
@@ -61,7 +61,7 @@ export function createVersionConverter(
       return {
         type,
         object:
-          "callExternal" in services && isConvertedOutside(kind)
+          "callExternal" in services && usesConversionWebhook(kind)
             ? convertInDecision(services, own, version)
             : { ...own, apiVersion },
       };

@@ -1,7 +1,7 @@
 import { storageKey } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
+import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
 import { bareError, conflict, invalid, notFound, OPTIMISTIC_LOCK } from "../errors.js";
 import type { AdmissionAttributes, ObjectType } from "./admission/types.js";
 import { type CommitDecision, type CommitResult, commit, commitInTransaction } from "./commit.js";

@@ -4,8 +4,8 @@
  */
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { errorsIn, warningsIn } from "../../api/kinds/releases/findings.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
+import { errorsIn, warningsIn } from "../../api/kinds/releases/validation.js";
 import { invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import type { CommitDecision } from "./commit.js";

@@ -1,5 +1,5 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import { apiVersionOf, isConvertedOutside, type Kind, storedKind } from "../../api/kinds/kind.js";
+import { apiVersionOf, type Kind, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta, Unstructured } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
@@ -118,7 +118,7 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   const stored = readWrittenObject(entry, kind);
   const version = writtenVersion(stored, kind);
   if (version === kind) return cacheConverted(entry, { kind, entry: readWithSchema(entry, kind, stored) });
-  if (isConvertedOutside(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
+  if (usesConversionWebhook(kind)) throw new PendingDecision(() => convertEntry(entry, kind));
   return cacheConverted(entry, {
     kind,
     entry: readAs(entry, kind, { ...decodeEntry(entry, version), apiVersion: apiVersionOf(kind) }),
@@ -199,7 +199,7 @@ export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void
  * Converts all these entries at the same time if a webhook does this. Throws PendingDecision while some are missing.
  */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
-  if (!isConvertedOutside(kind)) return;
+  if (!usesConversionWebhook(kind)) return;
   const isMissing = (entry: KeyValue): boolean =>
     !(entry instanceof ServedEntry || isAsWritten(entry, kind) || findConverted(entry, kind)) &&
     writtenVersion(readWrittenObject(entry, kind), kind) !== kind;
@@ -216,7 +216,7 @@ export function toStorageVersion(
 ): ApiObject {
   if (!kind.storedAs) return object;
   const { kind: to, toStored } = kind.storedAs;
-  if (!isConvertedOutside(kind)) return canonicalize(to, toStored(object));
+  if (!usesConversionWebhook(kind)) return canonicalize(to, toStored(object));
   const stored = coerceConverted(to, convertInDecision(services, object, to));
   // upstream applies defaults when it reads the object from storage
   to.defaults?.(stored);
@@ -230,7 +230,7 @@ export function toServedVersion(
   services?: Pick<DecisionServices, "callExternal">,
 ): ApiObject {
   if (!kind.storedAs) return stored;
-  return services && isConvertedOutside(kind)
+  return services && usesConversionWebhook(kind)
     ? coerceConverted(kind, convertInDecision(services, stored, kind))
     : canonicalize(kind, kind.storedAs.fromStored(stored));
 }

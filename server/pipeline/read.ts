@@ -1,5 +1,5 @@
 /** Reads kinds that need a conversion webhook. For all other kinds these are the plain reads. */
-import { isConvertedOutside, type Kind, storageKey } from "../../api/kinds/kind.js";
+import { type Kind, storageKey, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { KeyValue, ListResult, Store, StoreListOptions } from "../../storage/store.js";
 import { retryWhilePending } from "./deciding.js";
 import { convertUncached } from "./objects.js";
@@ -41,7 +41,7 @@ export function read<T>(
 ): T | Promise<T> {
   const refresh = services.lazyObjects?.read(kind, namespace);
   if (refresh) return refresh.then(() => run(services));
-  if (!isConvertedOutside(kind)) return run(services);
+  if (!usesConversionWebhook(kind)) return run(services);
   const snapshot = { ...services, store: snapshotStore(services.store) };
   return retryWhilePending(() => run(snapshot), services.waitExternal);
 }
@@ -56,7 +56,7 @@ export function readOne<T>(
   { kind, namespace, name }: RequestTarget,
   run: (services: Services) => T,
 ): T | Promise<T> {
-  if (!isConvertedOutside(kind)) return read(services, kind, run, namespace);
+  if (!usesConversionWebhook(kind)) return read(services, kind, run, namespace);
   const entry = services.store.get(storageKey(kind, namespace, name));
   return entry ? convertUncached(entry, kind).then(() => read(services, kind, run)) : run(services);
 }

@@ -3,7 +3,7 @@ import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
 import { cloneJson } from "../../api/machinery/exact.js";
-import { findSome, quote } from "../../api/machinery/field.js";
+import { collectErrors, quote } from "../../api/machinery/field.js";
 import { badRequest, bareError, conflict, internalError, invalid } from "../errors.js";
 import type { AdmissionAttributes } from "./admission/types.js";
 import { get } from "./get.js";
@@ -115,7 +115,7 @@ export async function writeScale(
       const replicas = scale.spec?.replicas ?? 0;
       // the Scale of a custom kind is not validated: the object is, with the path of its own field
       if (kind.schema.builtIn) {
-        const errors = findSome(() => validateScale(scale));
+        const errors = collectErrors(() => validateScale(scale));
         if (errors.length > 0) throw invalid(SCALE_KIND, target.name, errors);
       } else if (replicas === NO_REPLICAS)
         throw badRequest(`the spec replicas field ${quote(pathText(kind))} cannot be empty`);

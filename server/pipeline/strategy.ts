@@ -8,7 +8,7 @@ import {
   validateNamesAgain,
   validateObjectMeta,
 } from "../../api/kinds/validation/metadata.js";
-import { type FieldError, findSome } from "../../api/machinery/field.js";
+import { collectErrors, type FieldError } from "../../api/machinery/field.js";
 import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../api/machinery/names.js";
 import { canonicalize, equalIgnoringEmpty } from "./objects.js";
 
@@ -105,7 +105,7 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Uns
  * none (rest.BeforeCreate).
  */
 export const validateCreate = (kind: Kind, object: ApiObject, hookErrors: readonly FieldError[] = []): FieldError[] =>
-  findSome(() => collectCreateErrors(kind, object, hookErrors));
+  collectErrors(() => collectCreateErrors(kind, object, hookErrors));
 
 function collectCreateErrors(kind: Kind, object: ApiObject, hookErrors: readonly FieldError[]): FieldError[] {
   if (kind.metadataRules === "apart") {
@@ -130,7 +130,7 @@ export const validateUpdate = (
   object: ApiObject,
   old: ApiObject,
   hookErrors: readonly FieldError[] = [],
-): FieldError[] => findSome(() => collectUpdateErrors(kind, subresource, object, old, hookErrors));
+): FieldError[] => collectErrors(() => collectUpdateErrors(kind, subresource, object, old, hookErrors));
 
 function collectUpdateErrors(
   kind: Kind,

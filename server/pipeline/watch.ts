@@ -1,4 +1,4 @@
-import { isConvertedOutside, type Kind, storagePrefix, storedKind } from "../../api/kinds/kind.js";
+import { type Kind, storagePrefix, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import { CompactedError, type KeyValue, type StoreEvent, type Watcher } from "../../storage/store.js";
 import { type ApiError, bareError, expired, tooLargeResourceVersion } from "../errors.js";
 import { decodeEntry, encodeAt, ensureConverted, toServedEntry } from "./objects.js";
@@ -60,7 +60,7 @@ export function watch(
   const initial = parameters.sendInitialEvents ?? version === 0;
   if (parameters.sendInitialEvents && version > services.store.revision)
     throw tooLargeResourceVersion(BigInt(resourceVersion), services.store.revision);
-  const queue = sink.reader && isConvertedOutside(kind) ? new WatchConversionQueue(sink.reader) : undefined;
+  const queue = sink.reader && usesConversionWebhook(kind) ? new WatchConversionQueue(sink.reader) : undefined;
   const inOrder = (run: () => void, bytes = 0): void => (queue ? queue.add({ run, bytes }) : run());
   let after = version;
   if (initial || version === 0) {
@@ -97,7 +97,7 @@ function sendInitialState(kind: Kind, selection: Selection, entries: readonly Ke
   ensureConverted(entries, kind);
   const items = added(kind, selection, entries);
   // converted objects are available now, but may not be later
-  sink.items(isConvertedOutside(kind) ? [...items].values() : items);
+  sink.items(usesConversionWebhook(kind) ? [...items].values() : items);
 }
 
 function* added(kind: Kind, selection: Selection, entries: readonly KeyValue[]): Iterable<WatchItem | undefined> {
@@ -118,7 +118,7 @@ export const tooOldToWatch = (requested: number | string, oldest: number): ApiEr
   expired(`too old resource version: ${requested || 0} (${oldest})`);
 
 function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[], sink: WatchSink): void {
-  if (isConvertedOutside(kind)) ensureConverted(entriesToConvert(events, selection), kind);
+  if (usesConversionWebhook(kind)) ensureConverted(entriesToConvert(events, selection), kind);
   const items: WatchItem[] = [];
   for (const event of events) {
     const item = selection.everything ? toWatchItem(kind, event) : selectEvent(kind, selection, event);

@@ -1,6 +1,6 @@
 /** Serves etcd's API for a store, for users who want to see the stored data, and for backups. */
 import type { Socket } from "node:net";
-import { type GrpcTls, takeGrpc } from "../../api/grpc/server.js";
+import { createGrpcInjector, type GrpcTls } from "../../api/grpc/server.js";
 import { createKvService } from "./kv.js";
 import { createClusterService, createMaintenanceService } from "./maintenance.js";
 import type { EtcdOptions } from "./types.js";
@@ -14,7 +14,7 @@ export type { ValueCodec } from "./types.js";
 export const createEtcd = (
   options: EtcdOptions & { readonly tls: GrpcTls },
 ): { enter(socket: Socket): void; stop(): void } =>
-  takeGrpc({
+  createGrpcInjector({
     services: [
       createKvService(options),
       createWatchHandler(options),

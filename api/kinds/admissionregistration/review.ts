@@ -17,7 +17,7 @@ export interface ResourceName {
 }
 
 /** The contents of an admission request. Objects and options are JSON text, undefined if there are none. */
-export interface AdmissionQuestion {
+export interface AdmissionRequestAttributes {
   /** `kind` and `resource` are those that the webhook's rule matched; the `request…` fields are the client's. */
   readonly kind: GroupVersionKind;
   readonly resource: ResourceName;
@@ -43,7 +43,7 @@ const typeText = ({ group, version, kind }: GroupVersionKind): string => goJson(
 const resourceText = ({ group, version, resource }: ResourceName): string => goJson({ group, version, resource });
 const optionalField = (name: string, value = ""): string => (value === "" ? "" : `"${name}":${goJson(value)},`);
 
-function userText({ name, uid, groups, extra }: AdmissionQuestion["user"]): string {
+function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user"]): string {
   return goJson({
     ...(name ? { username: name } : {}),
     ...(uid ? { uid } : {}),
@@ -53,7 +53,7 @@ function userText({ name, uid, groups, extra }: AdmissionQuestion["user"]): stri
 }
 
 /** The request in a review without its uid: everything that the response depends on. */
-export const questionText = (request: AdmissionQuestion): string =>
+export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
   `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
   `"requestKind":${typeText(request.requestKind)},"requestResource":${resourceText(request.requestResource)},${optionalField("requestSubResource", request.subresource)}` +
   `${optionalField("name", request.name)}${optionalField("namespace", request.namespace)}"operation":${goJson(request.operation)},"userInfo":${userText(request.user)},` +
@@ -63,7 +63,7 @@ export const reviewText = (version: ReviewVersion, uid: string, request: string)
   `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
 
 /** An AdmissionReview from a webhook; its fields have the right types. */
-export interface Reviewed {
+export interface DecodedAdmissionReview {
   readonly kind?: string;
   readonly apiVersion?: string;
   readonly response?: {
@@ -78,7 +78,7 @@ export interface Reviewed {
   };
 }
 
-export interface AdmissionVerdict {
+export interface AdmissionWebhookResult {
   readonly allowed: boolean;
   readonly result: Status | undefined;
   /** Text of a JSON patch, "" for none. */
@@ -90,7 +90,7 @@ export interface AdmissionVerdict {
 
 /** Validates a v1 response. Upstream does not validate v1beta1 responses. */
 function verifyAdmissionResponse(
-  { kind = "", apiVersion = "", response = {} }: Reviewed,
+  { kind = "", apiVersion = "", response = {} }: DecodedAdmissionReview,
   uid: string,
   mutating: boolean,
 ): string | undefined {
@@ -109,12 +109,12 @@ function verifyAdmissionResponse(
 }
 
 /** The response in a review, or what is wrong with it. Source: VerifyAdmissionResponse. */
-export function verdictOf(
-  review: Reviewed,
+export function readAdmissionResponse(
+  review: DecodedAdmissionReview,
   version: ReviewVersion,
   uid: string,
   mutating: boolean,
-): AdmissionVerdict | { readonly fault: string } {
+): AdmissionWebhookResult | { readonly fault: string } {
   const { response } = review;
   if (!response) return { fault: "webhook response was absent" };
   const error = version === "v1" ? verifyAdmissionResponse(review, uid, mutating) : undefined;

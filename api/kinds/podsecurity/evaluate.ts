@@ -104,7 +104,7 @@ function checksOf({ level, version }: Standard): readonly PodSecurityCheck[] {
 }
 
 /** Returns the violations of a standard in a pod or a pod template. */
-export function findingsOf(
+export function evaluatePodSecurity(
   standard: Standard,
   metadata: Pick<ObjectMeta, "annotations">,
   spec: PodSpec,

@@ -26,7 +26,7 @@ import {
 import type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "../object.js";
 import type { Condition, LabelSelector, LabelSelectorRequirement } from "../schema/api/meta.v1.js";
 import { fieldsOf, OBJECT_META } from "../schema/index.js";
-import { shownTime } from "../time.js";
+import { timeOrNull } from "../time.js";
 import { validateQualifiedName, validateRequired } from "./core.js";
 import { semanticEqual } from "./equality.js";
 
@@ -234,7 +234,7 @@ export function validateObjectMetaUpdate(meta: ObjectMeta, old: ObjectMeta, path
     ...validateImmutableField(meta.creationTimestamp, old.creationTimestamp, `${path}.creationTimestamp`),
     ...(semanticEqual(meta.deletionTimestamp, old.deletionTimestamp)
       ? []
-      : [invalid(`${path}.deletionTimestamp`, shownTime(meta.deletionTimestamp), FIELD_IS_IMMUTABLE)]),
+      : [invalid(`${path}.deletionTimestamp`, timeOrNull(meta.deletionTimestamp), FIELD_IS_IMMUTABLE)]),
     ...validateImmutableField(
       meta.deletionGracePeriodSeconds,
       old.deletionGracePeriodSeconds,

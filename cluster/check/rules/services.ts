@@ -2,7 +2,7 @@
 
 import { isKind } from "../../../api/kinds/conventions.js";
 import { selectorFromSet } from "../../../api/kinds/labels.js";
-import { slipOf } from "../../../api/kinds/nearest.js";
+import { correctTypo } from "../../../api/kinds/nearest.js";
 import type { DaemonSet, Deployment, StatefulSet } from "../../../api/kinds/schema/api/apps.v1.js";
 import type { PodSpec, PodTemplateSpec, Service } from "../../../api/kinds/schema/api/core.v1.js";
 import { DAEMON_SETS, DEPLOYMENTS, PODS, type Pod, SERVICES, STATEFUL_SETS } from "../../../client/api.js";
@@ -64,7 +64,7 @@ export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
 
 /** Values that differ only in numbers, such as `db-0` and `db-1`, are different on purpose. */
 const isMisspelling = (wanted: string, actual: string): boolean =>
-  wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && slipOf(actual, [wanted]) !== undefined;
+  wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && correctTypo(actual, [wanted]) !== undefined;
 
 /** CoreDNS has a record for each endpoint with a host name, whether or not the Service is headless. */
 export const checkGoverningService: Rule = ({ informers }, subject) => {

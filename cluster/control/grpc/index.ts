@@ -6,8 +6,8 @@ import { create } from "@bufbuild/protobuf";
 import { SourceCodeInfoSchema } from "@bufbuild/protobuf/wkt";
 import { CONTROL_COMMENTS } from "../../../api/grpc/generated/control-comments.js";
 import { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
-import { type GrpcFields, type GrpcJson, inJson, type JsonMethod } from "../../../api/grpc/json.js";
-import { takeGrpc } from "../../../api/grpc/server.js";
+import { type GrpcFields, type GrpcJson, type JsonMethod, jsonService } from "../../../api/grpc/json.js";
+import { createGrpcInjector } from "../../../api/grpc/server.js";
 import type { ControlPlane } from "../../types.js";
 import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
@@ -60,5 +60,5 @@ export function createControlGrpcServer(
   const methods = Object.fromEntries(
     Object.entries(METHODS).map(([name, method]) => [name, createMethodHandler(plane, method)]),
   );
-  return takeGrpc({ services: [inJson(Control, methods, toGrpcError)], serving, tls: plane.config.tls });
+  return createGrpcInjector({ services: [jsonService(Control, methods, toGrpcError)], serving, tls: plane.config.tls });
 }

@@ -24,7 +24,7 @@ public class Official {
 
   static boolean isReady(V1Pod pod) {
     var conditions = pod.getStatus().getConditions();
-    return conditions != null && conditions.stream().anyMatch(one -> one.getType().equals("Ready") && one.getStatus().equals("True"));
+    return conditions != null && conditions.stream().anyMatch(condition -> condition.getType().equals("Ready") && condition.getStatus().equals("True"));
   }
 
   static void play(ApiClient client, String manifest) throws Exception {

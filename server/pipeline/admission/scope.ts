@@ -6,7 +6,7 @@ import { celValue } from "../../../api/cel/evaluate/json.js";
 import type { CelValue } from "../../../api/cel/evaluate/values.js";
 import { type AccessCheck, CelAuthorizer, ResourceCheck } from "../../../api/cel/library/access.js";
 import type { ExpressionScope } from "../../../api/kinds/admissionregistration/expressions.js";
-import { questionText } from "../../../api/kinds/admissionregistration/review.js";
+import { admissionRequestText } from "../../../api/kinds/admissionregistration/review.js";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { ApiObject, SpecAndStatus } from "../../../api/kinds/object.js";
 import { RawText } from "../../../api/machinery/exact.js";
@@ -55,7 +55,7 @@ export class RequestValues {
       object: undefined,
       old: undefined,
     });
-    const value = celValue(JSON.parse(`{"uid":"",${questionText(admissionRequest)}}`));
+    const value = celValue(JSON.parse(`{"uid":"",${admissionRequestText(admissionRequest)}}`));
     this.#requests ??= new Map();
     this.#requests.set(matchedKind, value);
     return value;

@@ -8,7 +8,7 @@ import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
-import { findSome } from "../../../api/machinery/field.js";
+import { collectErrors } from "../../../api/machinery/field.js";
 import { type AuthorizationAttributes, aggregate } from "../../auth/authorizer.js";
 import { badRequest, invalid } from "../../errors.js";
 import type { DecisionServices, RequestTarget, UserInfo } from "../types.js";
@@ -34,7 +34,7 @@ const review = (
 
 /** Errors name no kind, because upstream validates the internal object, which has none. */
 function validate(object: ApiObject, { kind }: RequestTarget): void {
-  const errors = findSome(() => kind.validate?.(object) ?? []);
+  const errors = collectErrors(() => kind.validate?.(object) ?? []);
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);
 }
 

@@ -2,7 +2,7 @@ import { matchesLabelSelector } from "../../../api/kinds/labels.js";
 import { emptyStruct } from "../../../api/kinds/object.js";
 import {
   DISRUPTION_ALLOWED,
-  disruptionNews,
+  disruptionCondition,
   withDisruptionCondition,
 } from "../../../api/kinds/policy/poddisruptionbudget/condition.js";
 import { POD_DISRUPTION_BUDGETS } from "../../../api/kinds/resources.js";
@@ -76,7 +76,7 @@ function checkAndDecrement(budget: PodDisruptionBudget, pod: string, now: string
   if (allowed > 1) return next;
   return {
     ...next,
-    conditions: withDisruptionCondition(status.conditions, disruptionNews(0), status.observedGeneration, now),
+    conditions: withDisruptionCondition(status.conditions, disruptionCondition(0), status.observedGeneration, now),
   };
 }
 

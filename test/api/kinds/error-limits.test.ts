@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { configMap } from "../../../api/kinds/core/configmap/index.js";
-import { findSome, MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
+import { collectErrors, MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
 import { made } from "./support.js";
 
@@ -29,7 +29,7 @@ describe("the list of validation errors", () => {
 
   it("is separate for a nested validation", () => {
     const inner = { found: 0 };
-    const errors = findSome(() => {
+    const errors = collectErrors(() => {
       inner.found = validateCreate(configMap, made(configMap, { data: { "/": "" } })).length;
       return [];
     });

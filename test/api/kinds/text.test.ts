@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LinesError, oneLine, quietJson } from "../../../api/kinds/text.js";
+import { escapeJsonControls, LinesError, oneLine } from "../../../api/kinds/text.js";
 
 describe("escaping untrusted text for a terminal", () => {
   it.each([
@@ -13,7 +13,7 @@ describe("escaping untrusted text for a terminal", () => {
 
   it("escapes control characters in JSON without changing its value", () => {
     const value = { name: "a\x1b\u009b\x7f\u2028\u202eé" };
-    const json = quietJson(JSON.stringify(value));
+    const json = escapeJsonControls(JSON.stringify(value));
     expect(json).not.toMatch(/[\p{Cc}\u2028\u202e]/u);
     expect(JSON.parse(json)).toEqual(value);
   });

@@ -4,10 +4,10 @@ import type { Pod, PodDisruptionBudget } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { disruptionController } from "../../../controllers/disruption/index.js";
 import {
-  disrupted,
+  countHealthyPods,
   expectation,
+  findDisruptedPods,
   getDisruptionTimeout,
-  healthy,
   needsControllerScale,
   statusOf,
 } from "../../../controllers/disruption/plan.js";
@@ -93,12 +93,12 @@ describe("PodDisruptionBudget calculation", () => {
     const since = timestamp(NOW);
     const of = budget({}, { disruptedPods: { a: since, b: since, gone: since } });
     const pods = [pod("a"), pod("b", { deleted: true }), pod("c"), pod("d", { ready: false })];
-    const seen = disrupted(of, pods, NOW + 1000);
+    const seen = findDisruptedPods(of, pods, NOW + 1000);
     expect(seen).toEqual({ pods: { a: since }, overdue: [], recheckAt: NOW + 120_000 });
-    expect(healthy(pods, seen.pods, NOW + 1000)).toBe(1);
-    const late = disrupted(of, pods, NOW + 120_001);
+    expect(countHealthyPods(pods, seen.pods, NOW + 1000)).toBe(1);
+    const late = findDisruptedPods(of, pods, NOW + 120_001);
     expect([late.pods, late.overdue.map((p) => p.metadata.name)]).toEqual([{}, ["a"]]);
-    expect(healthy(pods, late.pods, NOW + 120_001)).toBe(2);
+    expect(countHealthyPods(pods, late.pods, NOW + 120_001)).toBe(2);
   });
   it.each<[string, object, number | undefined]>([
     ["sets no timeout without a DisruptionTarget condition", {}, undefined],

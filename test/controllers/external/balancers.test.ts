@@ -3,10 +3,10 @@ import { createClient } from "../../../client/index.js";
 import { createBalancerController } from "../../../controllers/external/index.js";
 import {
   balancerAddresses,
-  CLEANUP,
-  concernsBalancer,
-  isBalanced,
+  CLEANUP_FINALIZER,
+  isBackendNode,
   neededStep,
+  needsLoadBalancerUpdate,
 } from "../../../controllers/external/plan.js";
 import type { ClusterEnvironment } from "../../../controllers/runtime/environment.js";
 import type { Fixture } from "../../support/fixture.js";
@@ -75,12 +75,12 @@ describe("cloud load balancer planning", () => {
     ["ignores a ClusterIP Service", service({ type: "ClusterIP" }), undefined],
     [
       "deletes the load balancer when the type changes to ClusterIP",
-      service({ type: "ClusterIP" }, { finalizers: [CLEANUP] }),
+      service({ type: "ClusterIP" }, { finalizers: [CLEANUP_FINALIZER] }),
       "delete",
     ],
     [
       "deletes the load balancer of a terminating Service",
-      service({}, { finalizers: [CLEANUP], deletionTimestamp: "2026-01-01T00:00:00Z" }),
+      service({}, { finalizers: [CLEANUP_FINALIZER], deletionTimestamp: "2026-01-01T00:00:00Z" }),
       "delete",
     ],
     [
@@ -93,9 +93,9 @@ describe("cloud load balancer planning", () => {
   it("resyncs when ports or annotations change, but not labels or status", () => {
     const old = service();
     expect([
-      concernsBalancer(service({ ports: [{ port: 81 }] }), old),
-      concernsBalancer(service({}, aws("type", "nlb")), old),
-      concernsBalancer({ ...service({}, { labels: { a: "b" } }), status: { loadBalancer: {} } }, old),
+      needsLoadBalancerUpdate(service({ ports: [{ port: 81 }] }), old),
+      needsLoadBalancerUpdate(service({}, aws("type", "nlb")), old),
+      needsLoadBalancerUpdate({ ...service({}, { labels: { a: "b" } }), status: { loadBalancer: {} } }, old),
     ]).toEqual([true, true, false]);
   });
 
@@ -104,7 +104,7 @@ describe("cloud load balancer planning", () => {
       metadata: { labels: { "node.kubernetes.io/exclude-from-external-load-balancers": value } },
     });
     const going = { metadata: {}, spec: { taints: [{ key: "ToBeDeletedByClusterAutoscaler" }] } };
-    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBalanced as Fixture)).toEqual([
+    expect([{ metadata: {} }, label("false"), label(""), label("true"), going].map(isBackendNode as Fixture)).toEqual([
       true,
       true,
       false,
@@ -141,7 +141,7 @@ describe("cloud load balancer controller", () => {
     expect((await told()).sort()).toEqual(["EnsuredLoadBalancer", "EnsuringLoadBalancer", "UnAvailableLoadBalancer"]);
     const made = await services.get("default", "web");
     expect([made.metadata.finalizers, made.status]).toEqual([
-      [CLEANUP],
+      [CLEANUP_FINALIZER],
       { loadBalancer: { ingress: [{ ip: "203.0.113.1", ipMode: "VIP" }] } },
     ]);
     await services.create("default", {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { HorizontalPodAutoscalerBehavior, HPAScalingRules } from "../../../api/kinds/schema/api/autoscaling.v2.js";
 import {
-  allow,
   beginHistory,
-  remember,
+  normalizeDesiredReplicas,
+  recordScaleEvent,
   type ScaleHistory,
 } from "../../../controllers/horizontalpodautoscaler/history.js";
 
@@ -23,12 +23,12 @@ function play(
   let history: ScaleHistory = beginHistory(begin, 0);
   for (const [second, desired, ...expected] of steps) {
     const now = second * 1000;
-    const allowed = allow(history, { now, current, desired, min, max, behavior });
+    const allowed = normalizeDesiredReplicas(history, { now, current, desired, min, max, behavior });
     expect([second, allowed.replicas, allowed.able.reason, allowed.limit.reason]).toEqual([second, ...expected]);
     history =
       allowed.replicas === current
         ? allowed.history
-        : remember(allowed.history, behavior, current, allowed.replicas, now);
+        : recordScaleEvent(allowed.history, behavior, current, allowed.replicas, now);
     current = allowed.replicas;
   }
 }
@@ -91,7 +91,14 @@ describe("HPA scaling behavior", () => {
 
   it("neither scales down nor waits with selectPolicy Disabled", () => {
     const behavior = { scaleUp: AT_ONCE, scaleDown: { ...AT_ONCE, selectPolicy: "Disabled" } };
-    const allowed = allow(beginHistory(5, 0), { now: 15_000, current: 5, desired: 1, min: 1, max: 9, behavior });
+    const allowed = normalizeDesiredReplicas(beginHistory(5, 0), {
+      now: 15_000,
+      current: 5,
+      desired: 1,
+      min: 1,
+      max: 9,
+      behavior,
+    });
     expect([allowed.replicas, allowed.limit.reason, allowed.waits]).toEqual([5, "ScaleDownLimit", false]);
   });
 });

@@ -5,7 +5,7 @@ import { NO_FAILURES, nextRecord, remainingTime } from "../../../controllers/job
 import { Indexes } from "../../../controllers/job/intervals.js";
 import { isComplete, plan, verdict } from "../../../controllers/job/plan.js";
 import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers/job/pods.js";
-import { judgeFailure, successOf } from "../../../controllers/job/policies.js";
+import { matchPodFailurePolicy, matchSuccessPolicy } from "../../../controllers/job/policies.js";
 import { survey } from "../../../controllers/job/survey.js";
 import { count, track } from "../../../controllers/job/track.js";
 import { job } from "../support/objects.js";
@@ -287,19 +287,22 @@ describe("Job completion and failure", () => {
       { action: "Count", onExitCodes: { operator: "In", values: [1], containerName: "other" } },
       { action: "FailJob", onPodConditions: [{ type: "Ready", status: "False" }] },
     ];
-    expect(judgeFailure({ rules }, failed("a", { exitCode: 2 }))).toEqual({ counts: true, failsIndex: true });
-    expect(judgeFailure({ rules }, failed("a")).failsJob).toBe(
+    expect(matchPodFailurePolicy({ rules }, failed("a", { exitCode: 2 }))).toEqual({ counts: true, failsIndex: true });
+    expect(matchPodFailurePolicy({ rules }, failed("a")).failsJob).toBe(
       "Pod default/a has condition Ready matching FailJob rule at index 3",
     );
-    expect(judgeFailure({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({ counts: true, failsIndex: false });
+    expect(matchPodFailurePolicy({ rules: rules.slice(0, 3) }, failed("a"))).toEqual({
+      counts: true,
+      failsIndex: false,
+    });
   });
   it("matches successPolicy rules by succeededIndexes and succeededCount", () => {
     const done = Indexes.of([0, 2]);
-    expect(successOf({ rules: [{ succeededIndexes: "0-2" }] }, 4, done)).toBeUndefined();
-    expect(successOf({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe(
+    expect(matchSuccessPolicy({ rules: [{ succeededIndexes: "0-2" }] }, 4, done)).toBeUndefined();
+    expect(matchSuccessPolicy({ rules: [{ succeededIndexes: "0-2", succeededCount: 2 }] }, 4, done)).toBe(
       "Matched rules at index 0",
     );
-    expect(successOf({ rules: [{ succeededCount: 0 }] }, 4, Indexes.NONE)).toBeUndefined();
+    expect(matchSuccessPolicy({ rules: [{ succeededCount: 0 }] }, 4, Indexes.NONE)).toBeUndefined();
   });
 });
 

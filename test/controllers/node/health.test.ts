@@ -2,11 +2,11 @@ import { describe, expect, it } from "vitest";
 import type { Node } from "../../../client/api.js";
 import {
   GRACE_MS,
-  isSilent,
+  isUnresponsive,
   type NodeHealth,
   observe,
   STARTUP_GRACE_MS,
-  silentConditions,
+  unknownConditions,
 } from "../../../controllers/node/health.js";
 import { Zones, zoneOf, zoneState } from "../../../controllers/node/zones.js";
 
@@ -64,10 +64,10 @@ describe("node heartbeat tracking", () => {
   });
 
   it("applies the grace period, or the startup grace period before the first report", () => {
-    expect(isSilent({ probe: T0, reported: true }, T0 + GRACE_MS)).toBe(false);
-    expect(isSilent({ probe: T0, reported: true }, T0 + GRACE_MS + 1)).toBe(true);
-    expect(isSilent({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS)).toBe(false);
-    expect(isSilent({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS + 1)).toBe(true);
+    expect(isUnresponsive({ probe: T0, reported: true }, T0 + GRACE_MS)).toBe(false);
+    expect(isUnresponsive({ probe: T0, reported: true }, T0 + GRACE_MS + 1)).toBe(true);
+    expect(isUnresponsive({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS)).toBe(false);
+    expect(isUnresponsive({ probe: T0, reported: false }, T0 + STARTUP_GRACE_MS + 1)).toBe(true);
   });
 
   it("sets all conditions except NetworkUnavailable to Unknown for an unresponsive node", () => {
@@ -85,13 +85,13 @@ describe("node heartbeat tracking", () => {
       message: "Kubelet never posted node status.",
     };
     const network = { type: "NetworkUnavailable", status: "False" };
-    expect(silentConditions(node([network, ...ready("True")]), at)).toEqual([
+    expect(unknownConditions(node([network, ...ready("True")]), at)).toEqual([
       network,
       { type: "Ready", lastHeartbeatTime: MADE, ...stopped },
       ...["MemoryPressure", "DiskPressure", "PIDPressure"].map((type) => ({ type, lastHeartbeatTime: MADE, ...never })),
     ]);
-    expect(silentConditions(node(undefined), at)?.[0]).toEqual({ type: "Ready", lastHeartbeatTime: MADE, ...never });
-    expect(silentConditions(node(ready("Unknown")), at)).toBeUndefined();
+    expect(unknownConditions(node(undefined), at)?.[0]).toEqual({ type: "Ready", lastHeartbeatTime: MADE, ...never });
+    expect(unknownConditions(node(ready("Unknown")), at)).toBeUndefined();
   });
 });
 

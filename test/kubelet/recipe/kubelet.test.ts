@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { validateContainerStart } from "../../../kubelet/programs/launch-config/validate.js";
-import { PROGRAMS } from "../inside/programs.js";
-import { inhabited } from "../inside/world.js";
 import { PODS } from "../one-pod.js";
+import { PROGRAMS } from "../programs/programs.js";
+import { inhabited } from "../programs/world.js";
 import { podEnv, podWith } from "./around.js";
 
 const ref = (resource: string) => ({ group: "", version: "v1", resource });

@@ -5,9 +5,9 @@
  */
 
 import { builtInKind } from "../../builtin.js";
-import { servedVersion } from "../../forms.js";
 import type { Kind } from "../../kind.js";
 import type { HorizontalPodAutoscaler } from "../../schema/api/autoscaling.v2.js";
+import { servedVersion } from "../../served-version.js";
 import { emptyStatus, keepStatus, statusView } from "../../status.js";
 import { fromV1, ROUND_TRIP_ANNOTATIONS, toV1 } from "./convert.js";
 import { defaultV1, defaultV2 } from "./defaults.js";

@@ -7,7 +7,7 @@
 import { duplicate, type FieldError, invalid, invalidWithoutValue, required, typed } from "../../../machinery/field.js";
 import { showInternal } from "../../core/pod/internal.js";
 import type { Job, JobSpec, JobStatus } from "../../schema/api/batch.v1.js";
-import { shownTime } from "../../time.js";
+import { timeOrNull } from "../../time.js";
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
@@ -71,7 +71,7 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
       out.push(
         invalid(
           "status.completionTime",
-          shownTime(status.completionTime),
+          timeOrNull(status.completionTime),
           "cannot set completionTime when there is no Complete=True condition",
         ),
       );
@@ -81,7 +81,7 @@ function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
   const [start, end] = [time(status.startTime), time(status.completionTime)];
   if ((changed.startTime || changed.completionTime) && start !== undefined && end !== undefined && end < start)
     out.push(
-      invalid("status.completionTime", shownTime(status.completionTime), "must be equal to or after `startTime`"),
+      invalid("status.completionTime", timeOrNull(status.completionTime), "must be equal to or after `startTime`"),
     );
   return out;
 }
@@ -207,11 +207,11 @@ export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   // An Indexed Job can be scaled down when its completions equal its parallelism.
   if (spec.completionMode !== "Indexed" || spec.completions !== spec.parallelism) out.push(...decreased("succeeded"));
   if (status.completionTime && old.completionTime && changed.completionTime)
-    out.push(invalid("status.completionTime", shownTime(status.completionTime), FIELD_IS_IMMUTABLE));
+    out.push(invalid("status.completionTime", timeOrNull(status.completionTime), FIELD_IS_IMMUTABLE));
   const resumes = isConditionTrue(old.conditions, "Suspended") && isConditionFalse(status.conditions, "Suspended");
   if (changed.startTime && !resumes && old.startTime && !spec.suspend)
     out.push(
-      invalid("status.startTime", shownTime(status.startTime), "field is immutable for unsuspended job once set"),
+      invalid("status.startTime", timeOrNull(status.startTime), "field is immutable for unsuspended job once set"),
     );
   if (
     isConditionTrue(old.conditions, "SuccessCriteriaMet") &&

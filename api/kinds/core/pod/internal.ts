@@ -6,7 +6,7 @@ import { sameJson } from "../../go-fmt.js";
 import type { SpecAndStatus } from "../../object.js";
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { OBJECT_META, fieldsOf as schemaFields } from "../../schema/index.js";
-import { shownTime } from "../../time.js";
+import { timeOrNull } from "../../time.js";
 import { unifiedDiff } from "./diff.js";
 import { type InternalField, internalFields } from "./internal-types.js";
 
@@ -105,7 +105,7 @@ function convert(type: string, value: unknown): unknown {
     case "q":
       return value === undefined || value === null ? "0" : canonicalQuantity(String(value));
     case "t":
-      return shownTime(value as string | undefined);
+      return timeOrNull(value as string | undefined);
     case "j":
       return labelSelector(value) ?? null;
     case "r":
@@ -126,7 +126,7 @@ export function internalMetadata(meta: unknown): Record<string, unknown> {
       (typeof value === "object" && Object.keys(value).length === 0);
     if (empty) continue;
     if (field === "labels" || field === "annotations") out[field] = sortedMap(structOf(value), (v) => v);
-    else out[field] = field === "deletionTimestamp" ? shownTime(String(value)) : value;
+    else out[field] = field === "deletionTimestamp" ? timeOrNull(String(value)) : value;
   }
   return out;
 }

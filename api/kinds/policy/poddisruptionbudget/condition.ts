@@ -9,7 +9,7 @@ export const DISRUPTION_ALLOWED = "DisruptionAllowed";
 type DisruptionCondition = Pick<Condition, "status" | "reason" | "message">;
 
 /** The condition for a number of allowed disruptions. */
-export const disruptionNews = (allowed: number): DisruptionCondition =>
+export const disruptionCondition = (allowed: number): DisruptionCondition =>
   allowed > 0
     ? { status: "True", reason: "SufficientPods", message: "" }
     : { status: "False", reason: "InsufficientPods", message: "" };

@@ -1,6 +1,6 @@
 import { pod as pods } from "../../../../api/kinds/core/pod/index.js";
 import { storagePrefix } from "../../../../api/kinds/kind.js";
-import { findingsOf, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import { nameOf, type Standard } from "../../../../api/kinds/podsecurity/standards.js";
 import type { Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 import { decodeEntry } from "../../objects.js";
@@ -26,7 +26,7 @@ export function evaluatePodsInNamespace(
   const hasBudget = (share: number): boolean => checked < MAX_PODS && performance.now() - startTime < limit * share;
   const check = ({ metadata, spec }: Pod): void => {
     checked++;
-    const reasons = reasonsOf(findingsOf(standard, metadata, spec));
+    const reasons = reasonsOf(evaluatePodSecurity(standard, metadata, spec));
     if (!reasons) return;
     const names = podsByReason.get(reasons) ?? [];
     names.push(metadata.name ?? "");

@@ -1,7 +1,7 @@
 import type { TemplateOwner } from "../../../../api/kinds/core/podtemplate/workload.js";
 import type { Kind, KindHook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
-import { detailsOf, findingsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { detailsOf, evaluatePodSecurity } from "../../../../api/kinds/podsecurity/evaluate.js";
 import {
   isFullyPrivileged,
   type NamespacePolicy,
@@ -138,7 +138,7 @@ function evaluatePod(
     const name = nameOf(standard);
     let found = known.get(name);
     if (found === undefined) {
-      const details = detailsOf(findingsOf(standard, metadata, spec));
+      const details = detailsOf(evaluatePodSecurity(standard, metadata, spec));
       found = details && `PodSecurity "${name}": ${details}`;
       known.set(name, found);
     }

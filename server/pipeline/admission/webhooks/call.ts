@@ -4,12 +4,12 @@
  */
 import {
   ADMISSION_GROUP,
-  type AdmissionQuestion,
-  type AdmissionVerdict,
-  questionText,
-  type Reviewed,
+  type AdmissionRequestAttributes,
+  type AdmissionWebhookResult,
+  admissionRequestText,
+  type DecodedAdmissionReview,
+  readAdmissionResponse,
   reviewText,
-  verdictOf,
 } from "../../../../api/kinds/admissionregistration/review.js";
 import { apiVersionOf, type Kind } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
@@ -44,7 +44,7 @@ export interface WebhookCaller {
 
 /** The webhook's verdict, or why the call failed. */
 export type WebhookOutcome =
-  | { readonly verdict: AdmissionVerdict }
+  | { readonly verdict: AdmissionWebhookResult }
   | { readonly failure: string; readonly warning?: string };
 
 const REVIEW = builtIn("io.k8s.api.admission.v1.AdmissionReview");
@@ -76,7 +76,7 @@ export function createAdmissionRequest(
   ctx: RequestContext,
   matchedKind: Kind,
   { type, object, old }: VersionedAttributes,
-): AdmissionQuestion {
+): AdmissionRequestAttributes {
   const { attributes, name, subject } = request;
   return {
     kind: type,
@@ -104,7 +104,7 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
 /** `round` is set for mutating webhooks. It keeps a reinvocation from using the first call's cached result. */
 export function callWebhook(
   hook: WebhookAccessor,
-  request: AdmissionQuestion,
+  request: AdmissionRequestAttributes,
   ctx: RequestContext,
   caller: WebhookCaller,
   round?: number,
@@ -112,7 +112,7 @@ export function callWebhook(
   const mutating = round !== undefined;
   const { client, uid, counts } = caller;
   const { clientConfig, admissionReviewVersions, timeoutSeconds } = hook.webhook;
-  const requestText = questionText(request);
+  const requestText = admissionRequestText(request);
   const send = async (): Promise<WebhookOutcome> => {
     const version = knownReviewVersion(admissionReviewVersions);
     if (!version)
@@ -128,7 +128,7 @@ export function callWebhook(
         ),
         version,
       );
-      const verdict = verdictOf(review, version, id, mutating);
+      const verdict = readAdmissionResponse(review, version, id, mutating);
       return "fault" in verdict ? { failure: `received invalid webhook response: ${verdict.fault}` } : { verdict };
     } catch (error) {
       if (!(error instanceof WebhookError)) throw error;
@@ -165,7 +165,7 @@ async function withDeadline<T>(
   return Promise.race([send(Math.max(1, Math.ceil(remainingMs / 1000))), expiry]).finally(() => clearTimeout(timer));
 }
 
-async function decodeReview(text: string, version: ReviewVersion): Promise<Reviewed> {
+async function decodeReview(text: string, version: ReviewVersion): Promise<DecodedAdmissionReview> {
   const value = await parseWebhookResponse(text);
   const error = validateReviewType(value, ADMISSION_GROUP, "AdmissionReview", version);
   if (error !== undefined) throw new WebhookError(error);

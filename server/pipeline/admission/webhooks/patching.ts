@@ -2,7 +2,7 @@
  * Applies a webhook's patch to an object. Source: callAttrMutatingHook of apiserver
  * pkg/admission/plugin/webhook/mutating/dispatcher.go.
  */
-import type { AdmissionVerdict } from "../../../../api/kinds/admissionregistration/review.js";
+import type { AdmissionWebhookResult } from "../../../../api/kinds/admissionregistration/review.js";
 import { isObject, jsonKind } from "../../../../api/kinds/go-fmt.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
@@ -75,7 +75,7 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
 export function applyWebhookPatch(
   webhook: string,
   { type, object }: VersionedAttributes,
-  { patch, patchType }: AdmissionVerdict,
+  { patch, patchType }: AdmissionWebhookResult,
   hasExactTimes: boolean,
 ): WebhookPatchResult | undefined {
   const operations = patch === "" ? [] : decodePatch(patch);

@@ -1,7 +1,7 @@
 /**
  * Converts the objects of a request to the versions that webhooks want. Source: apiserver pkg/admission/conversion.go.
  */
-import { apiVersionOf, convert, isConvertedOutside, type Kind } from "../../../../api/kinds/kind.js";
+import { apiVersionOf, convert, type Kind, usesConversionWebhook } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { overwriteObject } from "../../../../api/kinds/object.js";
 import { ApiError, internalError } from "../../../errors.js";
@@ -15,7 +15,7 @@ import { isSameType, type VersionedAttributes } from "./call.js";
 /** An object in another version of its kind. A failure is an internal error. */
 function convertForWebhook(services: DecisionServices, object: ApiObject, from: Kind, to: Kind): ApiObject {
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
-  if (!isConvertedOutside(from)) return { ...object, apiVersion: apiVersionOf(to) };
+  if (!usesConversionWebhook(from)) return { ...object, apiVersion: apiVersionOf(to) };
   try {
     // copy the cached result, because the request may go on to modify it
     return copyToEdit(convertInDecision(services, object, to));

@@ -5,7 +5,7 @@
  */
 import { structFact } from "../../../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
-import { shownTime } from "../../../../api/kinds/time.js";
+import { timeOrNull } from "../../../../api/kinds/time.js";
 
 export type MergeScalar = "string" | "numeric" | "boolean" | "untyped";
 
@@ -199,7 +199,7 @@ function viewOf(f: FieldFact): (v: unknown) => unknown {
       return (v) => v ?? "0s";
     case "Time":
     case "MicroTime":
-      return (v) => shownTime(v as string | undefined);
+      return (v) => timeOrNull(v as string | undefined);
     default:
       return type.name === "RawExtension" ? (v) => v ?? null : identity;
   }

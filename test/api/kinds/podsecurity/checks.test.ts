@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { detailsOf, findingsOf, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
+import { detailsOf, evaluatePodSecurity, reasonsOf } from "../../../../api/kinds/podsecurity/evaluate.js";
 import type { PodSecurityLevel } from "../../../../api/kinds/podsecurity/standards.js";
 import type { PodSpec } from "../../../../api/kinds/schema/api/core.v1.js";
 
@@ -26,7 +26,10 @@ interface Pod {
 function judged(standard: string, { spec, annotations }: Pod, say: typeof detailsOf = detailsOf): string {
   const [level, version] = standard.split(":") as [PodSecurityLevel, string];
   return say(
-    findingsOf({ level, version }, { annotations }, { containers: [container("a")], ...spec } as unknown as PodSpec),
+    evaluatePodSecurity({ level, version }, { annotations }, {
+      containers: [container("a")],
+      ...spec,
+    } as unknown as PodSpec),
   );
 }
 

@@ -1,5 +1,5 @@
 /** A request to the server behind an aggregated API. */
-export interface AggregatedQuestion {
+export interface AggregatedApiRequest {
   readonly group: string;
   readonly version: string;
   /** The path after the version. */
