@@ -8,7 +8,6 @@ import type { Datagrams, Program } from "./program.js";
 
 export type { ByteSink as Sink } from "./kernel/descriptor.js";
 export type {
-  Connected,
   NetworkAddress as Place,
   ServiceRoute as Route,
   TransportProtocol as Protocol,

@@ -177,7 +177,7 @@ export interface PodNames {
   readonly pages: readonly { readonly port: number; readonly path: string; text(): string }[];
 }
 
-export interface PodNamesOptions {
+interface PodNamesOptions {
   readonly corefile: string;
   /** The container's `/etc/hosts`. */
   readonly hosts: string;

@@ -75,7 +75,7 @@ export const noRepository = (image: string): string =>
  * containerd's error where no registry listens. Source: core/remotes/docker/config/hosts.go, which asks localhost over
  * HTTPS only.
  */
-export function noRegistry(reference: ImageReference): string {
+function noRegistry(reference: ImageReference): string {
   const { domain, path, tag = "latest", digest = tag } = reference;
   const request = `Head "https://${domain}/v2/${path}/manifests/${digest}": dial tcp [::1]:443: connect: connection refused`;
   return `rpc error: code = Unknown desc = failed to pull and unpack image "${fullName(reference)}": failed to resolve image: failed to do request: ${request}`;

@@ -10,8 +10,7 @@ export interface PodEvent {
 }
 
 /** The path of the container in an Event's involvedObject. Source: pkg/kubelet/container/ref.go. */
-export const fieldPath = (c: Pick<ContainerRuntime, "role" | "spec">): string =>
-  `spec.${FIELD[c.role]}{${c.spec.name}}`;
+const fieldPath = (c: Pick<ContainerRuntime, "role" | "spec">): string => `spec.${FIELD[c.role]}{${c.spec.name}}`;
 const FIELD = {
   main: "containers",
   init: "initContainers",

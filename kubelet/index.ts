@@ -13,10 +13,10 @@ import type { KubeletEndpoint } from "./node/status.js";
 import type { Pace } from "./pace.js";
 import type { ContainerAccess, SimulationOptions } from "./programs/types.js";
 
-export type { Behaviour, ImageChoice as Images, Pull } from "./behaviour.js";
+export type { Behaviour, ImageChoice as Images } from "./behaviour.js";
 export { defaultNodes, type NodePool, poolNodes } from "./node/pools.js";
 export type { Pace } from "./pace.js";
-export { CONTAINER_MODES, type ContainerMode } from "./programs/types.js";
+export type { ContainerMode } from "./programs/types.js";
 
 export interface KubeletOptions extends SimulationOptions {
   readonly pace?: Pace;

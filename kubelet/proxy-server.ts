@@ -9,7 +9,7 @@ import type { Addresses } from "./addresses.js";
 import { isProxied, type StoredService, servicesIn, slicesByService } from "./endpoints.js";
 import { isStopped } from "./node/status.js";
 
-export interface ProxyResponse {
+interface ProxyResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;

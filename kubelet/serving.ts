@@ -95,5 +95,3 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
     },
   };
 }
-
-export type Serving = ReturnType<typeof createServing>;

@@ -44,7 +44,7 @@ function amountOf(pod: Pod, container: ContainerSpec, what: keyof ComputeUsage, 
   return annotatedAmount(pod, what, container) ?? (load === undefined ? fallback : Math.max(load, idle));
 }
 
-export const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
+const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsage => ({
   cpu: amountOf(pod, container, "cpu", load),
   memory: amountOf(pod, container, "memory"),
 });

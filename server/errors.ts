@@ -129,7 +129,6 @@ export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
     "UnsupportedMediaType",
     `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`,
   );
-export const gone = (message: string): ApiError => statusError(410, "Gone", message);
 /** A read of a compacted revision; `metadata.continue` may contain a new token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
   const e = statusError(410, "Expired", message);

@@ -45,5 +45,6 @@ jobs:
           cache: npm
       - run: npm ci
       - run: npm run lint:package
+      - run: npm run lint:unused
       - run: npm run test:system
       - run: node .ci/package-managers.mjs

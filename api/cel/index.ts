@@ -13,7 +13,6 @@ import { CelSource } from "./source.js";
 import { type CelType, typeText } from "./types.js";
 import { validateLiterals } from "./validators.js";
 
-export { parseType } from "./declarations.js";
 export { type CelType as Type, typeText } from "./types.js";
 
 /**

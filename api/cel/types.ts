@@ -21,7 +21,7 @@ export const ERROR = simple("error", "!error!");
 export const BOOL = simple("bool");
 export const INT = simple("int");
 export const STRING = simple("string");
-export const ANY = simple("any", "google.protobuf.Any");
+const ANY = simple("any", "google.protobuf.Any");
 const SIMPLE: Readonly<Record<string, CelType>> = {
   any: ANY,
   bool: BOOL,

@@ -2,9 +2,6 @@ import type { ObjectMeta } from "./schema/api/meta.v1.js";
 
 export type { ManagedFieldsEntry, ObjectMeta, OwnerReference } from "./schema/api/meta.v1.js";
 
-/** A JSON value. */
-export type Json = string | number | boolean | null | Json[] | { [key: string]: Json };
-
 /**
  * The fields that objects of all kinds have. Code that needs more uses the kind's generated type from `schema/api`.
  * Objects from clients, informers and the store are shared, so copy one before you modify it.

@@ -2,7 +2,7 @@ import type { Ranges } from "./ranges.js";
 import type { RegExpAssertion, RegExpNode } from "./syntax.js";
 
 /** A step of a compiled pattern. Steps refer to each other by index. */
-export type RegExpInstruction =
+type RegExpInstruction =
   | { readonly op: "char"; readonly ranges: Ranges; readonly next: number }
   | { readonly op: "place"; readonly place: RegExpAssertion; readonly next: number }
   /** Both ways are possible; the first is preferred. */

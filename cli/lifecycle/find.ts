@@ -65,7 +65,7 @@ export async function findAt(access: ServerAccess): Promise<FoundCluster> {
   throw new UserError(`${url}: ${response.body.message ?? `the server responded with ${response.code}`}`);
 }
 
-export async function findInFolder(state: string): Promise<FoundCluster> {
+async function findInFolder(state: string): Promise<FoundCluster> {
   if (!existsSync(path.join(state, "store.db"))) return { status: { status: "absent", state } };
   const record = readProcessFile(state);
   const access = await accessTo(state, record?.url);

@@ -76,7 +76,7 @@ export interface DecisionJournal {
  * Objects remembered for each component. At the limit, the one that has been held back for longest is forgotten until
  * its next sync.
  */
-export const MAX_KEYS = 10_000;
+const MAX_KEYS = 10_000;
 /** Statements remembered per object. */
 export const MAX_STATEMENTS = 16;
 

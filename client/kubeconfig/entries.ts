@@ -46,7 +46,7 @@ export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerEx
 
 export const findByName = (list: readonly KubeconfigItem[], name: unknown): KubeconfigItem | undefined =>
   list.find((item) => item?.name === name);
-export const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
+const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
   String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
 
 /** The names for a cluster: those that it already has in the file, or the first free ones: mockube, mockube-2, … */

@@ -28,7 +28,7 @@ export interface ReceivedResponse {
  * derives a reason from the HTTP code. This error has none, so that no caller takes a gateway's 404 for a deleted
  * object, or its 409 for a conflict.
  */
-export class UnexpectedResponse extends ApiError {}
+class UnexpectedResponse extends ApiError {}
 
 /**
  * Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or

@@ -24,8 +24,8 @@
  * - An error has a reason only if the response was a Status: a gateway's 404 is not `NotFound`.
  * - Audit annotations stay with the server, so `annotate` is never called.
  */
-export { createRemoteClient, type RemoteClientOptions } from "./client.js";
-export type { ApiConnection } from "./connection.js";
+export { createRemoteClient } from "./client.js";
+
 export { hasServerStatus, isRejectedByServer } from "./errors.js";
 export { createRemoteInformers, type RemoteInformers, type RemoteInformersOptions } from "./informers.js";
 export type { InformerSelection } from "./reflected-informer.js";

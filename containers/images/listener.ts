@@ -60,7 +60,7 @@ export async function listenOrReport<T>(
 }
 
 /** A connection to a server; undefined when none answers. */
-export async function connectToServer(process: Process, port: number, host = "localhost"): Promise<Duplex | undefined> {
+async function connectToServer(process: Process, port: number, host = "localhost"): Promise<Duplex | undefined> {
   try {
     return (await dialHost(process, host, port)).stream;
   } catch (error) {

@@ -14,7 +14,7 @@ function arcTangent(x: bigint, scale: bigint): bigint {
 const MAX_DIGITS = 10_000;
 
 /** Pi as perl's bignum prints it, with this many digits in total. Source: John Machin's formula. */
-export function pi(digits: number): string {
+function pi(digits: number): string {
   const spare = 10;
   const scale = 10n ** BigInt(digits - 1 + spare);
   const value = 4n * (4n * arcTangent(5n, scale) - arcTangent(239n, scale));

@@ -2,7 +2,7 @@ import { ProcessEnded, SystemError } from "../errors.js";
 import { DEFAULT_CAPABILITIES } from "../files/capabilities.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FolderNode } from "../files/node.js";
-import type { Child, ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
+import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "../program.js";
 import type { Supervisor } from "../supervision/supervisor.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
@@ -314,5 +314,3 @@ export class Kernel implements ContainerMachine {
     });
   }
 }
-
-export type { Child };

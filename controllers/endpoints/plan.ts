@@ -22,7 +22,7 @@ const MANAGED_BY = "endpoints.kubernetes.io/managed-by";
 const CONTROLLER_NAME = "endpoint-controller";
 const OVER_CAPACITY = "endpoints.kubernetes.io/over-capacity";
 /** The maximum number of addresses one Endpoints object may hold. */
-export const MAX_ADDRESSES = 1000;
+const MAX_ADDRESSES = 1000;
 
 function addressOf(service: Service, pod: Pod): EndpointAddress | undefined {
   const family: string =

@@ -19,7 +19,7 @@ import {
 import { type HintEvent, HintState, type ZoneShares, zoneOf } from "./topology.js";
 
 export const CONTROLLER_NAME = "endpointslice-controller.k8s.io";
-export const MAX_ENDPOINTS = 100;
+const MAX_ENDPOINTS = 100;
 
 interface SlicePlanInput {
   readonly service: Service;

@@ -12,7 +12,7 @@ const EXCLUDED = "node.kubernetes.io/exclude-from-external-load-balancers";
 const REGION = /^[a-z]{2}(-[a-z]+)+-\d$/;
 
 /** A service with a class is left to the controller of that class. */
-export const wantsBalancer = ({ spec }: Service): boolean =>
+const wantsBalancer = ({ spec }: Service): boolean =>
   spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
 export const hasCleanupFinalizer = ({ metadata }: Service): boolean =>
   metadata.finalizers?.includes(CLEANUP_FINALIZER) === true;

@@ -13,7 +13,7 @@ import { safeEncode } from "../runtime/safe-encode.js";
 import { dataText, patchText, templatePatch } from "./patch.js";
 
 /** Label with the hash of a revision's data. */
-export const HASH_LABEL = "controller.kubernetes.io/hash";
+const HASH_LABEL = "controller.kubernetes.io/hash";
 
 /** The FNV-1 hash of the data and collision count, encoded as in a real cluster. */
 const revisionHash = (text: string, collisionCount: number | undefined): string =>

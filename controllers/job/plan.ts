@@ -16,7 +16,7 @@ import { matchPodFailurePolicy, matchSuccessPolicy } from "./policies.js";
 import { isIndexed, type Survey } from "./survey.js";
 
 /** The maximum number of pods created or deleted in one sync. */
-export const BURST = 500;
+const BURST = 500;
 
 export const condition = (
   type: string,

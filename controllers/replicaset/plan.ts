@@ -3,7 +3,7 @@ import type { Pod, ReplicaSet } from "../../client/api.js";
 import { rankForDeletion } from "./rank.js";
 
 /** The maximum number of pods created or deleted in one sync. */
-export const BURST = 500;
+const BURST = 500;
 
 export interface ReplicaSetPlan {
   readonly create: number;

@@ -23,7 +23,7 @@ export const resourcesOfClass = ({ metadata, spec }: DeviceClass): string[] => [
 ];
 
 /** Maps each DRA-backed extended resource of a pod to the name of its DeviceClass. */
-export type ExtendedResources = ReadonlyMap<string, string>;
+type ExtendedResources = ReadonlyMap<string, string>;
 
 export interface ExtendedFacts {
   classFor(resource: string): DeviceClass | undefined;

@@ -10,7 +10,7 @@ import { restoresTemplate } from "../history/semantic.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
 /** The template in a revision; the set's own when the revision has none. */
-export const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
+const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
   templateIn(revision) ?? set.spec.template;
 
 export interface StatefulSetRevisions {

@@ -7,7 +7,7 @@ import { parseTime } from "../../client/helpers/time.js";
 import { createWorkQueue, stoppable } from "../../client/workqueue/work-queue.js";
 
 /** When a Job is deleted, in milliseconds; undefined while it has not finished, has no TTL or is being deleted. */
-export function expiry(job: Job): number | undefined {
+function expiry(job: Job): number | undefined {
   const { ttlSecondsAfterFinished: ttl } = job.spec;
   if (ttl === undefined || job.metadata.deletionTimestamp) return undefined;
   const finished = job.status?.conditions?.find(

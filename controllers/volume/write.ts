@@ -23,7 +23,7 @@ import {
 import { isVolumeBoundToClaim } from "./match.js";
 
 /** The object has changed since it was planned. */
-export class StaleObjectError extends Error {}
+class StaleObjectError extends Error {}
 
 export interface VolumeWriter {
   /** Changes metadata and spec; when `change` returns undefined, nothing is written. */

@@ -4,7 +4,7 @@ import { resolveParticles } from "./korean-particles.js";
 import { KOREAN } from "./korean-phrases.js";
 
 /** The key of a phrase in a catalogue: `{0} is not Ready`. */
-export const templateOf = ({ english }: Phrase): string =>
+const templateOf = ({ english }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `{${i - 1}}${text}`)).join("");
 
 /** A phrase without a translation stays English. */

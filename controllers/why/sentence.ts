@@ -22,7 +22,7 @@ export const subject = ({ kind, name }: NamedObject): Phrase =>
     : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
 /** `20 s`, `4 min 10 s`, `2 h 5 min`; rounded up. */
-export function span(ms: number): Phrase {
+function span(ms: number): Phrase {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   const [minutes, hours] = [Math.floor(seconds / 60), Math.floor(seconds / 3600)];
   if (seconds < 60) return say`${seconds} s`;

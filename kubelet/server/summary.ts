@@ -10,7 +10,7 @@ import { type ComputeUsage, sumOfUsage } from "../usage.js";
 import type { KubeletHost } from "./host.js";
 import { type VolumeStats, volumesOf } from "./volumes.js";
 
-export interface UsageStats {
+interface UsageStats {
   readonly cpu: { readonly time: string; readonly usageNanoCores: number; readonly usageCoreNanoSeconds: number };
   readonly memory: {
     readonly time: string;

@@ -32,7 +32,7 @@ const falseBecause = (reason: string, message?: string): ConditionState => ({
 const names = (list: readonly string[]): string => `[${list.join(" ")}]`;
 
 /** Source: pkg/kubelet/status/generate.go GeneratePodInitializedCondition. */
-export function initialized(runtime: PodRuntime, phase: string): ConditionState {
+function initialized(runtime: PodRuntime, phase: string): ConditionState {
   if (phase === "Succeeded") return { status: "True", reason: "PodCompleted" };
   if (runtime.containers.some((c) => c.role === "main" && (c.state.kind !== "waiting" || c.last))) return TRUE;
   const incomplete = runtime.containers
@@ -54,7 +54,7 @@ function containersReady(runtime: PodRuntime, phase: string): ConditionState {
 }
 
 /** `others`: conditions that readiness gates can name. Source: GeneratePodReadyCondition. */
-export function ready(pod: Pod, runtime: PodRuntime, phase: string, others: readonly PodCondition[]): ConditionState {
+function ready(pod: Pod, runtime: PodRuntime, phase: string, others: readonly PodCondition[]): ConditionState {
   const containers = containersReady(runtime, phase);
   if (containers.status !== "True") return containers;
   const missing: string[] = [];

@@ -24,7 +24,7 @@ export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promi
 export const SCRIPT_TIMEOUT_MS = 60_000;
 
 /** Ends a command and all processes that it has started: they are one process group. */
-export function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
+function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
     if (pid) process.kill(-pid, signal);
   } catch {

@@ -173,9 +173,9 @@ func (f *Fault) Hits() int {
 		}
 	}
 	f.cluster.ask(http.MethodGet, "faults", &all)
-	for _, one := range all.Faults {
-		if one.ID == f.id {
-			return one.Hits
+	for _, listed := range all.Faults {
+		if listed.ID == f.id {
+			return listed.Hits
 		}
 	}
 	f.cluster.t.Fatalf("%s has ended: call Hits before End", f.id)

@@ -70,7 +70,7 @@ func (s *surroundings) lead(test, kubeconfig string) (leave func()) {
 	return func() {
 		s.Lock()
 		defer s.Unlock()
-		s.led = slices.DeleteFunc(s.led, func(one *led) bool { return one == own })
+		s.led = slices.DeleteFunc(s.led, func(other *led) bool { return other == own })
 		s.turn()
 	}
 }

@@ -29,12 +29,12 @@ var isText = regexp.MustCompile(`[\r\n]|^\s*[\[{]`)
 // "[" is manifest text, and any other is a path.
 func read(manifests []string) (*text, error) {
 	all := &text{}
-	for _, one := range manifests {
-		if isText.MatchString(one) {
-			all.add("the text", one)
+	for _, manifest := range manifests {
+		if isText.MatchString(manifest) {
+			all.add("the text", manifest)
 			continue
 		}
-		files, err := filesIn(one)
+		files, err := filesIn(manifest)
 		if err != nil {
 			return nil, fmt.Errorf("apply: %w", err)
 		}
@@ -113,9 +113,9 @@ func (t *text) explain(message string) string {
 			return t.sources[0].name + ":"
 		}
 		found := t.sources[0]
-		for _, one := range t.sources {
-			if one.first <= line {
-				found = one
+		for _, candidate := range t.sources {
+			if candidate.first <= line {
+				found = candidate
 			}
 		}
 		return fmt.Sprintf("%s, line %d:", found.name, line-found.first+1)

@@ -27,7 +27,7 @@ func Start(t testing.TB, args ...string) *Cluster {
 		t.Fatal(err)
 	}
 	t.Cleanup(server.stop)
-	cluster := newCluster(t, server.told)
+	cluster := newCluster(t, server.access)
 	// Start recording requests. Forks do this automatically.
 	cluster.ask(http.MethodPost, "requests/recorded", nil)
 	if cluster.DNS == "" {
@@ -56,29 +56,29 @@ type Origin struct {
 	// Args are passed to "mockube up" as flags.
 	Args []string
 
-	once sync.Once
-	told told
-	err  error
+	once   sync.Once
+	access access
+	err    error
 }
 
 // Fork returns an isolated copy of the origin. The copy stops when the test ends.
 func (o *Origin) Fork(t testing.TB) *Cluster {
 	t.Helper()
-	o.once.Do(func() { o.told, o.err = o.begin() })
+	o.once.Do(func() { o.access, o.err = o.begin() })
 	if o.err != nil {
 		t.Fatal(o.err)
 	}
-	return fork(t, wireTo(o.told))
+	return fork(t, wireTo(o.access))
 }
 
-func (o *Origin) begin() (told, error) {
+func (o *Origin) begin() (access, error) {
 	// There is no hook for the end of the last test, so mockube exits when it detects that this process has exited.
 	server, err := start(o.Args)
 	if err != nil || len(o.Manifests) == 0 {
-		return server.told, err
+		return server.access, err
 	}
-	_, err = wireTo(server.told).apply("", o.Manifests)
-	return server.told, err
+	_, err = wireTo(server.access).apply("", o.Manifests)
+	return server.access, err
 }
 
 // Fork returns an isolated copy of the cluster. The copy stops when the test ends.
@@ -97,16 +97,16 @@ func fork(t testing.TB, origin *wire) *Cluster {
 	return newCluster(t, made)
 }
 
-func newCluster(t testing.TB, told told) *Cluster {
+func newCluster(t testing.TB, access access) *Cluster {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "kubeconfig")
-	if err := os.WriteFile(file, []byte(told.Kubeconfig), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(access.Kubeconfig), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(environment.lead(t.Name(), file))
-	wire := wireTo(told)
+	wire := wireTo(access)
 	t.Cleanup(wire.close)
-	cluster := &Cluster{Kubeconfig: file, URL: told.URL, Token: told.Token, CA: []byte(told.CA), DNS: told.DNS, t: t, wire: wire, failure: new(string)}
+	cluster := &Cluster{Kubeconfig: file, URL: access.URL, Token: access.Token, CA: []byte(access.CA), DNS: access.DNS, t: t, wire: wire, failure: new(string)}
 	t.Cleanup(cluster.reportFailure)
 	return cluster
 }

@@ -27,8 +27,8 @@ const (
 
 // A server is a running mockube instance.
 type server struct {
-	told told
-	stop func()
+	access access
+	stop   func()
 }
 
 // start starts mockube. Under "mockube exec", it forks the existing cluster instead, unless there are args.
@@ -69,8 +69,8 @@ func start(args []string) (server, error) {
 	for deadline := time.Now().Add(startWithin); time.Now().Before(deadline); {
 		// The file is written atomically once the cluster is ready.
 		if text, err := os.ReadFile(file); err == nil {
-			told, err := readKubeconfig(string(text))
-			return server{told, stop}, err
+			access, err := readKubeconfig(string(text))
+			return server{access, stop}, err
 		}
 		select {
 		case <-ended:
@@ -83,20 +83,20 @@ func start(args []string) (server, error) {
 }
 
 // around returns the cluster provided by "mockube exec", if any.
-func around() (told, bool) {
+func around() (access, bool) {
 	url := os.Getenv("MOCKUBE_URL")
 	if url == "" {
-		return told{}, false
+		return access{}, false
 	}
 	// While a test has a cluster, KUBECONFIG points to that one, so also try its original value.
 	for _, file := range []string{os.Getenv("KUBECONFIG"), environment.outside["KUBECONFIG"]} {
 		if text, err := os.ReadFile(file); err == nil {
-			if told, err := readKubeconfig(string(text)); err == nil && told.URL == url {
-				return told, true
+			if access, err := readKubeconfig(string(text)); err == nil && access.URL == url {
+				return access, true
 			}
 		}
 	}
-	return told{}, false
+	return access{}, false
 }
 
 // findCommand returns the program and arguments that start mockube.
@@ -134,16 +134,16 @@ func findCommand() ([]string, error) {
 var values = regexp.MustCompile(`(?m)^\s*(server|certificate-authority-data|token): (\S+)\s*$`)
 
 // readKubeconfig parses a kubeconfig written by mockube. Each value is on one line, so no YAML library is needed.
-func readKubeconfig(text string) (told, error) {
+func readKubeconfig(text string) (access, error) {
 	found := map[string]string{}
 	for _, match := range values.FindAllStringSubmatch(text, -1) {
 		found[match[1]] = match[2]
 	}
 	ca, err := base64.StdEncoding.DecodeString(found["certificate-authority-data"])
 	if err != nil || len(found) != 3 {
-		return told{}, errors.New("the kubeconfig was not written by mockube")
+		return access{}, errors.New("the kubeconfig was not written by mockube")
 	}
-	return told{URL: found["server"], Token: found["token"], CA: string(ca), Kubeconfig: text}, nil
+	return access{URL: found["server"], Token: found["token"], CA: string(ca), Kubeconfig: text}, nil
 }
 
 // output collects the output of a process.

@@ -13,8 +13,8 @@ import (
 	"time"
 )
 
-// told holds the connection details that mockube reports for a cluster.
-type told struct {
+// access holds the connection details that mockube reports for a cluster.
+type access struct {
 	ID         string
 	URL        string
 	Token      string
@@ -34,26 +34,26 @@ func (e *Error) Error() string { return e.Message }
 
 // wire is an HTTP client for one cluster. It is safe for concurrent use.
 type wire struct {
-	told   told
+	access access
 	client *http.Client
 }
 
-func wireTo(told told) *wire {
+func wireTo(access access) *wire {
 	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM([]byte(told.CA))
+	roots.AppendCertsFromPEM([]byte(access.CA))
 	// The cluster is local, so bypass any proxy.
-	return &wire{told, &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, IdleConnTimeout: 2 * time.Second}}}
+	return &wire{access, &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, IdleConnTimeout: 2 * time.Second}}}
 }
 
 func (w *wire) close() { w.client.CloseIdleConnections() }
 
 // ask sends a request and stores the decoded response in the value that into points to, unless into is nil.
 func (w *wire) ask(method, path string, query url.Values, body []byte, into any) error {
-	request, err := http.NewRequest(method, w.told.URL+path+"?"+query.Encode(), bytes.NewReader(body))
+	request, err := http.NewRequest(method, w.access.URL+path+"?"+query.Encode(), bytes.NewReader(body))
 	if err != nil {
 		return err
 	}
-	request.Header.Set("Authorization", "Bearer "+w.told.Token)
+	request.Header.Set("Authorization", "Bearer "+w.access.Token)
 	if body != nil {
 		request.Header.Set("Content-Type", "application/yaml")
 	}
@@ -80,7 +80,7 @@ func (w *wire) ask(method, path string, query url.Values, body []byte, into any)
 	return json.Unmarshal(answer, into)
 }
 
-func (w *wire) fork() (made told, err error) {
+func (w *wire) fork() (made access, err error) {
 	err = w.ask(http.MethodPost, "/mockube/forks", nil, nil, &made)
 	return made, err
 }

@@ -102,7 +102,7 @@ function verifyClientCertificate(
 const UID = "1.3.6.1.4.1.57683.2";
 
 /** The user in a certificate; undefined without a common name. Source: CommonNameUserConversion. */
-export function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undefined {
+function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undefined {
   const { commonName, organization } = subjectOf(attributes);
   if (commonName === "") return undefined;
   const uids = attributes.get(UID) ?? [];

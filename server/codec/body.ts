@@ -62,7 +62,7 @@ const ANONYMOUS =
  * apiVersion and kind, which are read before the rest; names match in any case. Source: serializer/json
  * SimpleMetaFactory.
  */
-export function interpretTypeMeta(text: {
+function interpretTypeMeta(text: {
   entries(): readonly (readonly [string, ExactJson])[] | undefined;
   readonly value: ExactJson;
 }): GroupVersionKind {

@@ -348,7 +348,7 @@ function tooDeep(text: string): boolean {
 const INT64 = 2n ** 63n;
 
 /** A number as Go's `interface{}` holds it: an exact int64 if it is one, otherwise a float. */
-export function toGoNumber({ value, whole }: NumberText): number | bigint {
+function toGoNumber({ value, whole }: NumberText): number | bigint {
   return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
 }
 

@@ -20,7 +20,7 @@ const MAX_HEAD_BYTES = 64 * 1024;
 
 const isSocks = ({ protocol }: URL): boolean => protocol.startsWith("socks5");
 const stripBrackets = (host: string): string => host.replace(/^\[|\]$/g, "");
-export const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string =>
+const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string =>
   `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
 /** The proxy's address in errors, without the password. */

@@ -151,7 +151,7 @@ export function registerWatch(
 }
 
 /** Writes the fault into the audit log. */
-export const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void =>
+const annotateFault = (request: FastifyRequest, chosen: ChosenHit): void =>
   request.audit?.annotate(FAULT_ANNOTATION, describeHit(chosen));
 
 interface BufferedResponse {

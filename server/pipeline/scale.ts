@@ -20,7 +20,7 @@ export const SCALE_SCHEMA = scaleKind.schema;
 export const SCALE_KIND: Kind = scaleKind;
 
 /** The Scale of an object. Source: the scaleFromX functions of pkg/registry/apps. */
-export function toScale(kind: Kind, object: ApiObject): Scale {
+function toScale(kind: Kind, object: ApiObject): Scale {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
   const { name, namespace, uid, resourceVersion, creationTimestamp } = object.metadata;

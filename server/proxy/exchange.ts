@@ -53,7 +53,7 @@ interface ProxyRequest {
   readonly addsGzip?: boolean;
 }
 
-export interface UpgradedResponse {
+interface UpgradedResponse {
   readonly response: IncomingMessage;
   readonly connection: Duplex;
   readonly head: Buffer;

@@ -13,7 +13,7 @@ export interface EntryBytes {
 }
 
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
-export class Pack implements EntryBytes {
+class Pack implements EntryBytes {
   readonly #ends: Uint32Array;
   /** One character for each byte, for the reason given at StoredEntry. */
   readonly #compressed: string;

@@ -62,11 +62,16 @@ describe("a claim that waits for a default StorageClass", () => {
   });
 
   it.each([
-    ["eks", {}, ["kubectl annotate"]],
-    ["none", {}, ["--environment kind"]],
-    ["eks", { storageClassName: "" }, []],
-    ["kind", {}, []],
-  ] as const)("created later in %s with %j suggests %j", async (environment, spec, fixes) => {
+    { environment: "eks", spec: {}, fixes: ["kubectl annotate"], outcome: "suggests marking a default class" },
+    { environment: "none", spec: {}, fixes: ["--environment kind"], outcome: "suggests another environment" },
+    {
+      environment: "eks",
+      spec: { storageClassName: "" },
+      fixes: [],
+      outcome: "prints nothing if the claim wants no class",
+    },
+    { environment: "kind", spec: {}, fixes: [], outcome: "prints nothing if there is a default class" },
+  ] as const)("$outcome, for a claim created after the start", async ({ environment, spec, fixes }) => {
     const cluster = await start({ environment });
     const lines: string[] = [];
     const end = watchForMissingDefaultClass(cluster.informers, "up", (line) => lines.push(line));

@@ -12,7 +12,7 @@ import { printed } from "./printed.js";
 import { WAIT_MS } from "./wait-for.js";
 
 /** The kubeconfig of another API server for the acceptance tests. */
-export const TARGET = process.env.MOCKUBE_TARGET;
+const TARGET = process.env.MOCKUBE_TARGET;
 /** The storage class for dynamic volumes, which may have another name on another API server. */
 export const CLASS = (TARGET && process.env.MOCKUBE_TARGET_CLASS) || "gp2";
 

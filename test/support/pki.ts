@@ -31,7 +31,7 @@ export interface Terms {
 }
 
 /** Encodes a name such as `CN=jane O=dev O=ops`, with the attributes in this order; a `_` becomes a space. */
-export const nameOf = (text: string): Buffer =>
+const nameOf = (text: string): Buffer =>
   sequence(
     text.split(" ").map((part) => {
       const [type = "", value = ""] = part.split(/=(.*)/s);

@@ -7,7 +7,7 @@ import type { LoadDescription, LoadObjects } from "./description.js";
 import { requestTimes } from "./rate.js";
 import { between } from "./template.js";
 
-export type LoadVerb = "create" | "scale" | "update" | "delete";
+type LoadVerb = "create" | "scale" | "update" | "delete";
 
 export interface LoadStep {
   /** Milliseconds from the beginning. */

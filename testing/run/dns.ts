@@ -8,7 +8,7 @@ import { finish, receive } from "../../dns/wire/message.js";
 import { emptyAnswer, nameOf, RCODE, TYPE } from "../../dns/wire/records.js";
 
 /** The name of this machine, as `host.docker.internal` is in Docker. */
-export const MACHINE_NAME = "host.mockube.internal";
+const MACHINE_NAME = "host.mockube.internal";
 /** The address of this machine, and the pod's gateway. Calico uses the same one. */
 export const MACHINE_ADDRESS = "169.254.1.1";
 

@@ -12,7 +12,7 @@ interface JoinFormProps {
   readonly enter: (code: string) => void;
 }
 
-export const JoinForm = ({ texts, problem, enter }: JoinFormProps) => (
+const JoinForm = ({ texts, problem, enter }: JoinFormProps) => (
   <main class="alone">
     <h1>mockube</h1>
     <form

@@ -1,7 +1,7 @@
 /** Finds the workloads that a broken pod blocks. Pure. */
 import type { PodSlot, WorkloadModel } from "./workloads.js";
 
-export type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
+type FaultName = "image" | "imageName" | "crashes" | "memory" | "error";
 
 /** A failing pod, and the category of its failure if it has one. */
 export interface FaultModel {

@@ -5,9 +5,9 @@ import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } fr
 import { addTo } from "./lists.js";
 
 /** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
-export type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
+type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
 
-export interface EndpointModel {
+interface EndpointModel {
   /** The key of its pod, or "" for a plain address. */
   readonly key: string;
   readonly name: string;

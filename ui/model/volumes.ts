@@ -2,7 +2,7 @@
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
 
-export type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
+type ClaimCondition = "bound" | "lost" | "leaving" | "waitsForPod" | "unbound";
 export type VolumeCondition = "kept" | "free" | "reserved" | "failed" | "leaving";
 
 export interface ClaimModel {

@@ -22,7 +22,7 @@ export const STRUCT_COST = 40;
 export const CHECK_COST = 350_000;
 
 /** The size of a value for its cost: 1 for values without a size. */
-export function sizeOf(value: CelResult | undefined): number {
+function sizeOf(value: CelResult | undefined): number {
   if (typeof value === "string") return codePointCount(value);
   if (typeof value !== "object" || value === null || value instanceof CelError) return 1;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length;

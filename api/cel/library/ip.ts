@@ -12,7 +12,7 @@ const sameBytes = (a: AddressBytes, b: AddressBytes): boolean =>
 const formatAddress = (bytes: AddressBytes): string =>
   bytes.length === 4 ? bytes.join(".") : ipText({ bytes, is4: false, is4In6: false, leadingZeros: false });
 
-export class IP extends SpecialValue {
+class IP extends SpecialValue {
   readonly type = "net.IP";
   constructor(readonly bytes: AddressBytes) {
     super();
@@ -29,7 +29,7 @@ export class IP extends SpecialValue {
   }
 }
 
-export class CIDR extends SpecialValue {
+class CIDR extends SpecialValue {
   readonly type = "net.CIDR";
   constructor(
     readonly bytes: AddressBytes,

@@ -10,7 +10,7 @@ import type { GroupVersionKind, Status } from "../schema/api/meta.v1.js";
 export const ADMISSION_GROUP = "admission.k8s.io";
 const KIND = "AdmissionReview";
 
-export interface ResourceName {
+interface ResourceName {
   readonly group: string;
   readonly version: string;
   readonly resource: string;

@@ -38,9 +38,9 @@ const metricsKind = <T extends NodeMetrics | PodMetrics>(
   }),
 });
 
-export const nodeMetrics: Kind<NodeMetrics> = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
+const nodeMetrics: Kind<NodeMetrics> = metricsKind("nodes", "NodeMetrics", false, ({ usage }) => usage);
 
-export const podMetrics: Kind<PodMetrics> = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
+const podMetrics: Kind<PodMetrics> = metricsKind("pods", "PodMetrics", true, ({ containers = [] }) =>
   containers.reduce((sum: ResourceList, { usage }) => addLists(sum, usage), {}),
 );
 

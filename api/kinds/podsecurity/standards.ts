@@ -5,7 +5,7 @@
 import { type FieldError, invalid } from "../../machinery/field.js";
 
 /** The least strict level comes first. */
-export const LEVELS = ["privileged", "baseline", "restricted"] as const;
+const LEVELS = ["privileged", "baseline", "restricted"] as const;
 export type PodSecurityLevel = (typeof LEVELS)[number];
 
 /** A level, as one version of Kubernetes defines it. */

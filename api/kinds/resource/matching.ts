@@ -23,7 +23,7 @@ class DomainMap extends CelMap {
 }
 
 /** The domain and the identifier of a name; a name without domain belongs to the driver. */
-export function splitQualifiedName(name: string, driver: string): readonly [domain: string, id: string] {
+function splitQualifiedName(name: string, driver: string): readonly [domain: string, id: string] {
   const slash = name.indexOf("/");
   return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)];
 }

@@ -33,7 +33,7 @@ export function descriptions(): Descriptions {
   return loaded;
 }
 
-export function describe(file: DescriptionsFile): Descriptions {
+function describe(file: DescriptionsFile): Descriptions {
   const at = (index: number | undefined): string | undefined => (index === undefined ? undefined : file.texts[index]);
   return {
     definition: (name) => at(file.definitions[name]?.[0]),

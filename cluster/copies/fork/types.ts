@@ -2,7 +2,7 @@
 import type { Server } from "node:http";
 
 /** A fork to which the cluster forwards requests. */
-export interface ForkHandle {
+interface ForkHandle {
   server(): Promise<Server>;
   /** Keeps the fork alive until the returned function is called. */
   hold(): () => void;

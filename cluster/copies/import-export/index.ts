@@ -1,7 +1,7 @@
 /** Exports the objects of a cluster as plain YAML files, and imports them. */
 
-export { createJsonApiClient, type JsonApiClient } from "./api-client.js";
-export { type ExportOptions, type ExportResult, exportTo } from "./export.js";
+export { createJsonApiClient } from "./api-client.js";
+export { type ExportResult, exportTo } from "./export.js";
 export { EXPORT_INDEX_FILE } from "./folder.js";
-export { type ImportOptions, type ImportResult, importInto } from "./import.js";
-export { type ManifestObject, readObjects, readPath } from "./read.js";
+export { importInto } from "./import.js";
+export { readObjects, readPath } from "./read.js";

@@ -7,7 +7,7 @@ type InfoSection = Readonly<Record<string, string | number>>;
 const seconds = (ms: number): number => Math.floor(ms / 1000);
 
 /** Formats a size, such as `1.05M`. */
-export function human(bytes: number): string {
+function human(bytes: number): string {
   const unit = Math.min(3, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
   return unit === 0 ? `${bytes}B` : `${(bytes / 1024 ** unit).toFixed(2)}${" KMG"[unit]}`;
 }

@@ -102,7 +102,7 @@ function* assignedText(shell: Shell, { name, value, isAdded }: Assignment): Step
 }
 
 /** Throws ShellError. */
-export function* assign(shell: Shell, assignment: Assignment): Steps<void> {
+function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items, isAdded } = assignment;
   const { variables } = shell;
   if (items) {

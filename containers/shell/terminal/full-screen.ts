@@ -24,7 +24,7 @@ export interface FullScreen {
 }
 
 /** The escape sequences and text that update the screen from one frame to the next. */
-export function difference(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
+function difference(old: ScreenFrame | undefined, next: ScreenFrame, height: number): string {
   let text = "";
   for (let row = 0; row < height; row++) {
     const [before, now] = [old?.rows[row] ?? "", next.rows[row] ?? ""];

@@ -37,7 +37,7 @@ export function allowsMultiAttach({ spec: { accessModes = [] } }: PersistentVolu
 }
 
 /** Whether the node's status lists the volume as in use; false for a node that is gone. */
-export const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean =>
+const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean =>
   node?.status?.volumesInUse?.includes(uniqueName) ?? false;
 
 export interface AttachFacts {

@@ -61,7 +61,7 @@ export interface Expanded {
   readonly nodeExpansion: boolean;
 }
 
-export interface SnapshotRequest {
+interface SnapshotRequest {
   /** The snapshot's name, `snapshot-<uid>`. */
   readonly name: string;
   readonly volume: PersistentVolume;

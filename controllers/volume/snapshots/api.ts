@@ -13,7 +13,7 @@ export const SNAPSHOTS = ref("volumesnapshots");
 export const SNAPSHOT_CONTENTS = ref("volumesnapshotcontents");
 export const SNAPSHOT_CLASSES = ref("volumesnapshotclasses");
 
-export interface SnapshotError {
+interface SnapshotError {
   readonly time?: string;
   readonly message?: string;
 }

@@ -22,7 +22,7 @@ const ANY = 255;
 const EXPIRATION = 8;
 const INCEPTION = 12;
 /** The TTL in seconds for answers without one. Source: CoreDNS plugin/pkg/dnsutil MinimalDefaultTTL. */
-export const MIN_TTL = 5;
+const MIN_TTL = 5;
 
 /**
  * Whether a signature is not valid yet, or not any more; `now` in seconds. Times are compared as serial numbers (RFC

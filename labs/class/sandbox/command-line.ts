@@ -19,7 +19,7 @@ const LIMITS = {
 const MAX_THREADS = 1000;
 
 /** Since Linux 5.14, each user namespace counts its own threads. Before, all those of the user on the machine count. */
-export function countsThreads(release: string): boolean {
+function countsThreads(release: string): boolean {
   const [major = 0, minor = 0] = release.split(".").map(Number.parseFloat);
   return major > 5 || (major === 5 && minor >= 14);
 }

@@ -32,7 +32,7 @@ export interface SandboxedProcess {
   readonly exited: Promise<number>;
 }
 
-export type SandboxSignal = "SIGINT" | "SIGTERM" | "SIGKILL";
+type SandboxSignal = "SIGINT" | "SIGTERM" | "SIGKILL";
 
 /** kubectl was not started. The message is a sentence for the learner. */
 export class SandboxBusy extends Error {

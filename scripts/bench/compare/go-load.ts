@@ -11,7 +11,7 @@ const exec = promisify(execFile);
  * A figure of scripts/bench/go: a rate with latencies, or a duration. `cpuMs` is the servers' processor time for one
  * request, list or delivery.
  */
-export interface GoFigure {
+interface GoFigure {
   readonly perSecond?: number;
   readonly ms?: number;
   readonly p50?: number;

@@ -36,7 +36,7 @@ export const generateSigningKey = (): string =>
   }).privateKey;
 
 /** Throws when the key's curve cannot sign tokens. */
-export function publicKey(key: KeyObject): PublicKey {
+function publicKey(key: KeyObject): PublicKey {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = key;
   const algorithm = type === "rsa" ? "RS256" : CURVES[details?.namedCurve ?? ""];
   if (!algorithm) throw new Error("unknown private key curve, must be 256, 384, or 521");

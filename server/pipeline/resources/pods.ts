@@ -48,7 +48,7 @@ function checkBinding(body: Binding, name: string): void {
  * POST to pods/NAME/binding, with which the scheduler assigns a pod to a node. `requestTarget` is the target of the request.
  * Source: BindingREST.
  */
-export async function bind(
+async function bind(
   input: Binding,
   target: RequestTarget<Pod>,
   ctx: RequestContext,

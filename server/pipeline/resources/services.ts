@@ -119,7 +119,7 @@ const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean =>
   Object.hasOwn(fields?.["f:spec"] ?? {}, "f:internalTrafficPolicy");
 
 /** The addresses a Service holds; none for headless and external ones. */
-export function getClusterIPs(service: Service | undefined): readonly string[] {
+function getClusterIPs(service: Service | undefined): readonly string[] {
   const spec: PartialServiceSpec = service?.spec ?? {};
   if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None") return [];
   return (spec.clusterIPs ?? []).filter((address) => address !== "");

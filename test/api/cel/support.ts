@@ -8,7 +8,7 @@ import { CelDuration, type CelValue, Double, Timestamp, TypeValue, Uint } from "
 import type { CelEnvironment } from "../../../api/cel/index.js";
 
 /** Formats a value so that its type is visible: `1`, `1u`, `1d`, `"1"`, `b[49]`, `[1]`, `{"a": 1}`. */
-export function show(value: CelValue): string {
+function show(value: CelValue): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value !== "object" || value === null) return String(value);
   if (Array.isArray(value)) return `[${Array.from(value, show).join(", ")}]`;

@@ -23,12 +23,13 @@ const asHook = (hook: string, object: Manifest) => ({
 });
 
 describe("check", () => {
-  it.each([{}, { environment: "eks" }, { controllers: false }] as const)(
-    "finds nothing in a new cluster with %j",
-    async (options) => {
-      expect(await check(await start(options))).toMatchObject({ workloads: 0, findings: [] });
-    },
-  );
+  it.each([
+    ["default options", {}],
+    ["the eks environment", { environment: "eks" }],
+    ["no controllers", { controllers: false }],
+  ] as const)("finds nothing in a new cluster with %s", async (_, options) => {
+    expect(await check(await start(options))).toMatchObject({ workloads: 0, findings: [] });
+  });
 
   it("is served over gRPC", async () => {
     const cluster = await start({ control: { port: 0 } });

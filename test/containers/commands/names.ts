@@ -7,7 +7,7 @@ const CLUSTER = "svc.cluster.local";
 const a = (name: string, ...addresses: readonly string[]): readonly packet.Answer[] =>
   addresses.map((data) => ({ type: "A", name, ttl: 5, data }));
 
-export const ZONE: Zone = {
+const ZONE: Zone = {
   [`kubernetes.default.${CLUSTER}`]: a(`kubernetes.default.${CLUSTER}`, "10.96.0.1"),
   [`web-0.nginx.default.${CLUSTER}`]: a(`web-0.nginx.default.${CLUSTER}`, "10.244.1.3"),
   [`nginx.default.${CLUSTER}`]: [

@@ -17,7 +17,7 @@ export const wordsOf = (line: string): string[] =>
   (line.match(/(?:'[^']*'|[^\s'])+/g) ?? []).map((word) => word.replaceAll("'", ""));
 
 /** Files that all cases can read. */
-export const FILES = {
+const FILES = {
   few: "one\ntwo\nthree\nfour",
   gaps: "q\n\nr",
   people: "root:x:0:0:root:/root:/bin/sh\nbin:x:1:1::/bin:/bin/false\nnobody:x:65534:100:No Body:/:/bin/false\n",

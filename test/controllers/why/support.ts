@@ -102,7 +102,7 @@ export const pod = (name: string, options: PodOptions = {}): Doc => ({
   metadata: { name, labels, annotations: options.annotations },
   spec: podSpec(options),
 });
-export const template = (options: PodOptions = {}): Doc => ({
+const template = (options: PodOptions = {}): Doc => ({
   metadata: { labels, annotations: options.annotations },
   spec: podSpec(options),
 });

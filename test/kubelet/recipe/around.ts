@@ -12,7 +12,7 @@ import { takeStartSnapshot } from "../../../kubelet/programs/launch-config/start
 import type { LaunchConfig, PodEnvironment } from "../../../kubelet/programs/types.js";
 import type { ContainerRuntime } from "../../../kubelet/runtime-manager/runtime.js";
 
-export const POD: Pod = {
+const POD: Pod = {
   metadata: {
     name: "web-0",
     namespace: "shop",

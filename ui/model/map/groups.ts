@@ -23,14 +23,14 @@ const END = 0.4;
 const GAP = 0.8;
 
 /** The number of pod symbols per line. */
-export const DOTS_IN_LINE = 10;
+const DOTS_IN_LINE = 10;
 /** A workload with more pods than this is folded. The threshold depends on the size of the map. */
 const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
 /** A map is "large" with more pods than this, and "crowded" with more workloads than this. */
 const LARGE_MAP = 24;
 
 /** How a workload shows its pods: with names, with a symbol for each, or only their number in each state. */
-export type PodsForm = "names" | "signs" | "counts";
+type PodsForm = "names" | "signs" | "counts";
 
 export interface MapSlot {
   readonly slot: PodSlot;

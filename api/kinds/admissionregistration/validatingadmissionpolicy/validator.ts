@@ -19,7 +19,7 @@ import {
  * The cost budget of the validations, and separately of the audit annotations. Source: pkg/apis/cel/config.go
  * RuntimeCELCostBudget.
  */
-export const BUDGET = 10_000_000;
+const BUDGET = 10_000_000;
 const MAX_MESSAGE = 5 * 1024;
 /** The highest possible cost of one expression: the step that exceeds the limit ends it. */
 const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;

@@ -25,7 +25,7 @@ const isSet = (value: unknown): boolean =>
   !(Array.isArray(value) && value.length === 0);
 
 /** The fields that a schema sets. */
-export const fieldsOf = (schema: JSONSchemaProps): string[] =>
+const fieldsOf = (schema: JSONSchemaProps): string[] =>
   Object.entries(schema).flatMap(([field, value]) =>
     isSet(value) || (value === 0 && field !== "type") ? [field] : [],
   );

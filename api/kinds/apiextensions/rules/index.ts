@@ -6,8 +6,8 @@
 import type { Structural } from "../structural.js";
 import { checksOf } from "./checks.js";
 
-export { type RuleOptions, ruleErrors } from "./definition.js";
-export { type RuleValidationResult as Judgement, validateDefault, validateRules } from "./validate.js";
+export { ruleErrors } from "./definition.js";
+export { validateDefault, validateRules } from "./validate.js";
 
 /** Whether a schema has rules for its objects. */
 export const hasRules = (schema: Structural): boolean => checksOf(schema) !== undefined;

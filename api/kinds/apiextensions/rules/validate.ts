@@ -23,7 +23,7 @@ import { checksOf, type RuleChecks } from "./checks.js";
 import type { CompiledRule } from "./compile.js";
 
 /** The cost budget of all rules for one object. Source: apiserver pkg/apis/cel/config.go RuntimeCELCostBudget. */
-export const OBJECT_BUDGET = 10_000_000;
+const OBJECT_BUDGET = 10_000_000;
 const MAX_MESSAGE_BYTES = 5 * 1024;
 
 export interface RuleValidationResult {

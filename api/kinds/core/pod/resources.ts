@@ -56,7 +56,7 @@ export const isNativeResource = (name: string): boolean => !name.includes("/") |
 export const isOvercommitAllowed = (name: string): boolean => isNativeResource(name) && !isHugePageName(name);
 export const isExtendedResource = (name: string): boolean =>
   !isNativeResource(name) && !name.startsWith("requests.") && isQualifiedName(`requests.${name}`).length === 0;
-export const isStandardResource = (name: string): boolean =>
+const isStandardResource = (name: string): boolean =>
   STANDARD.has(name) || isHugePageName(name) || name.startsWith("requests.hugepages-");
 export const isCountedResource = (name: string): boolean => COUNTED.has(name);
 const isIntegerResource = (name: string): boolean => isCountedResource(name) || isExtendedResource(name);

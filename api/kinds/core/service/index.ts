@@ -12,7 +12,7 @@ import { dropTypeDependentFields } from "./strategy.js";
 import { validateService, validateServiceStatusUpdate, validateServiceUpdate } from "./validate.js";
 import { serviceWarnings } from "./warnings.js";
 
-export { type IPFamily, initIPFamilies } from "./families.js";
+export { initIPFamilies } from "./families.js";
 export { normalizeClusterIPs, patchAllocatedValues } from "./strategy.js";
 export { needsHealthCheckNodePort, needsNodePort } from "./types.js";
 

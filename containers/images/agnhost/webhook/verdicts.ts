@@ -1,7 +1,7 @@
 /** The decisions of agnhost's webhook. Source: the files of test/images/agnhost/webhook. */
 import type { ConfigMap, Pod } from "../../../../api/kinds/schema/api/core.v1.js";
 
-export interface GroupVersionResource {
+interface GroupVersionResource {
   readonly group: string;
   readonly version: string;
   readonly resource: string;

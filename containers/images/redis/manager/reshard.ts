@@ -18,7 +18,7 @@ interface SlotMove {
 }
 
 /** Chooses the slots to move, in proportion to how many each source has. Source: clusterManagerComputeReshardTable. */
-export function planMoves(sources: readonly ManagedNode[], count: number): SlotMove[] {
+function planMoves(sources: readonly ManagedNode[], count: number): SlotMove[] {
   const total = sources.reduce((sum, { slots }) => sum + slots.size, 0);
   const moves = [...sources]
     .sort((a, b) => b.slots.size - a.slots.size)

@@ -1,18 +1,7 @@
 /** jq's functions that only read values. */
 import { strftime } from "../../dates.js";
 import { toJqString } from "./formats.js";
-import {
-  compare,
-  isArray,
-  isObject,
-  type JqJson,
-  JsonError,
-  type JsonObject,
-  JsonReader,
-  keysOf,
-  typeOf,
-  write,
-} from "./json.js";
+import { compare, isArray, isObject, type JqJson, JsonError, JsonReader, keysOf, typeOf, write } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 import { deletePaths, getKey, type JqPath, setPath } from "./paths.js";
 import { matches } from "./regex.js";
@@ -255,5 +244,3 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   },
   "builtins/0": () => Object.keys(BUILTINS),
 };
-
-export type { JsonObject };

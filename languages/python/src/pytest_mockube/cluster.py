@@ -195,7 +195,7 @@ class Cluster(_Ending):
             answer = self._wire.ask("POST", "/mockube/load", _given(namespace=namespace), text.body, "application/yaml")
         except ApiError as error:
             raise ApiError(error.code, {**error.status, "message": text.explain(str(error))}) from None
-        return [Applied(one["apiVersion"], one["kind"], one["name"], one.get("namespace")) for one in answer["objects"]]
+        return [Applied(item["apiVersion"], item["kind"], item["name"], item.get("namespace")) for item in answer["objects"]]
 
     def wait(
         self, object: Named, until: str | Callable[[dict[str, Any]], Any] = "ready", *, namespace: str | None = None, within: Duration = 4
@@ -369,7 +369,7 @@ def _given(**options: Any) -> dict[str, Any]:
             if not value:
                 # A query string cannot express an empty list, and omitting it would match everything.
                 raise ValueError("an empty list matches nothing: omit the option, or give at least one value")
-            return [text(one) for one in value]
+            return [text(item) for item in value]
         return str(value).lower() if isinstance(value, bool) else value
 
     return {re.sub("_(.)", lambda found: found[1].upper(), name): text(value) for name, value in options.items() if value is not None}

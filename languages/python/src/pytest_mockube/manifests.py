@@ -48,7 +48,7 @@ class Text:
 
         def where(found: re.Match[str]) -> str:
             line = int(found[1] or 1)
-            first, source = next((one for one in reversed(self._sources) if one[0] <= line), (1, "the text"))
+            first, source = next((entry for entry in reversed(self._sources) if entry[0] <= line), (1, "the text"))
             return f"{source}, line {line - first + 1}" if found[1] else source
 
         return re.sub(r"\bthe text(?:, line (\d+))?(?=:)", where, message)
@@ -65,8 +65,8 @@ class Text:
         elif hasattr(given, "attribute_map"):
             self._add(_plain(given))
         elif isinstance(given, Iterable) and not isinstance(given, (bytes, bytearray)):
-            for one in given:
-                self._add(one)
+            for item in given:
+                self._add(item)
         else:
             raise MockubeError(f"apply takes text, files, folders and objects, not {type(given).__name__}")
 
@@ -79,8 +79,8 @@ class Text:
 
 def _files(place: Path) -> list[Path]:
     if place.is_dir():
-        inside = sorted(one for one in place.iterdir() if not one.name.startswith("."))
-        return [file for one in inside if one.is_dir() or one.suffix.lower() in _FILES for file in _files(one)]
+        inside = sorted(entry for entry in place.iterdir() if not entry.name.startswith("."))
+        return [file for entry in inside if entry.is_dir() or entry.suffix.lower() in _FILES for file in _files(entry)]
     if not place.exists():
         raise MockubeError(f"apply: there is no file or folder {str(place)!r} in {Path.cwd()}")
     return [place]
@@ -101,9 +101,9 @@ def _plain(value: Any) -> Any:
         fields = ((there, getattr(value, here)) for here, there in value.attribute_map.items())
         return {there: _plain(field) for there, field in fields if field is not None}
     if isinstance(value, Mapping):
-        return {key: _plain(one) for key, one in value.items()}
+        return {key: _plain(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [_plain(one) for one in value]
+        return [_plain(item) for item in value]
     if isinstance(value, bytes):
         return value.decode("ascii")
     return value.isoformat() if hasattr(value, "isoformat") else value

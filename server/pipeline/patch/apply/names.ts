@@ -5,7 +5,7 @@
 import { type FieldError, invalid, isPrintable, tooLong } from "../../../../api/machinery/field.js";
 
 /** The maximum length of a manager's name, in bytes. */
-export const FIELD_MANAGER_MAX_LENGTH = 128;
+const FIELD_MANAGER_MAX_LENGTH = 128;
 
 /**
  * The default manager of a request: the user agent up to the first slash, only printable characters, at most 128 bytes.

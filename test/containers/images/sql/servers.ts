@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { onTestFinished } from "vitest";
 import { cluster, execute } from "../../containers.js";
 
-export const PASSWORDS = { MYSQL_ROOT_PASSWORD: "secret", POSTGRES_PASSWORD: "secret" };
+const PASSWORDS = { MYSQL_ROOT_PASSWORD: "secret", POSTGRES_PASSWORD: "secret" };
 
 interface ServerOptions {
   /** The name of its volume. */

@@ -2,8 +2,8 @@
 import type { KubeObject } from "../../../../api/kinds/object.js";
 import type { Write } from "./faults.js";
 
-export const SET = "web";
-export const REVISION = "controller-revision-hash";
+const SET = "web";
+const REVISION = "controller-revision-hash";
 
 /** What the store holds. */
 export interface View {
@@ -14,25 +14,24 @@ export interface View {
 }
 
 const PARENT = /^(.*)-(\d+)$/;
-export const ordinalOf = (name: string): number => Number(PARENT.exec(name)?.[2] ?? -1);
+const ordinalOf = (name: string): number => Number(PARENT.exec(name)?.[2] ?? -1);
 const startOf = (set: KubeObject): number => set.spec.ordinals?.start ?? 0;
-export const rangeOf = (set: KubeObject): number[] =>
-  Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i);
+const rangeOf = (set: KubeObject): number[] => Array.from({ length: set.spec.replicas }, (_, i) => startOf(set) + i);
 const inRange = (set: KubeObject, ordinal: number): boolean =>
   ordinal >= startOf(set) && ordinal < startOf(set) + set.spec.replicas;
 const ordered = (set: KubeObject): boolean => set.spec.podManagementPolicy === "OrderedReady";
 const partitionOf = (set: KubeObject): number => set.spec.updateStrategy.rollingUpdate?.partition ?? 0;
 
-export const owned = (object: KubeObject, owner: KubeObject): boolean =>
+const owned = (object: KubeObject, owner: KubeObject): boolean =>
   (object.metadata.ownerReferences ?? []).some((r) => r.uid === owner.metadata.uid);
-export const revisionOf = (pod: KubeObject): string | undefined => pod.metadata.labels?.[REVISION];
+const revisionOf = (pod: KubeObject): string | undefined => pod.metadata.labels?.[REVISION];
 
 export function isReady(pod: KubeObject | undefined): boolean {
   const ready = pod?.status.conditions?.find((c: { type: string }) => c.type === "Ready");
   return pod?.status.phase === "Running" && ready?.status === "True";
 }
 /** Whether the pod has been Ready for minReadySeconds and is not terminating. */
-export function isAvailable(pod: KubeObject | undefined, set: KubeObject, now: number): boolean {
+function isAvailable(pod: KubeObject | undefined, set: KubeObject, now: number): boolean {
   if (!pod || pod.metadata.deletionTimestamp || !isReady(pod)) return false;
   const { lastTransitionTime } = pod.status.conditions.find((c: { type: string }) => c.type === "Ready");
   return Date.parse(lastTransitionTime) + (set.spec.minReadySeconds ?? 0) * 1000 <= now;
@@ -117,7 +116,7 @@ function judgeClaim({ verb, name, object }: Write, { claims, pods }: View, set: 
  * Checks a claim's owners against persistentVolumeClaimRetentionPolicy. As upstream, claims of an earlier owner with
  * the same name are ignored.
  */
-export function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | undefined): string[] {
+function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | undefined): string[] {
   const stale = (owner: KubeObject, kind: string): boolean =>
     (claim.metadata.ownerReferences ?? []).some(
       (r) => r.kind === kind && r.name === owner.metadata.name && r.uid !== owner.metadata.uid,
@@ -138,7 +137,7 @@ export function owners(claim: KubeObject, set: KubeObject, pod: KubeObject | und
 }
 
 /** Returns violations of a pod's stable identity. */
-export function identity(pod: KubeObject, set: KubeObject): string[] {
+function identity(pod: KubeObject, set: KubeObject): string[] {
   const name = pod.metadata.name ?? "";
   const ordinal = ordinalOf(name);
   const labels = pod.metadata.labels ?? {};

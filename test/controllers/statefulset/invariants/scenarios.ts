@@ -7,7 +7,7 @@ export interface Setting {
   readonly strategy: keyof typeof STRATEGIES;
 }
 
-export const STRATEGIES = {
+const STRATEGIES = {
   RollingUpdate: { type: "RollingUpdate", rollingUpdate: { partition: 0 } },
   partition: { type: "RollingUpdate", rollingUpdate: { partition: 2 } },
   OnDelete: { type: "OnDelete" },

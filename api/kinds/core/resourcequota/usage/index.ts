@@ -7,7 +7,7 @@ import { serviceEvaluator } from "./services.js";
 
 export { chargeQuotas } from "./charge.js";
 export type { QuotaEvaluator as Evaluator, QuotaFacts } from "./evaluator.js";
-export { calculateUsage, type QuotaResource as Measured } from "./measure.js";
+export { calculateUsage } from "./measure.js";
 export { changesCharge } from "./replenish.js";
 
 /** Evaluators that measure more than the count, and older names of counts. */

@@ -2,7 +2,7 @@ import type { RequestContext } from "../../../../../server/pipeline/types.js";
 import { refusal, type World } from "../../world.js";
 
 /** Creates and updates of ConfigMaps. */
-export const CONFIG_MAPS = {
+const CONFIG_MAPS = {
   resourceRules: [
     { apiGroups: [""], apiVersions: ["v1"], resources: ["configmaps"], operations: ["CREATE", "UPDATE"] },
   ],

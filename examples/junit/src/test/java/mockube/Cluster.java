@@ -33,10 +33,10 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
   /** An isolated copy, in about a millisecond. */
   public Cluster fork() {
     // a long idle timeout, so that the fork survives a debugging session
-    String told = ask("POST", "forks", BodyPublishers.noBody(), "idle=24h");
-    Runnable end = () -> ask("DELETE", "forks", BodyPublishers.noBody(), "id=" + text(told, "id"));
+    String response = ask("POST", "forks", BodyPublishers.noBody(), "idle=24h");
+    Runnable end = () -> ask("DELETE", "forks", BodyPublishers.noBody(), "id=" + text(response, "id"));
     // forks have the certificate authority of their origin
-    return new Cluster(text(told, "url"), text(told, "token"), text(told, "kubeconfig"), http, end);
+    return new Cluster(text(response, "url"), text(response, "token"), text(response, "kubeconfig"), http, end);
   }
 
   @Override
@@ -104,12 +104,12 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
 
   /** Reads a string field of a flat JSON object. */
   private static String text(String json, String name) {
-    String found = Pattern.compile("\"" + name + "\":\\s*\"((?:[^\"\\\\]|\\\\.)*+)\"").matcher(json).results().findFirst().map(one -> one.group(1)).orElse(json);
+    String found = Pattern.compile("\"" + name + "\":\\s*\"((?:[^\"\\\\]|\\\\.)*+)\"").matcher(json).results().findFirst().map(match -> match.group(1)).orElse(json);
     return Pattern.compile("\\\\(?:u(....)|(.))").matcher(found).replaceAll(Cluster::character);
   }
 
   private static String character(MatchResult escape) {
-    char one = escape.group(1) != null ? (char) Integer.parseInt(escape.group(1), 16) : switch (escape.group(2).charAt(0)) {
+    char character = escape.group(1) != null ? (char) Integer.parseInt(escape.group(1), 16) : switch (escape.group(2).charAt(0)) {
       case 'n' -> '\n';
       case 't' -> '\t';
       case 'r' -> '\r';
@@ -117,7 +117,7 @@ public record Cluster(String url, String token, String kubeconfig, HttpClient ht
       case 'f' -> '\f';
       default -> escape.group(2).charAt(0);
     };
-    return Matcher.quoteReplacement(String.valueOf(one));
+    return Matcher.quoteReplacement(String.valueOf(character));
   }
 
   /** Trusts only this CA certificate (PEM). */
