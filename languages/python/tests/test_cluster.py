@@ -17,7 +17,7 @@ CONFIGMAPS = "/api/v1/namespaces/default/configmaps"
 
 
 def names(cluster: Cluster) -> list:
-    return [one["metadata"]["name"] for one in cluster.request("GET", CONFIGMAPS)["items"]]
+    return [item["metadata"]["name"] for item in cluster.request("GET", CONFIGMAPS)["items"]]
 
 
 @pytest.mark.parametrize("turn", [1, 2])
@@ -30,8 +30,8 @@ def test_each_test_has_a_cluster_of_its_own(cluster, turn):
 def test_a_folder_is_applied_and_becomes_ready(cluster):
     applied = cluster.apply(SHOP, namespace="shop")
     assert applied == [Applied("v1", "Namespace", "shop"), Applied("apps/v1", "Deployment", "web", "shop")]
-    for one in applied:
-        cluster.wait(one)
+    for item in applied:
+        cluster.wait(item)
     assert cluster.wait("deployment/web", "available", namespace="shop")["status"]["readyReplicas"] == 2
 
 
@@ -105,7 +105,7 @@ def test_faults_hit_and_requests_are_recorded(cluster):
         cluster.request("PUT", path, SETTINGS)
         assert (refused.value.code, fault.hits) == (429, 1)
     assert fault.hits == 1
-    assert [one["responseStatus"]["code"] for one in cluster.requests(verb="update", resource="configmaps")] == [429, 200]
+    assert [event["responseStatus"]["code"] for event in cluster.requests(verb="update", resource="configmaps")] == [429, 200]
     cluster.forget_requests()
     assert cluster.requests() == []
 
@@ -144,18 +144,18 @@ def test_forks_end_with_their_cluster(cluster):
     first = cluster.fork()
     second = first.fork()
     first.stop()
-    for one in (first, second):
+    for target in (first, second):
         with pytest.raises(MockubeError):
-            names(one)
+            names(target)
     second.stop()
 
 
 def test_the_cluster_of_the_session_can_do_the_same(mockube_server, cluster):
-    for one in (mockube_server, cluster):
-        before = len(one.requests(resource="configmaps"))
-        names(one)
-        assert len(one.requests(resource="configmaps")) == before + 1
-        assert one.dns.startswith("127.0.0.1:")
+    for target in (mockube_server, cluster):
+        before = len(target.requests(resource="configmaps"))
+        names(target)
+        assert len(target.requests(resource="configmaps")) == before + 1
+        assert target.dns.startswith("127.0.0.1:")
 
 
 def test_objects_are_read_and_deleted(cluster):

@@ -8,15 +8,15 @@ final class WithoutLibraries {
   public static void main(String[] args) {
     try (Server server = Server.start("--clock", "manual")) {
       server.cluster().apply(Path.of("src/test/resources/shop.yaml"));
-      try (Cluster one = server.cluster().fork(); Cluster two = server.cluster().fork()) {
-        one.apply("{ apiVersion: v1, kind: ConfigMap, metadata: { name: own }, data: { text: \"a \\\"quote\\\"\" } }");
-        expect(one.await("configmap/own", "created").contains("a \\\"quote\\\""), "an object is there when it was applied");
-        expect(one.await("deployment/shop", "ready").matches("(?s).*\"readyReplicas\":\\s*1\\b.*"), "a fork has what its origin has");
-        one.advance(Duration.ofMinutes(5));
-        expect(failure(() -> two.await("configmap/own", "nice")).startsWith("cannot wait for a ConfigMap to be \"nice\"."), "errors are those of the cluster");
-        expect(failure(() -> two.await("configmap/own", "created")).contains("there is no such object"), "forks do not see each other");
-        expect(failure(() -> two.fault("error=9")).startsWith("error must be a whole number"), "a wrong fault is an error");
-        expect(two.requests("resource=configmaps") == 0, "what mockube does itself is no request of a client");
+      try (Cluster first = server.cluster().fork(); Cluster second = server.cluster().fork()) {
+        first.apply("{ apiVersion: v1, kind: ConfigMap, metadata: { name: own }, data: { text: \"a \\\"quote\\\"\" } }");
+        expect(first.await("configmap/own", "created").contains("a \\\"quote\\\""), "an object is there when it was applied");
+        expect(first.await("deployment/shop", "ready").matches("(?s).*\"readyReplicas\":\\s*1\\b.*"), "a fork has what its origin has");
+        first.advance(Duration.ofMinutes(5));
+        expect(failure(() -> second.await("configmap/own", "nice")).startsWith("cannot wait for a ConfigMap to be \"nice\"."), "errors are those of the cluster");
+        expect(failure(() -> second.await("configmap/own", "created")).contains("there is no such object"), "forks do not see each other");
+        expect(failure(() -> second.fault("error=9")).startsWith("error must be a whole number"), "a wrong fault is an error");
+        expect(second.requests("resource=configmaps") == 0, "what mockube does itself is no request of a client");
       }
       expect(failure(() -> Server.start("--nodes", "many")).startsWith("mockube did not start. Its output:"), "a wrong flag is an error");
     }
