@@ -93,10 +93,7 @@ function warnOfIgnoredFiles(command: Command): Command {
   return command;
 }
 
-/**
- * The command that the first word names, or all commands if it names none: the help and the error for a mistyped
- * command list them.
- */
+/** Loads the named command. For an unknown name, loads all commands, so that help and suggestions can list them. */
 export async function commandsFor(commandName = ""): Promise<readonly Command[]> {
   const matching = COMMANDS.filter(({ name }) => name === commandName);
   return Promise.all(

@@ -13,7 +13,7 @@ import { addImageFlag, type ImageFlags } from "./images.js";
 /** The default folder of a cluster. */
 export const DEFAULT_STATE = path.join(os.homedir(), ".mockube");
 
-/** Flags that say what kind of cluster it is; `up` and `exec` share them. */
+/** The cluster configuration flags shared by `up` and `exec`. */
 export interface ClusterFlags extends ImageFlags {
   readonly kubernetesVersion?: string;
   readonly environment: NonNullable<ClusterOptions["environment"]>;
@@ -46,14 +46,14 @@ export interface DnsFlags {
   readonly dnsExtra?: Readonly<Partial<Record<PodsMode, number>>>;
 }
 
-/** A list of names, separated by commas. */
+/** Parses a comma-separated list of names. */
 export const names = (text: string): readonly string[] =>
   text
     .split(",")
     .map((name) => name.trim())
     .filter(Boolean);
 
-/** A port or a count: a whole number from 0 to `max`. */
+/** Returns a parser for an integer from 0 to `max`. */
 export function number(max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
@@ -62,7 +62,7 @@ export function number(max: number): (text: string) => number {
   };
 }
 
-/** An address or the name of a host. */
+/** Parses an IP address or hostname. */
 export function host(text: string): string {
   try {
     return normalizeHost(text);
@@ -70,7 +70,7 @@ export function host(text: string): string {
     throw new InvalidArgumentError("must be an IP address or a host name, without https:// or a port.");
   }
 }
-/** A host, for a flag that can be repeated. */
+/** Parses a repeatable host flag. */
 export const hosts = (text: string, before: readonly string[] = []): readonly string[] => [...before, host(text)];
 
 export const kubernetesVersionOption = (): Option =>
@@ -170,7 +170,7 @@ export function addDnsFlags(command: Command): Command {
     );
 }
 
-/** `verified=10054,disabled=10055`. */
+/** Parses extra DNS ports by pods mode, such as `verified=10054,disabled=10055`. */
 function extraPorts(text: string): Partial<Record<PodsMode, number>> {
   const ports: Partial<Record<PodsMode, number>> = {};
   for (const part of text.split(",")) {

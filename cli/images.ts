@@ -48,7 +48,7 @@ export function endFailedContainer(error: unknown): boolean {
   const isIn = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const urls = [...running.keys()];
   const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
-  // its container has ended, as when a listener of `pod.signal` throws
+  // the module's container has already exited, as when a `pod.signal` listener throws
   if (sameContainer.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
   // all containers of an image share its CommonJS modules
   const sameModule = sameContainer.length > 0 ? sameContainer : urls.filter((url) => isIn(url.replace(/\?.*/, "")));

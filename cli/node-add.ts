@@ -18,7 +18,7 @@ interface AddNodeFlags extends TargetFlags {
   readonly capacity?: Readonly<Record<string, string>>;
 }
 
-/** `cpu=4,memory=16Gi` */
+/** Parses a resource list such as `cpu=4,memory=16Gi`. */
 function parseCapacity(text: string): Record<string, string> {
   const pairs = text.split(",").map((pair) => pair.split("="));
   if (pairs.some((pair) => pair.length !== 2 || pair.includes("")))

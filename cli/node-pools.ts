@@ -1,7 +1,7 @@
 import type { NodePool } from "../cluster/index.js";
 import type { ClusterFlags } from "./flags.js";
 
-/** The flags, with the number of all nodes, and the pools of the file in --node-pools. */
+/** Reads the --node-pools file, and returns the flags with the pools and the total node count. */
 export async function withPools<T extends ClusterFlags>(
   flags: T,
 ): Promise<T & { readonly pools?: readonly NodePool[] }> {

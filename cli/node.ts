@@ -99,6 +99,6 @@ async function getNode(api: ClusterApi, name: string): Promise<Node> {
   return node;
 }
 
-/** The first names of a long list. */
+/** Formats a list of names, truncating it if it is long. */
 const shortened = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(", ")} and ${names.length - 5} more` : names.join(", ");

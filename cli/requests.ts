@@ -80,8 +80,8 @@ const isLongRunning = ({ verb, objectRef }: AuditEvent): boolean =>
   verb === "watch" || ["attach", "exec", "log", "portforward", "proxy"].includes(objectRef?.subresource ?? "");
 
 /**
- * The user and the program, as in `admin (kubectl)`: several programs may use one kubeconfig. mockube's own controllers
- * have users of their own.
+ * Formats the user and client program, as in `admin (kubectl)`, because several programs may share a kubeconfig.
+ * Built-in controllers are identified by their user.
  */
 function describeCaller(event: AuditEvent): string {
   const user = userOf(event);

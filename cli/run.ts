@@ -7,7 +7,7 @@ import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
 
 type RunFlags = TargetFlags & WorkloadRunOptions;
 
-/** `9443=19443`, or `6060` for the same number on both sides. */
+/** Parses a port mapping such as `9443=19443`. A single number maps a port to itself. */
 function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
   const [, podPort, hostPort = podPort] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
   if (podPort === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");

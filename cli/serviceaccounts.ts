@@ -32,7 +32,7 @@ export function addServiceAccountFlags(command: Command): Command {
     );
 }
 
-/** The options for tokens among all flags. */
+/** Extracts the service account token options from the flags. */
 export const serviceAccountOptions = (flags: ServiceAccountOptions): ServiceAccountOptions => ({
   serviceAccountIssuer: flags.serviceAccountIssuer,
   serviceAccountKeyFile: flags.serviceAccountKeyFile,

@@ -34,10 +34,7 @@ export const kubeconfigFiles = (variable = ""): string[] => [
   ...new Set(variable.split(path.delimiter).filter(Boolean)),
 ];
 
-/**
- * The file that kubectl reads where `KUBECONFIG` is not set. Only if its current context is a mockube cluster: most
- * users have other clusters there.
- */
+/** Returns kubectl's default kubeconfig, but only if its current context is a mockube cluster. */
 function ownKubeconfig(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
@@ -48,8 +45,8 @@ function ownKubeconfig(): string[] {
 }
 
 /**
- * The kubeconfig of a command: the one in its flags, else the one that kubectl would use, else that of the cluster in
- * the home folder. Some of the files that kubectl would read may be missing.
+ * Finds a command's kubeconfig files: flags first, then kubectl's files, then the default state folder. Some of
+ * kubectl's files may not exist.
  */
 export function kubeconfigOf(command: Command, { kubeconfig, state = DEFAULT_STATE }: TargetFlags): readonly string[] {
   const candidates = kubeconfig === undefined ? [] : [kubeconfig];

@@ -204,7 +204,7 @@ function printReport({ status, summary }: StartReport, { json }: UpFlags, progre
 
 async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | undefined): Promise<void> {
   const started = performance.now();
-  // from the beginning, so that a Ctrl-C during the start stops the cluster cleanly, too
+  // listen early, so that Ctrl-C during startup also stops the cluster cleanly
   const signalled = untilSignal();
   const parent = process.ppid;
   const orphaned = new Promise<false>(
@@ -415,7 +415,7 @@ function kubeconfigLines(
   if (!context) return ["", "  no kubeconfig was written: specify a path with --kubeconfig FILE"];
   const file = path.resolve(flags.kubeconfig || path.join(flags.state, "kubeconfig"));
   const { context: name, previous } = context;
-  // next to another mockube cluster, the command must name this one
+  // if the file has several mockube clusters, the suggested command needs --state
   const stateFlag =
     previous?.startsWith("mockube") && !flags.memory ? ` --state ${quote(path.resolve(flags.state))}` : "";
   return [
@@ -432,7 +432,7 @@ function kubeconfigLines(
   ];
 }
 
-/** What is in the cluster: from the flags if it is new, from its first start if it is not, or from imported files. */
+/** Summarizes the cluster's contents, based on the flags, its original settings or the imported files. */
 async function contents(cluster: Cluster, flags: UpFlags): Promise<string> {
   const formatNodeCount = (nodes: number): string => `${nodes} ${nodes === 1 ? "node" : "nodes"}`;
   if (cluster.made && flags.from === undefined)

@@ -34,11 +34,11 @@ export interface Gvk {
 export const withGvk = <T extends ApiObject>(object: T, gvk: Gvk): T =>
   object.kind ? object : { apiVersion: gvk.apiVersion, kind: gvk.kind, ...object };
 
-/** `namespace/name`, or `name`. */
+/** Returns an object's key: `namespace/name`, or `name` if it is cluster-scoped. */
 export const keyOf = (object: { metadata: ObjectMeta }): string =>
   object.metadata.namespace ? `${object.metadata.namespace}/${object.metadata.name}` : (object.metadata.name ?? "");
 
-/** The parts of a key; namespace "" for a cluster-scoped one. */
+/** Splits a key into namespace and name. The namespace is "" for cluster-scoped objects. */
 export function splitKey(key: string): { namespace: string; name: string } {
   const slash = key.indexOf("/");
   return slash < 0 ? { namespace: "", name: key } : { namespace: key.slice(0, slash), name: key.slice(slash + 1) };

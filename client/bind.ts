@@ -15,7 +15,7 @@ const METHODS = [
   "createSubresource",
 ] as const satisfies readonly (keyof ResourceClient)[];
 
-/** The same client, with methods that also work on their own: `const { get } = bindResource(pods)`. */
+/** Binds a client's methods so that they can be destructured: `const { get } = bindResource(pods)`. */
 export const bindResource = <T extends ApiObject>(resource: ResourceClient<T>): ResourceClient<T> =>
   Object.fromEntries(
     METHODS.map((name) => [name, (resource[name] as () => unknown).bind(resource)]),

@@ -1,7 +1,7 @@
 /** The maximum number of writes in flight. */
 const CONCURRENCY = 50;
 
-/** Does the work for all items, many at the same time. After an error no further item begins. */
+/** Runs `work` on each item with bounded concurrency. Starts no new items after an error. */
 export async function forEachConcurrently<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
   let next = 0;
   const worker = async (): Promise<void> => {

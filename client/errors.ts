@@ -32,8 +32,8 @@ export const ignoreErrors =
   };
 
 /**
- * Several errors as one, in Go's format: one stays as it is, several are in brackets, repeated texts appear once.
- * Returns undefined for none.
+ * Combines errors like Go's aggregate error, with distinct messages in brackets. Returns a single error unchanged, and
+ * undefined for an empty list.
  */
 export function aggregate(errors: readonly unknown[]): Error | undefined {
   if (errors.length === 0) return undefined;

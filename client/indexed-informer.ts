@@ -45,7 +45,7 @@ export abstract class IndexedInformer implements Informer {
   abstract list(namespace?: string): readonly ApiObject[];
   abstract handle(handler: InformerHandler<ApiObject>, mentioning?: readonly string[]): () => void;
   protected abstract readonly resource: string;
-  /** The key of an object, and the object. */
+  /** Iterates over the cached objects and their keys. */
   protected abstract entries(): Iterable<readonly [key: string, object: ApiObject]>;
 
   addIndex(name: string, keys: (object: ApiObject) => readonly string[]): void {

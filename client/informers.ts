@@ -51,9 +51,8 @@ export function createInformers(services: Services, initialSync?: DeferredInitia
 }
 
 /**
- * Shows custom objects in the version in which they were written: an informer cannot wait for a conversion webhook, and
- * must not fail if it cannot convert. Users of these informers read only metadata, where a conversion can change
- * nothing but labels and annotations.
+ * Decodes custom objects in their stored version, because an informer cannot wait for a conversion webhook. Consumers
+ * read only metadata, where conversion can change only labels and annotations.
  */
 const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
   if (!usesConversionWebhook(kind) && isReadable(entry, kind)) return decodeEntry(entry, kind);

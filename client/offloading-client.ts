@@ -29,9 +29,8 @@ interface OffloadContext extends Pick<OffloadedWrite, "user" | "userAgent"> {
 }
 
 /**
- * A client whose long writes are decided by another API server over the same store, like those of external clients. So
- * a controller that makes pods from a template with ten thousand variables does not delay other requests. All other
- * calls go to the wrapped client.
+ * A client that offloads expensive writes to an API server replica, so that they do not block other requests. One
+ * example is a pod with 10,000 environment variables. All other calls go to the wrapped client.
  */
 export class OffloadingResourceClient implements ResourceClient {
   readonly get: ResourceClient["get"];
@@ -64,7 +63,7 @@ export class OffloadingResourceClient implements ResourceClient {
     return this.put(namespace, object, "status", options) ?? this.inner.updateStatus(namespace, object, options);
   }
 
-  /** Writes only the difference from the current object, if the new object was made from that one. */
+  /** Sends an update as a patch if the new object was derived from the currently stored object. */
   private put(
     namespace: string,
     object: ApiObject,
@@ -127,10 +126,7 @@ export class OffloadingResourceClient implements ResourceClient {
     return entry && this.writer.replicas.isLarge(entry) ? entry : undefined;
   }
 
-  /**
-   * The object as it is stored. If the write removed the last finalizer, the object is gone, and the response of the
-   * write is returned.
-   */
+  /** Returns the stored object, or the write's response if removing the last finalizer deleted the object. */
   private storedOrResponse(namespace: string, response: ApiObject): ApiObject {
     const entry = this.entry(namespace, response.metadata.name ?? "");
     return entry ? decodeEntry(entry, this.writer.kind()) : response;
@@ -176,7 +172,7 @@ export class OffloadingResourceClient implements ResourceClient {
   }
 }
 
-/** A merge patch from the first object to the second. Parts that are the same value in memory are skipped. */
+/** Computes a JSON merge patch from `before` to `after`, skipping subtrees that are identical by reference. */
 function createMergePatch(before: WriteDocument, after: WriteDocument): WriteDocument {
   const patch: Record<string, unknown> = {};
   for (const name of new Set([...Object.keys(before), ...Object.keys(after)])) {

@@ -25,7 +25,7 @@ export const validateNamespaceSegment = (namespace: string): string => validateP
 export const objectPath = (collection: string, name: string | undefined): string =>
   `${collection}/${encodeURIComponent(validateResourceName(name))}`;
 
-/** The path of a resource's objects in a namespace, or in all with ""; of one object; or of an object's subresource. */
+/** Builds the URL path of a collection, an object or a subresource. An empty namespace means all namespaces. */
 export function resourcePath(
   { group, version, resource }: ResourceRef,
   namespace: string,

@@ -24,7 +24,7 @@ import type {
 } from "./client.js";
 import { OffloadingResourceClient } from "./offloading-client.js";
 
-/** The API without HTTP: the same verbs with the same checks, for components in this process. */
+/** Creates an in-process client that runs the API server's request pipeline without HTTP. */
 export function createClient(
   services: Services,
   user = "system:apiserver",

@@ -64,24 +64,18 @@ interface ApiServerOptions {
   readonly podLimit?: PodLimit;
   /** Whether controllers run with this server; default: yes. */
   readonly controllers?: boolean;
-  /**
-   * Cluster roles that other parts add to a new cluster, so that aggregated roles contain their rules from the
-   * beginning.
-   */
+  /** Extra ClusterRoles to bootstrap, so that aggregated roles include their rules from the start. */
   readonly roles?: readonly ApiObject[];
   /** The usage of pods and nodes; without it, metrics.k8s.io is not served. */
   readonly usage?: UsageSource;
   readonly lazyObjects?: Services["lazyObjects"];
   /** How to reach webhooks and aggregated APIs that are configured with a service. */
   readonly webhooks?: ServiceRouting;
-  /** Calls the webhooks; default: this server does. */
+  /** Overrides the client that calls webhooks. */
   readonly webhookClient?: WebhookClient;
-  /** Counts the calls of admission plugins; default: for /metrics. */
+  /** Overrides the admission metrics, which by default are served at /metrics. */
   readonly admissionMetrics?: Pick<AdmissionMetrics, "beginStep" | "endStep" | "webhook">;
-  /**
-   * The script of threads that serve long requests, so that other requests need not wait (server/replica); absent:
-   * there are none.
-   */
+  /** The worker script for offloading expensive requests (server/replica). If absent, nothing is offloaded. */
   readonly replica?: string;
   /** The client certificate with which this server may act for its users at aggregated servers. */
   frontProxy?(): Identity | undefined;

@@ -10,7 +10,7 @@ export interface PendingWrite {
   reject(error: unknown): void;
 }
 
-/** The result of one write in a batch: an outcome, or the error that its decision threw. */
+/** The result of one write in a batch: an outcome, or the error thrown by its `decide` callback. */
 type BatchOutcome = { readonly outcome: WriteOutcome } | { readonly error: unknown };
 
 interface WriteBatch {
@@ -21,8 +21,8 @@ interface WriteBatch {
 }
 
 /**
- * Runs the decision function of each write, in order. Each sees the changes of those before it in the batch. The live
- * state stays unchanged, so nothing has to be undone if the commit fails.
+ * Runs each write's `decide` callback in order. Later writes see the changes of earlier ones. The committed state is
+ * not modified, so a failed commit needs no rollback.
  */
 export function decideBatch(writes: readonly PendingWrite[], live: StoreView, revision: number): WriteBatch {
   const latest = new BatchState(live);
@@ -66,7 +66,7 @@ class BatchState {
     else this.#keys.set(resource, [key]);
   }
 
-  /** The changed keys of a resource, which include all changed keys under the prefix. */
+  /** Returns the changed keys of the resource that the prefix belongs to. */
   changedKeysOfResource(prefix: string): readonly string[] | undefined {
     const resource = resourcePrefix(prefix);
     return resource === undefined ? [...this.#entries.keys()] : this.#keys.get(resource);
@@ -79,7 +79,7 @@ class WriteDraft implements Draft {
   readonly read = { keys: [] as string[], prefixes: [] as string[] };
   /** The changes of this write so far, which are only used if it succeeds. */
   readonly changes: ChangeEvent[] = [];
-  /** `changes` by key. Created lazily, because only `alsoWrite` makes changes that a decision can read. */
+  /** An index of `changes` by key. It is built lazily, because it is needed only after `alsoWrite`. */
   #changed: Map<string, ChangeEvent> | undefined;
 
   constructor(

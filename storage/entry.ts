@@ -6,9 +6,9 @@ import type { EncodedValue, KeyValue } from "./store.js";
 const MAX_SHRINK_BYTES = 64 * 1024;
 
 /**
- * A live entry or a tombstone. Its bytes are kept as text, compressed in a pack with other entries, left in the file,
- * or made from the parsed form on demand. Text is used because V8 compacts its own heap, while freed buffers leave
- * holes in the system's memory.
+ * A live entry or a tombstone. Its value is held as a string, compressed with other entries, left on disk, or
+ * serialized from the parsed object on demand. Strings are preferred to buffers because V8 compacts its heap, while
+ * freed buffers fragment native memory.
  */
 export class StoredEntry implements KeyValue {
   memo: unknown;
@@ -62,7 +62,7 @@ export class StoredEntry implements KeyValue {
     return Buffer.isBuffer(bytes) ? bytes : bytes.at(this.#index);
   }
 
-  /** The bytes, or the equivalent text if that is kept. */
+  /** The value as a string if it is held as one, and otherwise as a Buffer. */
   get content(): Buffer | string {
     return typeof this.#bytes === "string" ? this.#bytes : this.bytes;
   }
@@ -78,10 +78,7 @@ export class StoredEntry implements KeyValue {
     return typeof pack === "string" || Buffer.isBuffer(pack) ? undefined : pack;
   }
 
-  /**
-   * Whether both the bytes and the parsed form are kept, so that the bytes could be dropped. Entries that are seldom
-   * read do not count.
-   */
+  /** Whether the bytes can be dropped because the parsed object is also in memory. False for rarely read entries. */
   get isShrinkable(): boolean {
     return (
       !this.seldomRead &&
@@ -92,14 +89,14 @@ export class StoredEntry implements KeyValue {
     );
   }
 
-  /** Keeps only the parsed form, which shares equal parts with other entries. */
+  /** Drops the bytes and keeps only the parsed object, which shares identical subtrees with other entries. */
   shrink(neighbour: unknown): void {
     if (!this.isShrinkable) return;
     this.#bytes = undefined;
     this.#form?.share?.(this.memo, neighbour);
   }
 
-  /** Drops the parsed form, unless the entry is shrunk and has no other. */
+  /** Drops the cached parsed object, unless it is the only copy of the value. */
   dropParsed(): void {
     if (this.#bytes !== undefined) this.memo = undefined;
   }

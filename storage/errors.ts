@@ -15,8 +15,8 @@ export type StorageErrorCode =
   | "no-sqlite";
 
 /**
- * An error of the store itself. CompactedError and FutureRevisionError are different: they answer requests for a
- * revision. The message is one line and names the file.
+ * A failure to open or use the store. The message is a single line that names the file. Requests for an unavailable
+ * revision throw CompactedError or FutureRevisionError instead.
  */
 export class StorageError extends Error {
   constructor(

@@ -5,8 +5,8 @@ import { type KeySlot, SortedLeaves } from "./leaves.js";
 import type { KeyValue } from "./store.js";
 
 /**
- * A scan for entries to move into packed leaves starts once this many were packed or unpacked, which small clusters
- * never reach. A scan visits every slot, so it also waits for PACK_SCAN_RATIO of their number.
+ * The number of entries that must be packed or unpacked before the leaves are repacked. Small clusters never reach it.
+ * Repacking visits every slot, so the count must also reach PACK_SCAN_RATIO of all slots.
  */
 const PACK_SCAN_THRESHOLD = 2048;
 const PACK_SCAN_RATIO = 1 / 4;
@@ -23,7 +23,7 @@ export class KeyIndex {
   #owner: object = {};
   /** The slots from before the last fork. */
   #shared = NO_SLOTS;
-  /** The slots since then, which hide shared ones with the same key. */
+  /** The slots written since the last fork. They shadow shared slots with the same key. */
   #slots = new Map<string, KeySlot>();
   readonly #leaves = new SortedLeaves((entry) => this.#newSlot(entry.key, entry));
   /** The number of keys by their first two segments, because many requests are for resources without objects. */
@@ -31,7 +31,7 @@ export class KeyIndex {
   /** The number of entries that were packed or unpacked since the last scan. */
   #changesSinceScan = 0;
 
-  /** `entries`: sorted by key, one for each. */
+  /** `entries` must be sorted by key, without duplicates. */
   constructor(entries: readonly (KeyValue | LazyKeyRange)[] = []) {
     let run: KeyValue[] = [];
     for (const entry of entries) {
@@ -101,7 +101,7 @@ export class KeyIndex {
     this.#leaves.delete(key);
   }
 
-  /** At most `limit` entries under `prefix` with keys from `from` on, and the number of those that follow. */
+  /** Returns up to `limit` entries under `prefix`, starting at `from`, and the count of remaining entries. */
   list(prefix: string, from?: string, limit = Number.POSITIVE_INFINITY): { entries: KeyValue[]; remaining: number } {
     const first = from !== undefined && compareKeys(from, prefix) > 0 ? from : prefix;
     return this.#isEmpty(prefix) || !first.startsWith(prefix)
@@ -113,7 +113,7 @@ export class KeyIndex {
     return this.#isEmpty(prefix) ? 0 : this.#leaves.count(prefix);
   }
 
-  /** Entries that have slots, sorted by key. */
+  /** Returns the entries outside packed leaves and lazy ranges, sorted by key. */
   unpackedEntries(): KeyValue[] {
     return this.#leaves.unpackedEntries();
   }

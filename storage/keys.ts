@@ -33,7 +33,7 @@ export function prefixEnd(prefix: string): string | undefined {
   return undefined;
 }
 
-/** `/registry/pods/` for `/registry/pods/default/web-0`; undefined if there is no slash after the second segment. */
+/** Returns a key's first two segments, such as `/registry/pods/`. Returns undefined if no slash follows the second. */
 export function resourcePrefix(key: string): string | undefined {
   const end = key.indexOf("/", key.indexOf("/", 1) + 1);
   return end > 0 ? key.slice(0, end + 1) : undefined;

@@ -16,7 +16,7 @@ import type { KeyValue } from "./store.js";
  */
 export interface KeySlot {
   readonly key: string;
-  /** Undefined: the key was deleted. The slot is then in no leaf, and hides an older one in the shared map. */
+  /** Undefined if the key was deleted. Such a slot belongs to no leaf, and only shadows the shared map's slot. */
   entry: KeyValue | undefined;
   /** Identifies the KeyIndex that may modify the slot. Slots from before a fork are shared, and read-only. */
   readonly owner: object;
@@ -82,7 +82,7 @@ export class SortedLeaves {
     else this.#leaves.splice(index, 1);
   }
 
-  /** At most `limit` entries under `prefix` from the key `first` on, and the number of those that follow. */
+  /** Returns up to `limit` entries under `prefix`, starting at `first`, and the count of remaining entries. */
   list(prefix: string, first: string, limit: number): { entries: KeyValue[]; remaining: number } {
     const start = this.#position(first);
     const total = this.#distance(start, this.#endNear(start, prefix));
@@ -101,7 +101,7 @@ export class SortedLeaves {
     return this.#distance(this.#position(prefix), this.#end(prefix));
   }
 
-  /** Entries that have slots, sorted by key. */
+  /** Returns the entries outside packed leaves and lazy ranges, sorted by key. */
   unpackedEntries(): KeyValue[] {
     const entries: KeyValue[] = [];
     for (const leaf of this.#leaves) if (hasSlots(leaf)) for (const { entry } of leaf) entries.push(entry as KeyValue);
@@ -184,7 +184,7 @@ export class SortedLeaves {
     return this.#leafIndexOf(key);
   }
 
-  /** Like `#leafIndexOf`, but a key beyond all others goes into the last leaf. */
+  /** Returns the index of the leaf to insert `key` into. A key greater than all others goes into the last leaf. */
   #leafIndexForInsert(key: string): number {
     const index = this.#leafIndexOf(key);
     if (index === 0 || index < this.#leaves.length) return index;

@@ -46,11 +46,11 @@ export class LogStore implements OpenedStore {
   #revision: number;
   readonly #queue = new WriteQueue();
   /**
-   * Entries whose parsed form is no longer useful after the next commit: replaced ones, tombstones, and those without a
-   * watcher.
+   * Entries whose cached parsed objects are dropped at the next commit: replaced entries, tombstones and unwatched
+   * entries.
    */
   #parsedToDrop: KeyValue[] = [];
-  /** Forks may have entries up to this revision, and still use their parsed forms. */
+  /** Entries up to this revision may be shared with a fork, so their parsed objects are kept. */
   #forkRevision = 0;
   #scheduled = false;
   /** The disk is full, so no new objects are stored until there is room. */
@@ -60,7 +60,7 @@ export class LogStore implements OpenedStore {
   #closing: Promise<void> | undefined;
   #sweeping: Promise<void> | undefined;
 
-  /** `keys`: the live state, if it is known without the log. */
+  /** Pass `keys` to start from an existing index instead of loading the log. */
   constructor(log: RevisionLog, options: LogStoreOptions, keys?: KeyIndex) {
     const { revision, entries } = log.load();
     this.#log = log;
@@ -114,7 +114,7 @@ export class LogStore implements OpenedStore {
   watch({ prefix, after, onEvents }: WatchOptions): Watcher {
     this.#checkOpen();
     if (after < this.compacted) throw new CompactedError(after, this.compacted);
-    // No commit can happen between reading the past events and the start of the watch, because both are in this turn.
+    // Replaying past events and subscribing happen synchronously, so no commit can come between them.
     let seen = after;
     while (seen < this.#ring.floor) {
       const run = this.#log.events(prefix, seen, this.#ring.floor, CATCH_UP_LIMIT, this.#keys);
@@ -141,7 +141,7 @@ export class LogStore implements OpenedStore {
 
   fork(): Store {
     this.#checkOpen();
-    // first the keys, so that the log knows all entries whose bytes it has to read
+    // fork the index first, which loads the lazy entries whose values the log's fork must read
     const keys = this.#keys.fork();
     const fork = new LogStore(this.#log.fork(), this.#options, keys);
     this.#forkRevision = this.#revision;
@@ -164,7 +164,7 @@ export class LogStore implements OpenedStore {
   }
 
   async #close(): Promise<void> {
-    // Not in this turn, because a commit may be running in it.
+    // Wait one event loop turn, because a commit may be in progress.
     await new Promise<void>((resolve) => setImmediate(resolve));
     while (this.#queue.length > 0) this.#commit();
     this.#watchers.clear();
@@ -186,7 +186,7 @@ export class LogStore implements OpenedStore {
     });
   }
 
-  /** Decides the writes, commits them, publishes the events and answers the callers, all in one synchronous turn. */
+  /** Synchronously evaluates the queued writes, commits them, notifies watchers and settles the callers' promises. */
   #commit(): void {
     const writes = this.#queue.take();
     const { name } = this.#options;
@@ -212,7 +212,7 @@ export class LogStore implements OpenedStore {
             return;
           }
         }
-        // A decision may depend on a write that failed, so all writes of the batch fail.
+        // Writes in a batch may depend on each other, so they all fail together.
         const failure = isFull
           ? noSpaceError(name, error)
           : new StorageError("failed", `${name}: the write could not be committed: ${errorMessage(error)}`, error);

@@ -1,8 +1,7 @@
 import type { KeyValue, Store } from "./store.js";
 
 /**
- * The entries below a prefix, `size` at a time. Each page is read when it is asked for, so it shows the state of that
- * moment.
+ * Yields the entries under a prefix in pages of `size`. Pages are read lazily, so they may reflect different revisions.
  */
 export function* listPages(
   store: Pick<Store, "list">,

@@ -12,7 +12,7 @@ export interface DiskReserve {
   isFull(error: unknown): boolean;
   /** Releases the space. Returns false if it was released before. */
   release(): boolean;
-  /** Reserves the space again when the disk has enough room. Returns whether it has. */
+  /** Reserves the space again if the disk has room. Returns whether it had room. */
   refill(): boolean;
 }
 
@@ -20,8 +20,8 @@ export const noSpaceError = (name: string, cause?: unknown): StorageError =>
   new StorageError("full", `${name}: there is no space left on the disk`, cause);
 
 /**
- * The same write, but it refuses to create an object. On a full disk, existing objects can still be changed and
- * deleted: a deletion often begins with a change, and the reserve is enough for many of them.
+ * Wraps a write so that it fails if it would create an object. Updates stay allowed on a full disk, because a deletion
+ * often starts with one.
  */
 export const rejectCreates =
   (name: string) =>

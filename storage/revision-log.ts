@@ -13,7 +13,7 @@ export interface LogState {
 /** The live state, which is already in memory. */
 export interface LiveView {
   get(key: string): KeyValue | undefined;
-  /** At most `limit` entries under the prefix with keys from `from` on, and the number of those that follow. */
+  /** Returns up to `limit` entries under `prefix`, starting at `from`, and the count of remaining entries. */
   list(prefix: string, from?: string, limit?: number): { entries: KeyValue[]; remaining: number };
 }
 
@@ -27,16 +27,17 @@ export interface RevisionLog {
    * size limit also moves it in `append`.
    */
   readonly compacted: number;
-  /** Only for a log on a disk. */
+  /** Disk space reserved for when the disk fills up. Absent for in-memory logs. */
   readonly reserve?: DiskReserve;
-  /** Only for a log on a disk. */
+  /** Detects removed or replaced database files. Absent for in-memory logs. */
   readonly monitor?: { findLoss(): StorageError | undefined };
   /** Reads the live state; called once after opening. */
   load(): LogState;
-  /** Writes all events or none. They survive the end of the process. Throws if none was written. */
+  /** Appends the events atomically, so that they survive a process exit. Throws on failure. */
   append(events: readonly StoreEvent[]): void;
   /**
-   * At most `limit` entries as of revision `at`, sorted by key, from `from` on, and the number of those that follow.
+   * Returns up to `limit` entries as of revision `at` in key order, starting at `from`, and the count of remaining
+   * entries.
    */
   listAt(
     prefix: string,
@@ -47,13 +48,15 @@ export interface RevisionLog {
   ): { entries: KeyValue[]; remaining: number };
   /** At most `limit` events with `after` < revision <= `upTo`, in order. */
   events(prefix: string, after: number, upTo: number, limit: number, live: LiveView): StoreEvent[];
-  /** Moves the floor. History before it can no longer be read, even after a restart, but is not removed yet. */
+  /** Persists a new compaction revision. Older history becomes unreadable, and `sweep` deletes it later. */
   compact(revision: number): void;
-  /** Removes a limited number of records from before the floor. Returns true when there are none left. */
+  /** Deletes one batch of compacted records. Returns true when none remain. */
   sweep(): boolean;
-  /** A log in memory that continues from here. It has the history that is available without reading a file. */
+  /**
+   * Creates an in-memory log that starts at the current revision. It inherits only history that is already in memory.
+   */
   fork(): RevisionLog;
-  /** See OpenedStore. */
+  /** Writes the committed state to a new database file. */
   copyTo(file: string): void;
   close(): void;
 }

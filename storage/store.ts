@@ -25,18 +25,17 @@ export interface KeyValue {
   readonly created: number;
   /** The stored JSON, without kind and apiVersion. It is shared, and must not be changed. */
   readonly bytes: Buffer;
-  /** The same as text, if the store has it, for callers that parse it. */
+  /** The stored JSON, as a string if available, which saves decoding before parsing. */
   readonly content?: Buffer | string;
   /** The bytes are read from the file each time. Only large stores have many such entries. */
   readonly isOnDisk?: boolean;
   /**
-   * The parsed object; undefined until the first caller that parses it stores it here. The store does not use it. It is
-   * shared, and must not be changed.
+   * A cache for the parsed object, filled by the first caller that parses it. It is shared, and must not be modified.
    */
   memo: unknown;
 }
 
-/** Functions for parsed objects, which the store itself cannot read. */
+/** Operations on parsed objects, which are opaque to the store. */
 export interface MemoFormat {
   /** Serializes the parsed object to the stored text. */
   text(memo: unknown): string;
@@ -52,31 +51,29 @@ export interface EncodedValue {
   /** Text is stored as UTF-8. */
   readonly bytes: Buffer | string;
   readonly memo?: unknown;
-  /** Functions for `memo`. With them, the store need not keep both forms. */
+  /** Serializes `memo`, which lets the store drop the bytes. */
   readonly form?: MemoFormat;
   /**
-   * The object is read by current watchers, but hardly ever later. So its parsed form is dropped soon, and its bytes
-   * may be compressed.
+   * Marks an object that is rarely read after watchers have seen it. The store drops the parsed object early, and may
+   * compress the bytes.
    */
   readonly seldomRead?: boolean;
 }
 
-/**
- * The decision about one key: store new content, delete it (with the final content for watchers), or change nothing.
- */
+/** The action to take on a key: put a value, delete it (with a final value for watchers), or do nothing. */
 export type WriteDecision =
   | { readonly action: "put"; encode(revision: number): EncodedValue }
   | { readonly action: "delete"; encode(revision: number): EncodedValue }
   | { readonly action: "none" };
 
-/** State that can be read. A store shows the committed state, a draft the latest. */
+/** Read access to entries. A Store shows committed state, while a Draft also includes uncommitted writes. */
 export interface StoreView {
   get(key: string): KeyValue | undefined;
   /** The entries under a prefix, sorted by key. */
   list(prefix: string): { readonly entries: readonly KeyValue[] };
 }
 
-/** What a decision has read. The decision is valid while none of it changes. */
+/** The keys and prefixes that a write has read. The write's result stays valid until one of them changes. */
 export interface ReadSet {
   readonly keys: readonly string[];
   /** The prefixes that were listed. A new key under one of them counts as a change, too. */
@@ -90,14 +87,14 @@ export interface ReadSet {
 export type DecideWrite = (current: KeyValue | undefined, draft: Draft) => WriteDecision;
 
 /**
- * The write that is being decided. It shows the latest state with the changes of this write. It is valid only until the
- * decision returns.
+ * A view of the latest state that includes the current write's changes. It is valid only during the `DecideWrite`
+ * callback.
  */
 export interface Draft extends StoreView {
   readonly read: ReadSet;
   /**
-   * Adds another write: it is decided now and stored just before this one, and dropped if this one fails or changes
-   * nothing. Throws what `decide` throws.
+   * Adds a dependent write, which is evaluated immediately and committed just before the main write. It is discarded if
+   * the main write fails or is a no-op. Errors from `decide` propagate.
    */
   alsoWrite(key: string, decide: DecideWrite): void;
 }
@@ -105,7 +102,7 @@ export interface Draft extends StoreView {
 /** The result of a write: the current entry (or the tombstone), and whether anything changed. */
 export interface WriteOutcome {
   readonly changed: boolean;
-  /** After a put: the new entry. After a delete: the tombstone. After "none": the current one. */
+  /** The new entry for a put, the tombstone for a delete, or the current entry for a no-op. */
   readonly entry: KeyValue | undefined;
   readonly previous: KeyValue | undefined;
   /** The store's revision after the write. */
@@ -150,7 +147,7 @@ export class FutureRevisionError extends Error {
 }
 
 export interface StoreListOptions {
-  /** Returns only keys from this one on; it need not exist. */
+  /** The first key to return, inclusive. The key need not exist. */
   readonly from?: string;
   /** The maximum number of entries to return. */
   readonly limit?: number;
@@ -174,8 +171,8 @@ export interface WatchOptions {
   /** Only keys that start with this. */
   readonly prefix: string;
   /**
-   * Delivers events after this revision: first the past ones, in order, before `watch` returns; then new ones. Throws
-   * CompactedError. For a future revision, there are no events until it is reached.
+   * The revision after which events are delivered. Past events are replayed in order before `watch` returns. A
+   * compacted revision throws CompactedError. A future revision delivers nothing until it is reached.
    */
   readonly after: number;
   /** Called with one or more events in revision order, in the turn of their commit. It must not throw or block. */
@@ -202,9 +199,8 @@ export interface Store {
   /** Drops the history before `revision`: earlier reads and watches fail afterwards. */
   compact(revision: number): Promise<void>;
   /**
-   * Creates an independent store in memory with the current state. It shares entries and their parsed forms, so it
-   * takes almost no time or memory. Writes that are not committed yet are left out. The fork of a store in memory also
-   * has its history; that of a store on disk has none.
+   * Creates an independent in-memory copy of the committed state. Entries are shared, so this is nearly free. History
+   * is inherited only from an in-memory store.
    */
   fork(): Store;
   /** Resolves when all accepted writes are committed and the file is released. Later writes are rejected. */
@@ -214,8 +210,8 @@ export interface Store {
 /** A store that was opened, as opposed to a fork. */
 export interface OpenedStore extends Store {
   /**
-   * Writes the committed state into a new file, in this turn, which `openStore` can open. Throws StorageError, always
-   * if the store is in memory.
+   * Synchronously writes the committed state to a new file that `openStore` can open. Throws StorageError on failure,
+   * or if the store is in memory.
    */
   copyTo(file: string): void;
   findLoss(): Error | undefined;

@@ -2,9 +2,7 @@ import type { StoreEvent, Watcher, WatchOptions } from "./store.js";
 
 interface Subscription {
   readonly onEvents: WatchOptions["onEvents"];
-  /**
-   * The subscription gets only events after this revision: it has the earlier ones already, or did not ask for them.
-   */
+  /** Only events after this revision are delivered. */
   readonly after: number;
 }
 
@@ -44,7 +42,7 @@ export class Watchers {
     return { stop: () => this.#remove(prefix, subscription) };
   }
 
-  /** Gives the events of a commit (with consecutive revisions) to their watchers; returns those without a watcher. */
+  /** Delivers a commit's events, which have consecutive revisions. Returns the events that had no watcher. */
   publish(events: readonly StoreEvent[]): StoreEvent[] {
     const touched: PrefixWatchers[] = [];
     const unwatched: StoreEvent[] = [];

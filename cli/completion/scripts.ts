@@ -1,6 +1,6 @@
 /**
- * The scripts pass the words up to the cursor to `mockube __complete`, which prints one candidate a line, with a tab
- * before its description. Without a candidate, they complete file names. So they do not change with the commands.
+ * Shell completion scripts. They call `mockube __complete`, so they need no update when commands change. It prints one
+ * candidate and tab-separated description per line. Without candidates, the shell completes file names.
  */
 
 /** Works with the bash 3.2 of macOS, and without the bash-completion package. */

@@ -3,7 +3,7 @@ import type { Cluster } from "../../cluster/index.js";
 import { printStderr } from "../print.js";
 import { describeExport } from "./summary.js";
 
-/** Objects that a cluster starts with, and where they are written when it stops. */
+/** Flags for importing objects at startup and exporting them at shutdown. */
 export interface DataFlags {
   readonly from?: string;
   readonly exportOnExit?: string;

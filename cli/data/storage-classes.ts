@@ -19,8 +19,8 @@ interface StorageObjects {
 }
 
 /**
- * One line for each missing class, with the classes that exist. Volumes can name a class that has no object: claims
- * find them by its name.
+ * Returns a message for each missing StorageClass, listing the existing classes. A class that a volume names needs no
+ * StorageClass object, because claims bind by name.
  */
 export function missingClasses({ claims, sets, volumes, classes }: StorageObjects): readonly string[] {
   const existing = new Set([...classes.map(({ metadata }) => metadata.name ?? ""), ...volumes.map(classOf), ""]);

@@ -4,7 +4,7 @@ import type { ResolverChoice, ResolverName } from "./plan.js";
 export interface MachineFiles {
   /** Undefined when there is no such file. */
   read(file: string): string | undefined;
-  /** Names in a folder; none when there is no such folder. */
+  /** Lists a folder's entries. Returns an empty list if the folder is missing. */
   list(folder: string): readonly string[];
 }
 

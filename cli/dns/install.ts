@@ -13,7 +13,7 @@ export interface ResolverMachine extends MachineFiles {
   run(command: readonly string[]): void;
 }
 
-/** Files are read and written below `root`; commands run only if `root` is the machine's own. */
+/** Accesses the machine's files under `root`. Commands run only if `root` is the real file system root. */
 export function machineAt(root: string): ResolverMachine {
   const underRoot = (file: string): string => path.join(root, file);
   return {

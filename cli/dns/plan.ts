@@ -133,7 +133,7 @@ const RESOLVER_METHODS = {
 } as const satisfies Readonly<Record<string, ResolverMethod>>;
 export type ResolverMethodName = keyof typeof RESOLVER_METHODS;
 
-/** `folder`: where dnsmasq reads its files. */
+/** The detected configuration method. `folder` is dnsmasq's configuration directory. */
 export interface ResolverChoice {
   readonly method: ResolverMethodName;
   readonly folder?: string;

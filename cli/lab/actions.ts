@@ -68,7 +68,7 @@ function whyText({ lab, progress }: LabSession): readonly string[] {
   return why ? readable(why) : [];
 }
 
-/** Prints the step, or what comes after the last. */
+/** Prints the current step, or the closing text if the lab is finished. */
 async function show(session: LabSession): Promise<void> {
   const { lab, progress } = session;
   print(...stepText(lab, progress, stepAt(session) ? undefined : await labAfter(lab)));

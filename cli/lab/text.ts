@@ -1,4 +1,4 @@
-/** Labs as lines for a terminal. */
+/** Formats labs for the terminal. */
 
 import type { CheckFailure } from "../../labs/engine/check.js";
 import { type ExamResult, minutesLeft } from "../../labs/engine/exam.js";
@@ -38,7 +38,7 @@ const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | r
 /** Commands, as `readable` prints them. */
 export const codeText = (commands: string): readonly string[] => readable(`\`\`\`\n${commands}\n\`\`\``);
 
-/** The current step. `after`: the lab that follows, for a learner who has done the last step. */
+/** Formats the current step. `after` is the next lab, which is suggested after the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
   const texts = textsAt(lab, progress);
   const phrases = phrasesFor(progress);
@@ -86,7 +86,7 @@ export function failureText(
   return [`${red("✗")} ${first}`, ...rest, ...details.map((line) => `    ${dim(line)}`)];
 }
 
-/** The labs that teach what was missing, each once. */
+/** Lists the labs that cover the failed tasks, without duplicates. */
 function lessonsOf(steps: ExamResult["steps"], { practise }: LabPhrases): readonly string[] {
   const lessons = new Set(steps.flatMap(({ lesson }) => lesson ?? []));
   return lessons.size === 0

@@ -7,7 +7,7 @@ const WIDE =
 /** Backticks are not shown. */
 const widthOf = (word: string): number => word.replaceAll("`", "").length + (word.match(WIDE)?.length ?? 0);
 
-/** A code span stays in one line, so that it can be pasted. Further lines of a list item are indented. */
+/** Wraps a line at `width`. Code spans are never split, so that they can be pasted. List items get a hanging indent. */
 export function wrap(line: string, width: number): readonly string[] {
   if (widthOf(line) <= width) return [line];
   const indent = " ".repeat(/^ *(?:[-*]|\d+\.) +|^ */.exec(line)?.[0].length ?? 0);

@@ -67,7 +67,7 @@ export function findLauncher(): Launcher | undefined {
  */
 export async function startDetached(state: string | undefined, onEnd: () => void): Promise<StartReport | number> {
   const createdFolders = state === undefined ? [] : await makeFolder(state);
-  // A log of its own until the cluster is ready, because another cluster may be running in the folder.
+  // Log to a temporary file until the cluster is ready, because another cluster may be using the folder.
   const startLog = path.join(state ?? os.tmpdir(), `${LOG_FILE}.${randomBytes(6).toString("hex")}`);
   const log = state === undefined ? startLog : path.join(state, LOG_FILE);
   const output = openSync(startLog, "ax", 0o600);

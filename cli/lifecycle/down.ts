@@ -100,7 +100,7 @@ async function remove(state: string): Promise<void> {
   );
 }
 
-/** False if the time runs out. */
+/** Polls until `isDone` returns true. Returns false on timeout. */
 async function waitUntil(isDone: () => Promise<boolean>, timeoutMs: number): Promise<boolean> {
   for (const deadline = performance.now() + timeoutMs; !(await isDone()); await sleep(POLL_MS))
     if (performance.now() > deadline) return false;

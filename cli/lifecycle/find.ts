@@ -18,7 +18,7 @@ const STATUS_TIMEOUT_MS = 10_000;
 
 export interface FoundCluster {
   readonly status: ClusterStatus;
-  /** Only if the cluster can be asked to stop. Labs, the library and older versions of mockube cannot. */
+  /** Set only if the cluster supports stop requests. Clusters started by labs, the library or older releases do not. */
   readonly access?: ServerAccess;
 }
 
@@ -82,7 +82,10 @@ async function findInFolder(state: string): Promise<FoundCluster> {
 
 export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join(state, "store.db"));
 
-/** The kubeconfig is the second choice, because its user may have changed it. Older versions record no URL. */
+/**
+ * Builds connection settings from the recorded URL. Falls back to the user-editable kubeconfig, because older releases
+ * record no URL.
+ */
 async function accessTo(state: string, url: string | undefined): Promise<ServerAccess | undefined> {
   try {
     const admin = await readAdminCredentials(state);

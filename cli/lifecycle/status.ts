@@ -4,7 +4,7 @@ import { findCluster } from "./find.js";
 import { addLifecycleFlags, type LifecycleFlags } from "./flags.js";
 import type { ClusterStatus } from "./types.js";
 
-/** As for `systemctl status` and `pg_ctl status`. */
+/** The exit code for a stopped cluster, as in `systemctl status` and `pg_ctl status`. */
 const NOT_RUNNING = 3;
 
 const HEADLINES: Readonly<Record<ClusterStatus["status"], string>> = {

@@ -116,7 +116,7 @@ async function run(
     progress();
     if (clean) {
       progress("deleting the objects that this run created");
-      // Ctrl-C may have ended the run: then only a second one ends the clean-up
+      // if Ctrl-C ended the run, only a second Ctrl-C aborts the cleanup
       const count = await removeOwned(
         api,
         await source.owned(),

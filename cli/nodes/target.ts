@@ -16,7 +16,7 @@ interface NodesTarget extends ClusterApi {
 
 const NODES = "/api/v1/nodes";
 
-/** The kubeconfig that the user names, or else the one of kubectl. */
+/** Connects with the given kubeconfig, or with kubectl's default. */
 export async function connectTo(kubeconfig: string | undefined, context: string | undefined): Promise<NodesTarget> {
   const variable = kubeconfigFiles(process.env.KUBECONFIG);
   const files = kubeconfig

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from "../component/types.js";
 
-/** The longest delay of the platform's timers; longer ones are set again. */
+/** The maximum delay that setTimeout supports. Longer delays are split into several timers. */
 const MAX_DELAY = 0x7fffffff;
 
 interface RealTimer {

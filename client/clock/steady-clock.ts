@@ -35,7 +35,7 @@ export function steadyClock(
     steady: true,
     now,
     setTimeout(run, ms, repeats) {
-      // a timer also waits for the time that the clock loses until it is due
+      // lengthen the delay to compensate for the clock running slow
       const ahead = Math.max(now() - machine.now(), 0);
       return machine.setTimeout(run, Math.min(ms + ahead, Math.ceil(ms / SLEWED)), repeats);
     },

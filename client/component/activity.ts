@@ -30,7 +30,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
   const release = (): void => {
     if (releasing || deferred.size === 0 || count > deferred.size) return;
     releasing = true;
-    // a turn later, for the same reason
+    // wait one event loop turn, so that pending handlers and promises can start their work
     setImmediate(() => {
       releasing = false;
       if (count > deferred.size) return;

@@ -36,7 +36,7 @@ export class Heartbeats {
     return this.watchers > 0;
   }
 
-  /** A client watches Leases until the returned function is called. */
+  /** Registers a client's watch on Leases. Returns a function that unregisters it. */
   watch(): () => void {
     this.watchers++;
     return () => {

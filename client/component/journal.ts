@@ -50,31 +50,26 @@ export interface ControllerDecision extends DecisionStatement {
   readonly of: NamedObject;
 }
 
-/** The statements of one component about its objects. */
+/** Records one component's explanations for its objects. */
 export interface DecisionNotes {
-  /**
-   * Replaces the statements about an object (`namespace/name`, or `name`); without any, the journal forgets the object.
-   */
+  /** Replaces the statements for an object key (`namespace/name` or `name`). Passing none removes the object. */
   state(key: string, statements?: readonly DecisionStatement[]): void;
 }
 
 export interface DecisionJournal {
-  /** `by`: the component's name in Events; `kind`: of its objects. Each component calls this once, when it starts. */
+  /**
+   * Creates a component's recorder for objects of `kind`. `by` is the component's name in Events. Call it once at
+   * startup.
+   */
   notes(by: string, kind: string): DecisionNotes;
-  /**
-   * For a component that works out its statements only when a client asks. Returns a function that removes the source.
-   */
+  /** Registers a callback that computes statements on demand. Returns a function that unregisters it. */
   source(by: string, decide: (about: NamedObject) => readonly DecisionStatement[]): () => void;
-  /**
-   * Decisions about an object, and those about other objects that its reconcile has led to. In the order in which
-   * components started.
-   */
+  /** Returns the decisions about an object, or made while reconciling it, in component start order. */
   about(object: NamedObject): ControllerDecision[];
 }
 
 /**
- * Objects remembered for each component. At the limit, the one that has been held back for longest is forgotten until
- * its next sync.
+ * The maximum number of objects per component. At the limit, the longest-blocked object is evicted until its next sync.
  */
 const MAX_KEYS = 10_000;
 /** Statements remembered per object. */
@@ -85,7 +80,7 @@ const NONE: readonly DecisionStatement[] = [];
 /** Whether both name the same object. */
 export const isSameObject = (a: NamedObject, b: NamedObject): boolean =>
   a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
-/** Whether two statements are the same, but for the time of `next`. */
+/** Whether two statements are equal, ignoring `next.at`. */
 const isSameStatement = (a: DecisionStatement, b: DecisionStatement): boolean =>
   phraseValuesEqual(a.state, b.state) &&
   phraseValuesEqual(a.because, b.because) &&
@@ -123,7 +118,7 @@ class ComponentNotes implements DecisionNotes {
       if (before) this.decisions.delete(key);
       return;
     }
-    // most syncs state the same as the one before
+    // most syncs repeat the previous statements
     if (before?.length === statements.length && statements.every((statement, i) => unchanged(before[i], statement)))
       return;
     const now = this.clock.now();

@@ -8,7 +8,7 @@ export interface Phrase {
 
 export type PhraseValue = string | number | undefined | Phrase;
 
-/** A phrase in English. Its translations are in `controllers/why/`, by its template. */
+/** A template tag for translatable English messages. Translations are in `controllers/why/`, keyed by template. */
 export const say = (english: TemplateStringsArray, ...values: readonly PhraseValue[]): Phrase => ({ english, values });
 
 const VERBATIM_TEMPLATE = ["", ""];
@@ -16,7 +16,7 @@ const VERBATIM_TEMPLATE = ["", ""];
 /** Text that is the same in all languages: messages of the API server, and names. */
 export const verbatim = (text: string): Phrase => ({ english: VERBATIM_TEMPLATE, values: [text] });
 
-/** `a, b, c` */
+/** Joins phrases with commas. */
 export const joinPhrases = ([first, ...others]: readonly Phrase[]): Phrase =>
   others.reduce((all, phrase) => say`${all}, ${phrase}`, first ?? verbatim(""));
 

@@ -63,7 +63,7 @@ export interface ControllerContext {
   readonly journal: DecisionJournal;
   /** Seeded random numbers in [0,1), for jitter, names and placement. */
   random(): number;
-  /** In a fork: the origin's controllers have handled these objects already, so Events are not written again. */
+  /** True in a fork. The parent's controllers have already handled the existing objects, so Events are not repeated. */
   readonly isResumed?: boolean;
   /** Whether the API server has a backlog of writes. Work should then stay queued, where it takes far less memory. */
   readonly isBehind?: () => boolean;
@@ -73,7 +73,7 @@ export interface ControllerContext {
   readonly activity: ActivityTracker;
   /** The counts of all queues, for /metrics. */
   readonly queues: WorkQueueMetrics;
-  /** The longest time in milliseconds before a queue tries a failed key again; absent: client-go's 1000 s. */
+  /** The maximum retry backoff in milliseconds. Defaults to client-go's 1000 seconds. */
   readonly longestRetryMs?: number;
 }
 
@@ -99,13 +99,13 @@ export type ReconcileResult =
   | void;
 
 /**
- * Reconciles one key (`namespace/name`, or `name`): reads informers, decides (plan.ts), acts. After an error, the queue
- * tries the key again with client-go's back-off (5 ms doubling to 1000 s, or to `longestRetryMs`).
+ * Reconciles one key (`namespace/name` or `name`). If it throws, the key is retried with client-go's exponential
+ * backoff, from 5 ms up to `longestRetryMs`.
  */
 export type Reconcile = (key: string) => Promise<ReconcileResult>;
 
 export interface WorkQueue {
-  /** Reconciles the key soon; a key that waits is not added twice, and a running one runs again afterwards. */
+  /** Enqueues a key unless it is already queued. A key that is being reconciled runs again afterwards. */
   add(key: string): void;
   addAfter(key: string, ms: number, periodic?: RecurringTimerKind): void;
   stop(): void;

@@ -16,7 +16,7 @@ export interface EventCorrelateResult {
   readonly patch?: { readonly count: number; readonly lastTimestamp: string; readonly message: string };
 }
 
-/** The name of an Event, and how often it was seen, when that was more than once. */
+/** An Event's name, with its count if it occurred more than once. */
 type RepeatedEvent = string | { readonly name: string; readonly count: number };
 
 const nameIn = (seen: RepeatedEvent): string => (typeof seen === "string" ? seen : seen.name);
@@ -34,12 +34,12 @@ export class EventCorrelator {
   private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
 
   /**
-   * `newName` names a combined Event about `involved`. Undefined if the Event is dropped. Times are milliseconds since
-   * the epoch.
+   * Decides whether to create or patch an Event, or returns undefined to drop it. `newName` generates the name of an
+   * aggregated Event. `now` is in epoch milliseconds.
    */
   correlate(event: Event, now: number, newName: (involved: string) => string): EventCorrelateResult | undefined {
     const { involvedObject: o } = event;
-    // One correlator has one source and one reporter, and a uid stands for kind, namespace and name.
+    // The key omits source and reporter, which are fixed per correlator. A UID replaces kind, namespace and name.
     const involved = o.uid
       ? join(o.uid, o.apiVersion, event.type)
       : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
@@ -94,7 +94,7 @@ export class EventCorrelator {
     const seen = this.seen.get(key);
     return seen && nameIn(seen.value);
   }
-  /** The Event was written under another name than the given one. */
+  /** Records that the Event was stored under a different name. */
   rename(key: Digest, name: string): void {
     const seen = this.seen.get(key);
     if (seen) this.seen.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });

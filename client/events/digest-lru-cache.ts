@@ -1,7 +1,7 @@
 /** A hash that replaces a string key. It takes a fifth of the memory, and a cluster caches thousands of Events. */
 export type Digest = number;
 
-/** 52 bits: among ten thousand texts, the chance that two have the same digest is one in a hundred million. */
+/** Computes a 52-bit hash. The chance of a collision among 10,000 strings is about 1 in 100 million. */
 export function digest(text: string): Digest {
   let [a, b] = [0x811c9dc5, 0x9747b28c];
   for (let i = 0; i < text.length; i++) {
@@ -35,7 +35,7 @@ export class DigestLruCache<V> {
   #oldest = NONE;
   #newest = NONE;
 
-  /** `limit`: a power of two. */
+  /** `limit` must be a power of two. */
   constructor(private readonly limit: number) {}
 
   get(key: Digest): DigestLruEntry<V> | undefined {

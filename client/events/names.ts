@@ -8,8 +8,8 @@ import { isAlreadyExists } from "../errors.js";
 export type EventNameGenerator = (about: string, now: number) => string;
 
 /**
- * `<object>.<unix nanoseconds in hex>`, as in client-go. All components of a cluster share one sequence, so that two
- * Events never get one name. Source: client-go tools/record/util GenerateEventName.
+ * Generates Event names as client-go does: `<object>.<unix nanoseconds in hex>`. A cluster's components share one
+ * generator, so names are unique. Source: client-go tools/record/util GenerateEventName.
  */
 export function createEventNameGenerator(): EventNameGenerator {
   let last = 0n;
@@ -21,15 +21,15 @@ export function createEventNameGenerator(): EventNameGenerator {
   };
 }
 
-/** For objects whose own name cannot be part of an Event's name. */
+/** Generates a fallback Event name, used when the object's name is not valid in one. */
 function uuid(): string {
   const hex = randomBytes(16).toString("hex");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20)}`;
 }
 
 /**
- * Writes a new Event, under another name if this one is taken, and returns the name. After a restart, a cluster may
- * generate the same names again.
+ * Creates an Event and returns its name. Retries with a new name on a conflict, because names can repeat after a
+ * restart.
  */
 export async function createEvent(
   events: ResourceClient<Event>,

@@ -28,8 +28,8 @@ function recorderIdentity(component: string, host: string | undefined): [user: s
 }
 
 /**
- * The recorders of one cluster, one for each component and host. Callers do not wait for the writes; writes about one
- * Event follow each other. Source: client-go tools/record.
+ * Returns a factory of Event recorders, one per component and host. Writes run in the background, and are serialized
+ * per Event. Source: client-go tools/record.
  */
 export function createRecorders(deps: RecorderDeps): (component: string, host?: string) => EventRecorder {
   const recorders = new Map<string, EventRecorder>();

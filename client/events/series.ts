@@ -51,7 +51,7 @@ function objectReference({ kind = "Pod", apiVersion = "v1", metadata }: ApiObjec
 const truncateNote = (note: string): string =>
   note.length <= NOTE_LIMIT ? note : `${note.slice(0, NOTE_LIMIT - 4)} ...`;
 
-/** `component` is the reporter, such as `default-scheduler`. Never throws, never waits. */
+/** Creates a recorder for a component such as `default-scheduler`. Recording never throws or blocks. */
 export function createEventSeriesRecorder(
   ctx: ControllerContext,
   client: Client,

@@ -1,11 +1,11 @@
 /**
- * How controller and kubelet name a volume that is attached to nodes. Pure. Sources: k8s.io/csi-translation-lib,
- * pkg/volume/util (GetUniqueVolumeName, GetVolumesInUse), pkg/volume/csi csi_plugin.go.
+ * Pure helpers that name attachable volumes, shared by the attach/detach controller and the kubelet. Sources:
+ * k8s.io/csi-translation-lib, pkg/volume/util (GetUniqueVolumeName, GetVolumesInUse), pkg/volume/csi csi_plugin.go.
  */
 import { BETA_ZONE, ZONE } from "../../api/kinds/core/node/labels.js";
 import type { CSIDriver, Node, PersistentVolume } from "../api.js";
 
-/** On a Node: the controller attaches its volumes, not its kubelet. */
+/** The Node annotation that makes the controller, rather than the kubelet, attach volumes. */
 export const CONTROLLER_MANAGED_ATTACH_ANNOTATION = "volumes.kubernetes.io/controller-managed-attach-detach";
 
 /** In-tree plugins that CSI drivers have replaced. */
@@ -67,8 +67,8 @@ export function translateToCsi(volume: PersistentVolume): AttachableVolume | und
 }
 
 /**
- * The volume when it must be attached. A driver without a CSIDriver object needs that too. Source: csi_plugin.go
- * skipAttach.
+ * Returns the CSI volume if it requires attachment, which is the default for drivers without a CSIDriver object.
+ * Source: csi_plugin.go skipAttach.
  */
 export function getAttachableVolume(
   volume: PersistentVolume,

@@ -1,6 +1,6 @@
 /**
- * How the status of a claim shows its expansion. The resizer writes the first steps, the kubelet the last. Pure.
- * Sources: kubernetes-csi/external-resizer pkg/util, pkg/controller/resize_status.go; pkg/volume/util/resize_util.go.
+ * Pure helpers that update a claim's status during expansion, shared by the resizer and the kubelet. Sources:
+ * kubernetes-csi/external-resizer pkg/util, pkg/controller/resize_status.go; pkg/volume/util/resize_util.go.
  */
 import type {
   PersistentVolumeClaimCondition,
@@ -29,7 +29,7 @@ const RESIZE_CONDITIONS: ReadonlySet<string> = new Set([
 export const resizeState = (claim: PersistentVolumeClaim): ResizeState | undefined =>
   (claim.status?.allocatedResourceStatuses?.storage as ResizeState | undefined) || undefined;
 
-/** The conditions with the given resize conditions. `keepOld`: old resize conditions of other types stay. */
+/** Merges resize conditions into a claim's conditions. With `keepOld`, resize conditions of other types are kept. */
 export function mergeResizeConditions(
   old: readonly PersistentVolumeClaimCondition[] | undefined,
   fresh: readonly PersistentVolumeClaimCondition[],
@@ -57,13 +57,16 @@ export function withClaimStatus(
   return { ...claim, status };
 }
 
-/** status.allocatedResourceStatuses with `state` for storage, or without storage. */
+/** Returns status.allocatedResourceStatuses with `storage` set to `state`, or removed if `state` is undefined. */
 export function resizeStates(claim: PersistentVolumeClaim, state: ResizeState | undefined): Record<string, string> {
   const { storage: _, ...others } = claim.status?.allocatedResourceStatuses ?? {};
   return state ? { ...others, storage: state } : others;
 }
 
-/** The expansion is complete: the claim has `size`. Source: MarkNodeExpansionFinishedWithRecovery. */
+/**
+ * Returns the claim with its expansion marked complete and its capacity set to `size`. Source:
+ * MarkNodeExpansionFinishedWithRecovery.
+ */
 export const markResizeFinished = (claim: PersistentVolumeClaim, size: string): PersistentVolumeClaim =>
   withClaimStatus(claim, {
     capacity: { ...claim.status?.capacity, storage: size },
@@ -71,6 +74,6 @@ export const markResizeFinished = (claim: PersistentVolumeClaim, size: string): 
     conditions: mergeResizeConditions(claim.status?.conditions, [], false),
   });
 
-/** The node has started its part of the expansion. Source: MarkNodeExpansionInProgress. */
+/** Returns the claim with node expansion marked as in progress. Source: MarkNodeExpansionInProgress. */
 export const markNodeResizeInProgress = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { allocatedResourceStatuses: resizeStates(claim, "NodeResizeInProgress") });

@@ -11,13 +11,13 @@ import { dirname, join } from "node:path";
 import type { PersistentVolume } from "../api.js";
 import { type DiskIdentity, digest, hasUserPath, identifyDisk } from "./disk-identity.js";
 
-/** The name of a PersistentVolume, or `disk_<hash>`. Neither can lead out of `volumes/`. */
+/** Accepts a PersistentVolume name or `disk_<hash>`, neither of which can escape `volumes/`. */
 export const isDiskFolderName = (name: string): boolean => /^(?:disk_)?[a-z0-9][a-z0-9.-]*$/.test(name);
 
 export interface DiskLocation {
   /** The name of a folder in `volumes/`. It may not exist yet. */
   readonly folder: string;
-  /** For an NFS export inside another one: its path in the folder. Pods can create links along it. */
+  /** The relative path of an NFS export nested in another export. It may contain symlinks created by pods. */
   readonly path?: string;
 }
 
@@ -27,15 +27,15 @@ export interface DiskFolders {
   /** Finds the disk, or gives it a folder. The volume may have no name, as in a pod's spec. */
   assign(volume: PersistentVolume): DiskLocation;
   /**
-   * Records the files in the folder with the volume's name as its disk, so that they can be found when the volume is
-   * gone. An earlier release or the user may have put them there.
+   * Registers the folder named after the volume as the volume's disk, so that its files can be found after the volume
+   * is deleted. The folder may come from an older release or from the user.
    */
   adopt(volume: PersistentVolume): void;
   /** Removes the records of a folder that was deleted. */
   forget(folder: string): void;
 }
 
-/** False for anything but a folder with entries. */
+/** Whether the path is a non-empty directory. */
 export function hasFiles(folder: string): boolean {
   try {
     const entries = opendirSync(folder);
@@ -61,13 +61,13 @@ function addRecord(file: string, text: string): void {
 
 const hashOf = (key: string): string => digest(key).slice(0, 32);
 
-/** The names in `volumes/` that hold the records, or a disk that has one. */
+/** Lists the folders in `volumes/` that belong to recorded disks, plus the folder of the records. */
 export function recordedDiskFolders(root: string): string[] {
   const records = join(root, ".disks", "by-folder");
   return [...(existsSync(records) ? readdirSync(records) : []), ".disks"];
 }
 
-/** `root`: the `volumes` folder, which may not exist yet. */
+/** `root` is the `volumes` folder, which may not exist yet. */
 export function createDiskFolders(root: string): DiskFolders {
   const byKey = (hash: string): string => join(root, ".disks", "by-key", hash);
   const byFolder = (folder: string): string => join(root, ".disks", "by-folder", folder);

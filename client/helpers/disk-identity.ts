@@ -1,6 +1,6 @@
 /**
- * Which disk a volume refers to. Pure. As in a real cluster, the volume's source decides, not its name: a driver's
- * handle, an NFS export, or a path on a node.
+ * Pure helpers that identify the disk behind a volume. As in a real cluster, identity comes from the volume source (CSI
+ * handle, NFS export or node path), not from the volume's name.
  */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
@@ -11,7 +11,7 @@ import { translateToCsi } from "./attachable-volumes.js";
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
 export const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
-/** A name in the format of a uid, always the same for the same text. */
+/** Derives a deterministic UID from a string. */
 export const uidOf = (text: string): string =>
   digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
 
@@ -35,11 +35,11 @@ const NAME_IN_HANDLE: ReadonlyMap<string, RegExp> = new Map([
 const NAME_IN_PATH = /\/(pvc-[a-z0-9-]+)_[a-z0-9-]+_[a-z0-9.-]+$/;
 
 export interface DiskIdentity {
-  /** Identical for all volumes of one disk. It contains the user's text. */
+  /** Identical for all volumes on one disk. It contains unsanitized user input. */
   readonly key: string;
   /** Whether the disk was provisioned for the volume with this name. Absent if no provisioner makes such disks. */
   isProvisionedAs?(name: string): boolean;
-  /** For an NFS export: the exports that would contain it, the nearest first, each with the path from there. */
+  /** The ancestor exports of an NFS export, nearest first, each with the relative path to this export. */
   readonly parents?: readonly { readonly key: string; readonly path: string }[];
 }
 
@@ -59,7 +59,10 @@ function identifyExport(server: string, path: string): DiskIdentity {
   return { key: keyAt(segments.length), parents };
 }
 
-/** Volumes spell the rest of such a handle in several ways: the in-tree form of a GCE disk has no project, for example. */
+/**
+ * Identifies a disk by its provisioned name alone, because the rest of a handle varies. For example, in-tree GCE disks
+ * omit the project.
+ */
 const identifyByName = (kind: string, provisioned: string): DiskIdentity => ({
   key: JSON.stringify([kind, provisioned]),
   isProvisionedAs: (name) => name === provisioned,
@@ -78,11 +81,13 @@ function identifyPath({ metadata, spec }: PersistentVolume, path: string): DiskI
   return metadata.name === own ? { key, isProvisionedAs: (name) => name === own } : { key };
 }
 
-/** Undefined for a source without an identity; each such volume has a disk of its own. */
+/**
+ * Identifies a volume's disk. Returns undefined if the source has no identity, in which case the disk is never shared.
+ */
 export function identifyDisk(volume: PersistentVolume): DiskIdentity | undefined {
   const { nfs, csi, iscsi, fc, hostPath, local } = volume.spec;
   if (nfs) return identifyExport(nfs.server ?? "", nfs.path ?? "");
-  // This driver mounts what the attributes name. Source: csi-driver-nfs NodePublishVolume.
+  // The NFS CSI driver takes the export from the volume attributes. Source: csi-driver-nfs NodePublishVolume.
   const { server, share, subDir = "", subdir = subDir } = csi?.volumeAttributes ?? {};
   if (csi?.driver === "nfs.csi.k8s.io" && server && share) return identifyExport(server, `${share}/${subdir}`);
   if (iscsi) return { key: JSON.stringify(["iscsi", iscsi.iqn, iscsi.lun ?? 0]) };

@@ -3,7 +3,7 @@
  * pkg/controller/ttl ttlBoundaries.
  */
 
-/** On a Node: that time in seconds. */
+/** The Node annotation that holds the cache TTL in seconds. */
 export const TTL_ANNOTATION = "node.alpha.kubernetes.io/ttl";
 
 /** The ranges overlap, so that a cluster near a boundary does not switch back and forth. */

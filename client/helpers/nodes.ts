@@ -65,7 +65,10 @@ export function nodeTermMatches(term: NodeSelectorTerm, node: SelectableNode): b
 export const nodeSelectorMatches = (selector: NodeSelector, node: SelectableNode): boolean =>
   (selector.nodeSelectorTerms ?? []).some((term) => nodeTermMatches(term, node));
 
-/** nodeSelector and required node affinity together. Source: nodeaffinity.GetRequiredNodeAffinity. */
+/**
+ * Whether a node satisfies both the pod's nodeSelector and its required node affinity. Source:
+ * nodeaffinity.GetRequiredNodeAffinity.
+ */
 export function fitsNodeAffinity(spec: PodSpec, node: SelectableNode): boolean {
   const { nodeSelector } = spec;
   for (const key in nodeSelector) if (node.labels[key] !== nodeSelector[key]) return false;

@@ -10,7 +10,7 @@ import { parseTime } from "./time.js";
 
 const BY_NODE = "pods/node";
 
-/** Pods by the node they are bound to: one index for all components. */
+/** Adds the shared index of pods by node name, and returns its lookup function. */
 export function indexByNode(pods: Informer<Pod>): (node: string) => readonly Pod[] {
   pods.addIndex(BY_NODE, (pod) => (pod.spec?.nodeName ? [pod.spec.nodeName] : []));
   return (node) => pods.byIndex(BY_NODE, node);
@@ -20,8 +20,8 @@ export const podCondition = (pod: Pod, type: string): PodCondition | undefined =
   pod.status?.conditions?.find((c) => c.type === type);
 
 /**
- * The pod's conditions with this one set; undefined when it is right already. Its transition time changes only with its
- * status. `now` is RFC 3339. Source: UpdatePodCondition.
+ * Returns the pod's conditions with `condition` set, or undefined if nothing would change. The transition time becomes
+ * `now` (RFC 3339) only if the status changes. Source: UpdatePodCondition.
  */
 export function withPodCondition(pod: Pod, condition: PodCondition, now: string): PodCondition[] | undefined {
   const conditions = pod.status?.conditions ?? [];
@@ -58,16 +58,16 @@ export const isPodTerminal = (pod: Pod): boolean => pod.status?.phase === "Faile
 export const isTerminating = (pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined;
 /** Neither finished nor being deleted. */
 export const isPodActive = (pod: Pod): boolean => !isPodTerminal(pod) && !isTerminating(pod);
-/** Being deleted and not finished: what `terminatingReplicas` counts. */
+/** Whether the pod counts towards `terminatingReplicas`: it is being deleted and has not finished. */
 export const isPodTerminating = (pod: Pod): boolean => !isPodTerminal(pod) && isTerminating(pod);
 
-/** Since when the pod has been Ready; undefined when it is not, or has no such time. */
+/** Returns when the pod became Ready, or undefined if it is not Ready or has no transition time. */
 export function podReadyTime(pod: Pod): number | undefined {
   const ready = podCondition(pod, "Ready");
   return ready?.status === "True" ? parseTime(ready.lastTransitionTime) : undefined;
 }
 
-/** Milliseconds until the next Ready pod becomes available; undefined when none will with time alone. */
+/** Returns the milliseconds until the next Ready pod becomes available, or undefined if no pod is waiting for that. */
 export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: number, now: number): number | undefined {
   if (minReadySeconds <= 0) return undefined;
   let shortest: number | undefined;

@@ -1,5 +1,5 @@
 /**
- * Which claims on devices a pod uses: the same rules for all components. Pure. Source:
+ * Pure helpers that resolve the ResourceClaims that a pod uses. Source:
  * k8s.io/dynamic-resource-allocation/resourceclaim.
  */
 
@@ -18,8 +18,8 @@ export { DEVICE_CLASSES, RESOURCE_CLAIM_TEMPLATES, RESOURCE_CLAIMS, RESOURCE_SLI
 export type { DeviceClass, ResourceClaim, ResourceClaimTemplate, ResourceSlice };
 
 /**
- * The claim for an entry of a pod. `own`: it was made for the pod; "missing": it is not made yet; "unneeded": the pod
- * needs none.
+ * The resolved claim of a pod's `resourceClaims` entry. `own` means that it was generated for the pod, "missing" that
+ * it has not been generated yet, and "unneeded" that no claim is required.
  */
 type PodClaimReference = { readonly name: string; readonly own: boolean } | "missing" | "unneeded";
 
@@ -30,7 +30,7 @@ export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClai
   return claimStatus.resourceClaimName ? { name: claimStatus.resourceClaimName, own: true } : "unneeded";
 }
 
-/** Whether a pod uses claims: its own, or the one that the scheduler has made for its extended resources. */
+/** Whether a pod declares ResourceClaims, or has a scheduler-generated claim for extended resources. */
 export const usesClaims = ({ spec, status }: Pod): boolean =>
   spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
 

@@ -14,7 +14,7 @@ export interface KubeconfigDocument {
   text(): string;
 }
 
-/** Throws KubeconfigError for a text that kubectl cannot read either. */
+/** Parses a kubeconfig for editing. Throws KubeconfigError if kubectl could not parse it either. */
 export function openKubeconfig(text: string): KubeconfigDocument {
   // values stay text, because a schema would write 012 as 12
   const document = parseDocument(text, { schema: "failsafe" });
@@ -60,7 +60,7 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     text() {
       const written = document.toString({
         lineWidth: 0,
-        // as in the file; kubectl does not indent lists
+        // keep the file's list indentation style (kubectl does not indent lists)
         indentSeq: /^(?:clusters|users|contexts):[^\n]*\n(?:[ \t]*(?:#[^\n]*)?\n)*[ \t]+- /m.test(text),
         ...(json ? { defaultStringType: "QUOTE_DOUBLE", defaultKeyType: "QUOTE_DOUBLE" } : {}),
       });

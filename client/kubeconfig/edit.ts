@@ -71,8 +71,8 @@ export interface RemovedContexts {
 }
 
 /**
- * Removes mockube clusters from the text of a kubeconfig: that of a state folder, or all. If one of them was current,
- * the context from before it becomes current again. Throws KubeconfigError.
+ * Removes the cluster of a state folder, or all mockube clusters, from a kubeconfig. If the current context is removed,
+ * the previous one is restored. Throws KubeconfigError.
  */
 export function removeClusters(
   text: string,
@@ -85,7 +85,7 @@ export function removeClusters(
     const ownerExtension = readOwnerExtension(context);
     if (state !== undefined) return ownerExtension?.state !== undefined && isSameFolder(ownerExtension.state, state);
     const names = ownedEntryNames(context);
-    // an entry without an owner extension comes from a version that wrote none
+    // entries written by older releases have no owner extension
     return (
       ownerExtension !== undefined ||
       (names !== undefined && names.context === names.cluster && hasOurCA(findByName(config.clusters, names.cluster)))
@@ -95,7 +95,7 @@ export function removeClusters(
   /** The users of the removed clusters. */
   const users = userContexts(config, ours);
   const remaining = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
-  /** The last context before this one that is not removed. */
+  /** Follows the chain of previous contexts to the first context that is not being removed. */
   const earlier = (name: string | undefined): string => {
     const seen = new Set<string>();
     for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
@@ -124,7 +124,7 @@ export function removeClusters(
   return { text: document.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
 }
 
-/** Whether a kubeconfig has no entries but those of mockube clusters. False for a text that is no kubeconfig. */
+/** Whether a kubeconfig contains only mockube entries. Returns false for an invalid kubeconfig. */
 export function hasOnlyOurEntries(text: string): boolean {
   try {
     const { clusters, users, contexts } = openKubeconfig(removeClusters(text).text).config();

@@ -1,7 +1,7 @@
 import { X509Certificate } from "node:crypto";
 import { adminUserName, type KubeconfigOwner, NAME, type OwnerExtension } from "./render.js";
 
-/** An entry of a kubeconfig's lists. Values are texts: see document.ts. */
+/** A cluster, user or context entry. Scalars are parsed as strings (see document.ts). */
 export interface KubeconfigItem {
   readonly name?: string;
   readonly [field: string]: unknown;
@@ -34,7 +34,7 @@ export const contextExtensions = (context: KubeconfigItem | undefined): readonly
   return Array.isArray(extensions) ? extensions : [];
 };
 
-/** The data that mockube stores in a context; undefined for contexts of others. */
+/** Reads mockube's extension from a context. Returns undefined if the context has none. */
 export function readOwnerExtension(context: KubeconfigItem | undefined): OwnerExtension | undefined {
   const ours = contextExtensions(context).find((e) => e?.name === NAME);
   if (!ours) return undefined;
@@ -49,7 +49,7 @@ export const findByName = (list: readonly KubeconfigItem[], name: unknown): Kube
 const contextServer = (config: KubeconfigEntries, context: KubeconfigItem): string =>
   String(itemFields(findByName(config.clusters, itemFields(context, "context").cluster), "cluster").server);
 
-/** The names for a cluster: those that it already has in the file, or the first free ones: mockube, mockube-2, … */
+/** Returns the cluster's existing entry names, or else the first unused of mockube, mockube-2, and so on. */
 export function chooseEntryNames(
   config: KubeconfigEntries,
   { state }: KubeconfigOwner,
@@ -66,7 +66,10 @@ export function chooseEntryNames(
   }
 }
 
-/** The entries of a context that mockube wrote, if it still refers to them. The user may have renamed the context. */
+/**
+ * Returns the entry names of a mockube context, unless it now points at other entries. The user may have renamed the
+ * context.
+ */
 export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | undefined {
   const { cluster, user } = itemFields(context, "context");
   if (typeof cluster !== "string" || !/^mockube(-\d+)?$/.test(cluster) || user !== adminUserName(cluster))
@@ -74,7 +77,7 @@ export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | unde
   return { context: String(context.name), cluster, user };
 }
 
-/** Whether no other entry uses these names, apart from those of mockube clusters that no longer exist. */
+/** Whether a name is unused, or used only by a mockube cluster that no longer exists. */
 function isFree(config: KubeconfigEntries, name: string, isGone: IsClusterGone): boolean {
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
@@ -84,7 +87,7 @@ function isFree(config: KubeconfigEntries, name: string, isGone: IsClusterGone):
     const names = ownedEntryNames(context);
     if (context.name !== name && names?.cluster !== name) return true;
     const ownerExtension = readOwnerExtension(context);
-    // an entry without an owner extension comes from a version that wrote none, or from the user
+    // entries written by older releases or by the user have no owner extension
     return (
       names?.cluster === name &&
       (ownerExtension === undefined || isGone(ownerExtension, contextServer(config, context)))

@@ -10,10 +10,9 @@ const LOCK_WAIT_MS = 5000;
 const LOCK_PAUSE_MS = 20;
 
 /**
- * Changes a kubeconfig under client-go's lock, because other programs read and change it, too. They always find either
- * the complete old text or the new one, even if this process is killed. A link stays a link; the file keeps its mode
- * and owner. A missing file counts as an empty text. `change` may be called more than once. Errors: KubeconfigError, or
- * the system's. Source of the lock: tools/clientcmd/loader.go lockFile.
+ * Atomically modifies a kubeconfig under client-go's file lock. Symlinks, mode and owner are preserved. A missing file
+ * is treated as empty. `change` may be called more than once. Throws KubeconfigError or a system error. Source of the
+ * lock: tools/clientcmd/loader.go lockFile.
  */
 export async function modifyKubeconfig(
   file: string,
@@ -32,7 +31,7 @@ export async function modifyKubeconfig(
     if (next === old.toString()) return;
     const replacement = writeReplacement(target, next, stats);
     try {
-      // the slow work is done before, because a process that is killed while it holds the lock leaves the lock behind
+      // hold the lock as briefly as possible, because a killed process leaves the lock file behind
       if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, replacement)))
         return;
     } finally {
@@ -86,7 +85,7 @@ function writeReplacement(target: string, text: string, stats: fs.Stats | undefi
   }
 }
 
-/** False if another program has changed the file since it was read. */
+/** Replaces the file, or returns false if another program has changed it since it was read. */
 function replace(target: string, old: Buffer, text: string, { name, hasSameOwner }: ReplacementFile): boolean {
   if (!read(target).equals(old)) return false;
   try {

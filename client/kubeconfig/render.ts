@@ -1,6 +1,6 @@
 /** How to reach a cluster as its administrator. */
 export interface AdminConnection {
-  /** `https://127.0.0.1:6443` */
+  /** The server URL, such as `https://127.0.0.1:6443`. */
   readonly server: string;
   /** The certificate authority in PEM. */
   readonly ca: string;

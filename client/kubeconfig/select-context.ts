@@ -50,7 +50,7 @@ function validateClusterInfo(name: string, cluster: KubeconfigCluster): string[]
     ...(proxy
       ? validateProxyUrl(proxy).map((error) => `invalid 'proxy-url' "${proxy}" for cluster "${name}": ${error}`)
       : []),
-    // client-go's message, although it refuses the kubeconfig and neither value overrides the other
+    // the message is copied from client-go, which also rejects this combination despite saying "override"
     ...(file && data.length > 0
       ? [
           `certificate-authority-data and certificate-authority are both specified for ${name}. certificate-authority-data will override.`,
@@ -106,7 +106,7 @@ function validateAuthInfo(name: string, user: KubeconfigUser): string[] {
 const INTERACTIVE_MODES = ["Never", "IfAvailable", "Always"];
 
 /**
- * The default for configurations of the first version, which lack the field. Source: tools/clientcmd/api/v1
+ * Returns `interactiveMode`, with a default for older API versions that lack the field. Source: tools/clientcmd/api/v1
  * SetDefaults_ExecConfig.
  */
 export const effectiveInteractiveMode = ({ interactiveMode, apiVersion }: ExecConfig): string =>

@@ -1,6 +1,6 @@
 /**
- * How a kubeconfig says to reach an API server. Source: client-go tools/clientcmd client_config.go ClientConfig,
- * rest/transport.go TransportConfig.
+ * Resolves a kubeconfig context into connection settings. Source: client-go tools/clientcmd client_config.go
+ * ClientConfig, rest/transport.go TransportConfig.
  */
 import { readFile } from "node:fs/promises";
 import { KubeconfigError } from "./error.js";
@@ -43,9 +43,8 @@ export interface ImpersonationConfig {
 }
 
 /**
- * Reads a context, the current one by default, from one kubeconfig or from several, merged as client-go does. Sends no
- * request and runs no command. Errors: KubeconfigError for what client-go refuses or mockube does not support, and
- * those of the system.
+ * Reads a context (default: the current one) from kubeconfigs merged as in client-go. Sends no requests and runs no
+ * commands. Throws KubeconfigError for invalid or unsupported settings, or a system error.
  */
 export async function readKubeconfig(files: string | readonly string[], chosen?: string): Promise<ServerAccess> {
   return buildServerAccess(selectContext(await loadKubeconfigs([files].flat()), chosen));

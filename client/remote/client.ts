@@ -32,7 +32,8 @@ export interface RemoteClientOptions extends RestClientOptions {
 }
 
 /**
- * `as` changes the field manager and the User-Agent, and not the user: that is whoever the connection authenticates.
+ * Creates a client over HTTP. Its `as` method changes only the field manager and User-Agent, because the connection
+ * determines the user.
  */
 export function createRemoteClient(
   server: ApiConnection,
@@ -112,7 +113,7 @@ class RemoteResourceClient implements ResourceClient {
     });
   }
 
-  /** Sends a write whose answer is the whole object, except for that of `scale`. */
+  /** Sends a write and returns the resulting object, or a Scale for the `scale` subresource. */
   private async write(call: RemoteCall): Promise<ApiObject> {
     const stored = await this.request<ApiObject>(call);
     if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, stored);
@@ -182,7 +183,7 @@ class RemoteResourceClient implements ResourceClient {
     });
   }
 
-  /** Runs one change after the other for each object. */
+  /** Serializes modifications of the same object. */
   private async withObjectLock<T>(namespace: string, name: string, work: () => Promise<T>): Promise<T> {
     const { locks } = this.shared;
     const path = resourcePath(this.ref, namespace, name);

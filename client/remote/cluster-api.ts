@@ -23,7 +23,7 @@ export interface ClusterApi {
   lines(path: string): AsyncIterable<string>;
 }
 
-/** `isInProcess`: the cluster runs in this process, so no proxy is used. `context`: by default the current one. */
+/** Connects using `context`, or the current context. `isInProcess` bypasses proxies for a cluster in this process. */
 export async function connect(
   files: string | readonly string[],
   isInProcess = false,
@@ -91,7 +91,7 @@ async function requestJson(
   try {
     return { code: response.statusCode ?? 0, body: JSON.parse(text) };
   } catch {
-    // another API server has no such path
+    // only mockube serves the control API
     const what =
       response.statusCode === 404 && route.startsWith("/mockube/")
         ? "is not a mockube cluster"

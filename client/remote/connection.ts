@@ -3,8 +3,8 @@ import type { IncomingMessage } from "node:http";
 /** A connection to an API server, with a user's credentials. `createTransport` creates one from a kubeconfig. */
 export interface ApiConnection {
   /**
-   * Resolves when a response begins, with any status. `timeoutMs`: the time limit in milliseconds for that, and for
-   * each pause in the response.
+   * Resolves when the response headers arrive, whatever the status. `timeoutMs` limits both that wait and idle time in
+   * the body.
    */
   request(method: string, path: string, options?: ConnectionRequestOptions): Promise<IncomingMessage>;
 }

@@ -31,8 +31,8 @@ export interface ReceivedResponse {
 class UnexpectedResponse extends ApiError {}
 
 /**
- * Whether the API server has considered the request and said no. Otherwise it was unreachable, unhealthy or busy, or
- * the credentials have expired.
+ * Whether the API server itself rejected the request. False for network errors, overload, server failures and expired
+ * credentials.
  */
 export const isRejectedByServer = (error: unknown): boolean =>
   hasServerStatus(error) && error.code < 500 && error.code !== 401 && error.code !== 429;

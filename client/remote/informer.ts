@@ -23,7 +23,7 @@ const NONE: readonly ApiObject[] = [];
 export class RemoteInformer extends IndexedInformer {
   /** By namespace and name; "" is the namespace of cluster-scoped objects. */
   readonly #objects = new Map<string, Map<string, ApiObject>>();
-  /** The sorted objects of namespaces, and of all, until something changes there. */
+  /** Caches sorted list results until an object in their scope changes. */
   readonly #listed = new Map<string, readonly ApiObject[]>();
   #all: readonly ApiObject[] | undefined;
 
@@ -76,7 +76,7 @@ export class RemoteInformer extends IndexedInformer {
     this.#store(object, before?.metadata.uid === uid ? before : undefined);
   }
 
-  /** An object is gone, or no longer selected. `object` is its last state. */
+  /** Removes a deleted or no longer selected object, given its final state. */
   remove(object: ApiObject): void {
     const { namespace = "", name = "" } = object.metadata;
     const cached = this.get(namespace, name);

@@ -6,7 +6,7 @@ import { type InformerOptions, type InformerSelection, ReflectedInformer } from 
 import { createRequestSender, type RestClientOptions, realSleep } from "./requests.js";
 
 export interface RemoteInformersOptions extends RestClientOptions {
-  /** For resources of which not all objects are needed. */
+  /** Restricts which objects are cached for each resource. */
   readonly selections?: readonly InformerSelection[];
   /** "mockube" by default. */
   readonly userAgent?: string;

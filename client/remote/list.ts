@@ -21,7 +21,7 @@ export interface ListedObjects {
 
 export interface ListRequest extends ClientListOptions {
   readonly ref: ResourceRef;
-  /** "": all. */
+  /** An empty string means all namespaces. */
   readonly namespace: string;
   readonly userAgent?: string;
   /** Transforms each listed object. */
@@ -41,7 +41,7 @@ export function listQuery(
   );
 }
 
-/** All objects of one state, read page by page. Source: client-go tools/pager. */
+/** Lists all objects page by page from a consistent snapshot. Source: client-go tools/pager. */
 export async function listAll(
   send: SendRequest,
   { transform = (object) => object, ...request }: ListRequest,

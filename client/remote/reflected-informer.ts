@@ -6,7 +6,7 @@ import { Reflector, type ReflectorOptions } from "./reflector.js";
 /** Which objects of a resource the informers hold. */
 export interface InformerSelection extends ClientListOptions {
   readonly ref: ResourceRef;
-  /** Only those in this namespace. */
+  /** Restricts the informer to this namespace. */
   readonly namespace?: string;
   /**
    * Watches only the namespaces that contain objects of a primary resource, such as Secrets where there are pods.
@@ -33,10 +33,7 @@ const stripManagedFieldSets = (object: ApiObject): ApiObject => {
 const unchanged = (object: ApiObject): ApiObject => object;
 const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "";
 
-/**
- * An informer with the lists and watches that fill it: one for all its objects, or one for each namespace that is
- * needed.
- */
+/** An informer and the reflectors that fill it. It has either a single reflector or one per needed namespace. */
 export class ReflectedInformer {
   readonly informer: RemoteInformer;
   readonly #reflectors = new Map<string, Reflector>();
@@ -65,7 +62,7 @@ export class ReflectedInformer {
     void this.#openNamespacesOf(primary.informer.list());
   }
 
-  /** Resolves when all objects are there. */
+  /** Resolves when the initial list has been cached. */
   get synced(): Promise<unknown> {
     const own = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
     return this.primary ? this.primary.synced.then(own) : own();

@@ -15,9 +15,9 @@ export interface ReflectorOptions {
   readonly send: SendRequest;
   readonly request: ListRequest & Required<Pick<ListRequest, "transform">>;
   readonly informer: RemoteInformer;
-  /** Gets new and changed objects before the informer shows them. They wait for the promise. */
+  /** Called with new and changed objects, which are added to the cache only after the promise resolves. */
   prepare(objects: readonly ApiObject[]): Promise<unknown> | undefined;
-  /** A list or a watch has failed. It is tried again. */
+  /** Called when a list or watch fails, before it is retried. */
   report(error: Error): void;
   readonly pause: Sleep;
   readonly random: () => number;
@@ -43,8 +43,7 @@ const TRANSIENT_STATUS_CODES: readonly number[] = [401, 403, 429, 503, 504];
 
 export class Reflector {
   /**
-   * Resolves when the informer has the objects. Rejects if the server refuses the first list; this one is tried again,
-   * too.
+   * Resolves after the initial list. Rejects if the server rejects that list, although the reflector keeps retrying.
    */
   readonly synced: Promise<void>;
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };

@@ -9,7 +9,7 @@ import type { ApiConnection, Sleep } from "./connection.js";
 import { errorFromResponse, type ReceivedResponse, type RequestSubject } from "./errors.js";
 
 export interface RestRequest extends RequestSubject {
-  /** With the query. */
+  /** The URL path, including the query string. */
   readonly path: string;
   readonly body?: unknown;
   /** The media type of the body. */
@@ -27,7 +27,7 @@ export interface RestClientOptions {
   readonly atOnce?: number;
   /** Called when a request has ended: with its error, or with undefined after a success. */
   onResult?(error: Error | undefined): void;
-  /** For tests, which need not wait. */
+  /** Replaces the retry delay in tests. */
   readonly pause?: Sleep;
 }
 
@@ -100,10 +100,7 @@ export async function readResponse(response: IncomingMessage): Promise<ReceivedR
   };
 }
 
-/**
- * A gateway can answer 200 with a page or with JSON of its own, and that must not pass for an object or for an empty
- * list.
- */
+/** Decodes a successful response. Rejects HTML or unrelated JSON, which a gateway may return with status 200. */
 function decodeResponse(response: ReceivedResponse, request: RequestSubject): unknown {
   try {
     const content = readJson(response.text) as Partial<ApiObject>;
@@ -118,5 +115,5 @@ function decodeResponse(response: ReceivedResponse, request: RequestSubject): un
 /** Matches only outside of strings, because hashes often contain as many digits. */
 const LONG_NUMBER = /(":|[[,])\s*-?\d{16}/;
 
-/** JSON where whole numbers beyond 2^53 keep their value. */
+/** Parses JSON without losing precision for integers beyond 2^53. */
 export const readJson = (text: string): unknown => (LONG_NUMBER.test(text) ? parseJson(text) : JSON.parse(text));

@@ -38,8 +38,7 @@ interface TransportRequestOptions {
 export interface RestTransport {
   readonly url: string;
   /**
-   * Resolves when a response begins, with any status. Rejects if there is none: with a CredentialError if no request
-   * was sent.
+   * Resolves when the response headers arrive, whatever the status. A CredentialError means that no request was sent.
    */
   request(method: string, path: string, options?: TransportRequestOptions): Promise<IncomingMessage>;
   /**
@@ -56,7 +55,7 @@ const KEEP_ALIVE_MS = 30_000;
 const TOKEN_FILE_MS = 60_000;
 const CERTIFICATE_FILES_MS = 1000;
 
-/** `findProxy`: finds the proxy if the access names none. */
+/** Creates the HTTP transport. `findProxy` is used if `access` specifies no proxy. */
 export function createTransport(
   access: ServerAccess,
   findProxy: FindProxy = proxyFromEnvironment(process.env),
@@ -98,7 +97,7 @@ export function createTransport(
       clearTimeout(timer);
     }
   };
-  /** `isTunnel`: opens a tunnel even if the proxy could forward unencrypted requests itself. */
+  /** Opens a socket. `isTunnel` forces a proxy tunnel even for plain HTTP. */
   const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
     const hop = { host: target.host, port: target.port, isSecure: protocol === "https:" };
     if (!proxy) return open(hop, issued);
@@ -211,7 +210,7 @@ class CertificateAgent extends Agent {
   }
 }
 
-/** The TLS settings of an access, made once for each certificate. */
+/** Returns a function that creates the TLS context, cached per client certificate. */
 function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCredential | undefined) => SecureContext {
   let last: { readonly cert: ExecCredential["cert"]; readonly context: SecureContext } | undefined;
   return (issued) => {

@@ -23,7 +23,7 @@ export class PendingKeys {
     return this.#lowPriority.delete(key);
   }
 
-  /** Hands keys to `work` while `mayTake` allows it, which is told how many were taken so far. */
+  /** Passes keys to `work` while `mayTake` returns true for the number taken so far. */
   take(mayTake: (taken: number) => boolean, work: (key: string) => unknown): void {
     let taken = 0;
     while (taken < this.#normal.length && mayTake(taken)) work(this.#normal[taken++]);

@@ -30,8 +30,8 @@ export const sizeBy =
   };
 
 /**
- * The work queue of one controller, first come, first served. A key waits at most once and runs at most once at a time.
- * Work starts after the current turn, so that all changes of one turn cause one reconcile.
+ * Creates a controller's FIFO work queue. Keys are deduplicated, and no key is reconciled concurrently. Processing
+ * starts after the current event loop turn, so simultaneous changes cause one reconcile.
  */
 export function createWorkQueue(
   ctx: Pick<ControllerContext, "clock" | "log" | "activity"> &
@@ -43,8 +43,8 @@ export function createWorkQueue(
   const { batchDelayMs } = options;
   const metrics = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
-   * Keys that need work, and since when: they wait, or were added again while they run. Each holds one count of
-   * `ctx.activity`; with `batchDelayMs`, they share one.
+   * The keys that need a reconcile, with their enqueue times. Each counts as one unit of `ctx.activity`, or all as one
+   * with `batchDelayMs`.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
@@ -88,7 +88,7 @@ export function createWorkQueue(
       push(key);
       return;
     }
-    // deferred work must hold a count of its own
+    // count the deferred work as activity until it has run
     if (batchDelayMs !== undefined) ctx.activity.begin();
     ctx.activity.defer(() => {
       if (!stopped) push(key);
@@ -135,7 +135,7 @@ export function createWorkQueue(
       metrics.depth++;
       if (batchDelayMs === undefined) ctx.activity.begin();
     } else if (isOld || !waiting.removeLowPriority(key)) return;
-    // A running key waits again when it is done.
+    // A key that is being reconciled is requeued when it finishes.
     if (running.has(key)) return;
     if (isOld) waiting.addLowPriority(key);
     else enqueue(key);
@@ -171,7 +171,7 @@ export function createWorkQueue(
       stopped = true;
       for (const { timer } of delayed.values()) ctx.clock.clearTimeout(timer);
       delayed.clear();
-      // Running work ends its own count.
+      // Running reconciles call `activity.end` themselves.
       if (batchDelayMs === undefined) for (const _ of dirty) ctx.activity.end();
       metrics.depth -= dirty.size;
       dirty.clear();

@@ -28,8 +28,8 @@ function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, ex
 }
 
 /**
- * `identity`: the client certificate that shows that the API server may act for its users. The result throws errors
- * with upstream's messages if a service has no endpoint, and WebhookConfigError if its caBundle is invalid.
+ * Creates a resolver for aggregated API backends. `identity` is the front-proxy client certificate. The resolver throws
+ * upstream's error if a service has no endpoints, and WebhookConfigError for an invalid caBundle.
  */
 export function createBackendResolver(
   store: StoreView,

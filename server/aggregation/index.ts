@@ -75,7 +75,7 @@ function encodedQuery(url: string): string {
 
 export class Aggregator {
   private readonly backends: BackendResolver;
-  /** By the name of the APIService. */
+  /** Discovery results, keyed by APIService name. */
   private readonly discoveryCache = new Map<string, Promise<DiscoveredVersion | undefined>>();
 
   private readonly documents = new Map<string, Promise<AggregatedOpenApi>>();
@@ -197,7 +197,7 @@ export class Aggregator {
     });
   }
 
-  /** Deletes the objects of aggregated APIs in a namespace. Returns those that are left. */
+  /** Deletes a namespace's objects from aggregated APIs, and reports the remaining objects. */
   async empty(namespace: string): Promise<RemainingContent> {
     const all = await Promise.all(
       this.available().map(async (spec): Promise<RemainingContent> => {
@@ -237,7 +237,7 @@ export class Aggregator {
     return text;
   }
 
-  /** The resources of a server, possibly as of its last check; undefined when it does not answer. */
+  /** Returns an aggregated server's resources, possibly cached, or undefined if it does not respond. */
   discovered(group: string, version: string, assumeAvailable = false): Promise<DiscoveredVersion | undefined> {
     const name = `${version}.${group}`;
     const found = this.find(group, version);

@@ -27,7 +27,7 @@ const bodyOrThrow = ({ status, type, body }: AggregatedResponse): Buffer => {
   return body;
 };
 
-/** Only resources that can be deleted and listed count. */
+/** Deletes the namespace's objects of every resource that supports list and delete. */
 export async function deleteNamespaceContent(
   transport: ProxyTransport,
   group: string,

@@ -15,7 +15,7 @@ export interface AggregatedOpenApi {
   v2(): Promise<Record<string, unknown> | undefined>;
 }
 
-/** Empty for a server that has no such documents or does not answer. */
+/** Downloads a server's OpenAPI documents. The result is empty if it has none or does not respond. */
 export async function downloadOpenApi(
   getTransport: () => ProxyTransport,
   group: string,

@@ -31,7 +31,7 @@ async function read(response: IncomingMessage): Promise<Buffer> {
   return response.headers["content-encoding"] === "gzip" ? gunzipSync(bytes, { maxOutputLength: MAX_BYTES }) : bytes;
 }
 
-/** Throws errors with Go's message. */
+/** Sends a request to an aggregated server. Errors use Go's wording. */
 export async function send(
   transport: ProxyTransport,
   method: "GET" | "DELETE",

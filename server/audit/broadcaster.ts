@@ -19,7 +19,7 @@ export type RequestAudit = Pick<
 export class AuditBroadcaster {
   private readonly sinks = new Set<AuditSink>();
 
-  /** `parent`: another broadcaster that receives all events of this one. */
+  /** All events are also forwarded to `parent`. */
   constructor(private readonly parent?: AuditBroadcaster) {}
 
   get isEmpty(): boolean {

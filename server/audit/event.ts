@@ -8,8 +8,8 @@ import type { UserInfo } from "../pipeline/types.js";
 import type { AuditStage } from "./policy.js";
 
 /**
- * An audit event with Go's order of fields. The two objects between `head` and `tail` stay text, because most receivers
- * only write them to a file.
+ * An audit event, with fields in Go's order. The request and response objects stay serialized, because most sinks only
+ * write them to a file.
  */
 export interface AuditRecord {
   readonly stage: AuditStage;
@@ -57,7 +57,7 @@ const shortTime = (time: string): string => time.replace(/\.?0+Z$/, "Z");
 let cachedMs = Number.NaN;
 let cachedText = "";
 
-/** A metav1.MicroTime. Most calls have the same time as the one before. */
+/** Formats a metav1.MicroTime. The last result is cached, because consecutive calls usually pass the same time. */
 export function microTime(ms: number): string {
   if (ms !== cachedMs) {
     cachedText = `${new Date(ms).toISOString().slice(0, -1)}000Z`;

@@ -12,8 +12,8 @@ const POLICY = builtIn("io.k8s.apiserver.pkg.apis.audit.v1.Policy");
 const KINDS = ["Policy", "PolicyList", "Event", "EventList"];
 
 /**
- * Reads the policy from the text of a file. Unknown fields are ignored, and `warn` gets a text about them. Throws
- * errors with upstream's message. Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
+ * Parses an audit policy file. Unknown fields are reported to `warn` and ignored. Errors use upstream's wording.
+ * Source: apiserver pkg/audit/policy reader.go LoadPolicyFromBytes.
  */
 export async function readPolicy(text: string, warn: (text: string) => void): Promise<Policy> {
   const policy = await decode(text, warn).catch((error) => {
@@ -23,7 +23,7 @@ export async function readPolicy(text: string, warn: (text: string) => void): Pr
   return policy;
 }
 
-/** Throws the errors of a policy. Source: apiserver pkg/apis/audit/validation. */
+/** Validates a policy, and throws if it is invalid. Source: apiserver pkg/apis/audit/validation. */
 export function checkPolicy({ rules, omitStages }: Policy): void {
   const errors = [
     ...stageErrors(omitStages, "omitStages"),

@@ -30,8 +30,8 @@ export const DEFAULT_POLICY: Policy = {
 };
 
 /**
- * The first rule that matches a request decides; without one it is not recorded. Source: apiserver pkg/audit/policy
- * checker.go.
+ * Creates a policy evaluator. The first matching rule wins, and unmatched requests are not logged. Source: apiserver
+ * pkg/audit/policy checker.go.
  */
 export function createPolicyEvaluator({
   rules,

@@ -56,14 +56,14 @@ export class AuditRecorder implements AuditRecord {
     this.received = sink.now();
   }
 
-  /** The user is authenticated. */
+  /** Records the authenticated user. */
   authenticated(user: UserInfo): void {
     this.evaluatePolicy(user);
     this.user = user;
     this.emit("RequestReceived", this.received);
   }
 
-  /** The user impersonates another one. */
+  /** Records the impersonated user. */
   impersonating(user: UserInfo, constraint: string): void {
     this.impersonated = { user, constraint };
   }
@@ -73,14 +73,14 @@ export class AuditRecorder implements AuditRecord {
     this.annotate("authorization.k8s.io/reason", reason);
   }
 
-  /** `level`: the lowest level whose events have the annotation. */
+  /** Adds an annotation to events logged at `level` or higher. */
   annotate(key: string, value: string, level?: AuditLevel): void {
     if (this.state !== "ended" && (!level || this.isLevelEnabled(level))) this.annotations[key] = value;
   }
 
   /**
-   * The decoded object in the request's body. Its metadata fills in what the path leaves open; `text` is called only if
-   * the level includes the object.
+   * Records the request object, and completes the object reference from its metadata. `text` is called only if the
+   * audit level includes request bodies.
    */
   logRequestObject(
     metadata: { readonly [key in "namespace" | "name" | "uid" | "resourceVersion"]?: string } | undefined,
@@ -96,7 +96,7 @@ export class AuditRecorder implements AuditRecord {
     if (this.isLevelEnabled("Request")) this.requestObject = this.omitFields(text());
   }
 
-  /** The response is an API object. If it is a Status, its short fields are recorded at every level. */
+  /** Records the response object. A Status is summarized at every audit level. */
   logResponseObject(status: Status | undefined, text: () => string): void {
     if (this.state === "ended") return;
     if (status) {
@@ -106,7 +106,7 @@ export class AuditRecorder implements AuditRecord {
     if (this.isLevelEnabled("RequestResponse")) this.responseObject = this.omitFields(text());
   }
 
-  /** The response's headers are sent. A request that was refused before authentication has only one event. */
+  /** Called when the response headers are sent. A request rejected before authentication gets only one event. */
   started(code: number): void {
     if (this.state !== "open") return;
     this.status = { ...(this.status ?? { metadata: {} }), code };

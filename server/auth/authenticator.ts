@@ -1,4 +1,7 @@
-/** Authentication. Sources: pkg/kubeapiserver/authenticator/config.go, apiserver pkg/authentication. */
+/**
+ * Combines request and token authenticators into the server's authentication chain. Sources:
+ * pkg/kubeapiserver/authenticator/config.go, apiserver pkg/authentication.
+ */
 import type { IncomingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import { isWebSocketRequest } from "../http/upgrade.js";
@@ -26,12 +29,15 @@ export interface TokenAuthResult {
 export type MaybePromise<T> = T | Promise<T>;
 
 export interface Authenticator {
-  /** The user of a request: anonymous without credentials, undefined (401) with invalid ones. */
+  /**
+   * Authenticates a request. Returns the anonymous user if it has no credentials, and undefined (401) if they are
+   * invalid.
+   */
   request(request: AuthenticationRequest): MaybePromise<UserInfo | undefined>;
   /**
-   * The user of a bearer token, for one of these audiences (none: the API server's own). Throws
-   * InvalidCredentialsError, with upstream's message, for an invalid token; a token that is empty before its first
-   * space is anonymous, as in a header.
+   * Authenticates a bearer token for one of the audiences, which default to the API server's. Throws
+   * InvalidCredentialsError with upstream's message. A token that is empty up to its first space is anonymous, as in a
+   * header.
    */
   token(token: string, audiences: readonly string[]): MaybePromise<TokenAuthResult>;
 }
@@ -170,7 +176,10 @@ function failureReason(error: unknown): string {
   throw error;
 }
 
-/** The first success; without one, throws all reasons together. Source: authentication/request/union. */
+/**
+ * Returns the first successful result. If there is none, throws the collected errors together. Source:
+ * authentication/request/union.
+ */
 function firstSuccess<W, T>(
   authenticators: readonly W[],
   attempt: (authenticator: W) => MaybePromise<T | undefined>,

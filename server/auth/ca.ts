@@ -81,7 +81,7 @@ export function issueServerCertificate(
   };
 }
 
-/** `key`: the private key as PEM. */
+/** Generates a key pair. `key` is the private key in PEM. */
 function generateKey(): { readonly key: string; readonly privateKey: KeyObject; readonly publicKey: KeyObject } {
   const { privateKey, publicKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
   return { key: privateKey.export({ type: "pkcs8", format: "pem" }) as string, privateKey, publicKey };

@@ -8,7 +8,7 @@ import type { KeyAndCert } from "./ca.js";
 export interface CertificateExtension {
   readonly type: string;
   readonly critical?: boolean;
-  /** DER. */
+  /** The DER-encoded extension value. */
   readonly value: Buffer;
 }
 
@@ -16,7 +16,7 @@ interface CertificateFields {
   readonly serial: Buffer;
   readonly notBefore: Date;
   readonly notAfter: Date;
-  /** DER. */
+  /** The DER-encoded subject name. */
   readonly subject: Buffer;
   readonly key: KeyObject;
   readonly extensions: readonly CertificateExtension[];
@@ -49,7 +49,7 @@ function time(date: Date): Buffer {
 const encodeExtension = ({ type, critical, value }: CertificateExtension): Buffer =>
   sequence([oid(type), ...(critical ? [TRUE] : []), element(TAG.octetString, [value])]);
 
-/** `key`: the authority's, as PEM or read already. `issuer`: the subject in the authority's own certificate. */
+/** Encodes and signs a certificate. `key` is the CA's private key, and `issuer` is the CA's subject. */
 export function writeCertificate(key: string | KeyObject, issuer: Buffer, contents: CertificateFields): Buffer {
   const tbs = sequence([
     VERSION_3,

@@ -15,7 +15,7 @@ import { InvalidCredentialsError, type RequestAuthenticator } from "./authentica
 /** The CAs that client certificates are verified against. */
 export interface ClientCaBundle {
   readonly certificates: readonly Certificate[];
-  /** The same as PEM, for TLS. */
+  /** The CA certificates in PEM, for TLS. */
   readonly pem: string;
 }
 

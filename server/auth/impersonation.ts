@@ -32,10 +32,7 @@ export function hasImpersonationHeaders(headers: object): boolean {
   return false;
 }
 
-/**
- * The impersonated user. `raw`: names and values of headers in turn, unchanged. Throws a 400 when the user name is
- * missing.
- */
+/** Parses the impersonation headers from Node's `rawHeaders` list. Throws a 400 if the user name is missing. */
 export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefined {
   const values = (target: string): string[] =>
     raw.filter((_, i) => i % 2 === 1 && raw[i - 1]?.toLowerCase() === target);
@@ -85,7 +82,7 @@ function goUser(uid: string, groups: readonly string[], extra: UserExtra | undef
 interface ImpersonationMode {
   /** "" is legacy impersonation. */
   readonly name: string;
-  /** Whether the mode is for such users; only constrained modes are asked. */
+  /** Whether this mode can apply to the target and requestor. Called only for constrained modes. */
   applies(target: UserInfo, requestor: UserInfo): boolean;
 }
 

@@ -92,7 +92,7 @@ export interface CertificateHolder {
 }
 
 /**
- * Signs a certificate with an authority; PEM. Sources: pkg/controller/certificates/authority, crypto/x509
+ * Issues a PEM certificate signed by the CA. Sources: pkg/controller/certificates/authority, crypto/x509
  * buildCertExtensions.
  */
 export function issueCertificate(
@@ -125,8 +125,8 @@ export function issueCertificate(
 }
 
 /**
- * Signs a request: subject, key and alternative names are the checked values of the request, encoded again; the terms
- * decide everything else. Argument and result are PEM in base64.
+ * Signs a CSR. The subject, key and SANs are re-encoded from the validated request, and `terms` supplies the rest. The
+ * request and result are base64-encoded PEM.
  */
 export async function signRequest(ca: KeyAndCert, request: string, terms: CertificateTemplate): Promise<string> {
   const csr = parseCertificateRequest(request);

@@ -93,7 +93,7 @@ async function syncAPIService(services: Services, group: string, version: string
   );
 }
 
-/** `managed`: the value of the label that says how long the server keeps the APIService up to date. */
+/** Ensures that an APIService exists. `managed` is the value of its automanaged label. */
 async function ensure(
   services: Services,
   group: string,

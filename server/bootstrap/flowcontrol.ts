@@ -40,7 +40,7 @@ export async function ensureFlowControl(services: Services): Promise<void> {
   ]);
 }
 
-/** The owned fields of a spec: members of structs, but lists as a whole. */
+/** Lists a spec's managed field paths. Structs are expanded, and lists are atomic. */
 function paths(value: unknown, at: string, structs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [at];
   const members = Object.entries(value).flatMap(([field, v]) => paths(v, `${at} f:${field}`, structs));

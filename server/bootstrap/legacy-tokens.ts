@@ -7,7 +7,7 @@ import type { Services } from "../pipeline/types.js";
 const NAME = "kube-apiserver-legacy-service-account-token-tracking";
 
 /**
- * Records the day since which the use of tokens in Secrets is tracked: the cluster's first day. Source:
+ * Records the cluster's creation date as the start of legacy token tracking. Source:
  * pkg/controlplane/controller/legacytokentracking.
  */
 export async function ensureLegacyTokenTracking(services: Services): Promise<void> {

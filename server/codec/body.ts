@@ -59,7 +59,7 @@ const ANONYMOUS =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /**
- * apiVersion and kind, which are read before the rest; names match in any case. Source: serializer/json
+ * Reads apiVersion and kind before the rest of the body. Field names are case-insensitive. Source: serializer/json
  * SimpleMetaFactory.
  */
 function interpretTypeMeta(text: {

@@ -7,8 +7,8 @@ import { fastDecodeState } from "./plan.js";
 const NONE: ReadonlySet<unknown> = new Set();
 
 /**
- * The object as Go would write it after reading it: a new, canonical object. It shares with `value` only raw parts and
- * the fields whose values are in `kept`, which are canonical already. Throws DecodeError on values of the wrong type.
+ * Returns a canonical copy, equivalent to a Go decode/encode round trip. Raw fields and the already canonical values in
+ * `kept` are shared. Throws DecodeError on a type mismatch.
  */
 export function canonical(schema: KindSchema, value: unknown, kept: ReadonlySet<unknown> = NONE): unknown {
   if (!schema.builtIn) return canonicalCustom(schema, value as ApiObject, kept);

@@ -37,8 +37,8 @@ function decodeInPlace({ structural }: CustomSchema, object: ApiObject): Decoded
 }
 
 /**
- * Decodes the text of a body, which may have duplicate keys. `keys` is negative when the text must be parsed exactly;
- * otherwise the value itself becomes the object.
+ * Decodes a JSON body that may have duplicate keys. A negative `keys` forces lossless parsing. Otherwise the parsed
+ * value is decoded in place.
  */
 export function decodeCustomText(
   schema: CustomSchema,

@@ -26,7 +26,7 @@ export function decodeValue(schema: KindSchema, value: unknown): Decoded {
   return { object: object as ApiObject, strictErrors: [] };
 }
 
-/** Only the canonical object of `decodeValue`: unknown fields are dropped without a report. */
+/** Decodes a parsed value, silently dropping unknown fields. */
 export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
   if (!schema.builtIn) return decodeCustom(schema, value as ExactJson).object;
   const decoder = decoderFor(schema);
@@ -37,8 +37,8 @@ export function decodeLoosely(schema: KindSchema, value: unknown): ApiObject {
 /** JSON text, parsed once: with JSON.parse where this loses nothing. */
 export class JsonText {
   /**
-   * The result of JSON.parse; or the exact value (with `Entries` and `NumberText`) when JSON.parse would lose a part of
-   * it or has failed.
+   * The result of JSON.parse, or a lossless representation (`Entries`, `NumberText`) if JSON.parse would lose
+   * information or failed.
    */
   readonly value: ExactJson;
   /** The number of keys in the text, -1 when `value` is exact. */
@@ -98,7 +98,7 @@ export function rawJson(text: string): unknown {
   return typeof value !== "object" || value === null || countJsonKeys(text) >= 0 ? value : new RawText(compact(text));
 }
 
-/** The object in stored text, including the parts that JSON.parse would lose. */
+/** Decodes stored JSON losslessly. */
 export function decodeExact(text: string, schema: KindSchema): ApiObject {
   const value = parseExactly(text);
   return schema.builtIn ? decodeLoosely(schema, value) : (toPlainJson(value) as ApiObject);

@@ -66,8 +66,8 @@ const COMMA = Buffer.from(",");
 const END = Buffer.from("]}\n");
 
 /**
- * The bytes of a list without its items, which are added in their stored form; `metadata` is the ListMeta in Go's
- * order. An empty list has `"items":[]`. Ends with a newline.
+ * Builds the JSON that surrounds a list's stored items, ending in a newline. `metadata` is the ListMeta in Go's field
+ * order. An empty list has `"items":[]`.
  */
 export const listFrame = (apiVersion: string, listKind: string, metadata: object): ListFrame => ({
   head: Buffer.concat([

@@ -12,7 +12,7 @@ class ParsedValueNode {
   length = 0;
   /** The first byte. */
   first = 0;
-  /** Of an object: its keys, and the number of bytes of each with its colon. */
+  /** An object's keys. The next field has each key's byte length, including the colon. */
   readonly keys: string[] = [];
   readonly keyLengths: number[] = [];
   /** The members of an object, or the items of a list, and their values. One byte separates each from the next. */
@@ -42,7 +42,7 @@ export class IncrementalJsonParser {
   #sameUntil = -1;
   readonly #recent = new Array<string>(STRING_CACHE_SIZE).fill("");
 
-  /** The same result as that of JSON.parse, and the same errors. */
+  /** Parses JSON, with the same results and errors as JSON.parse. */
   parse(bytes: Buffer): unknown {
     this.#bytes = bytes;
     this.#view = toDataView(bytes);

@@ -24,7 +24,7 @@ export const compacted = (): EtcdError =>
 const futureRevision = (): EtcdError =>
   new EtcdError(status.OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
 
-/** An error that etcd does not have, because it accepts any bytes. */
+/** An error specific to mockube, since etcd accepts any bytes as a key. */
 export const invalidUtf8Key = (): EtcdError => invalid("mockube: a key must be text in UTF-8");
 export const invalidValue = (key: string, why: string): EtcdError =>
   invalid(`mockube: ${key} cannot hold this value: ${why}`);

@@ -1,4 +1,4 @@
-/** Reads the key ranges of etcd's clients: one key, or all between two. */
+/** Resolves etcd key ranges against the store. */
 import { isUtf8 } from "node:buffer";
 import type { KeyValue, ListResult, StoreListOptions } from "../store.js";
 import { emptyKey, invalidUtf8Key } from "./errors.js";
@@ -9,7 +9,7 @@ interface KeyRange {
   readonly rangeEnd: Uint8Array;
 }
 
-/** A store, or the draft of a write, which only shows the latest state. */
+/** The source of a range read: a store, or a pending write's view of the latest state. */
 interface RangeSource {
   get(key: string): KeyValue | undefined;
   list(prefix: string, options?: StoreListOptions): Pick<ListResult, "entries">;
@@ -24,7 +24,7 @@ export function decodeKey(key: Uint8Array): string {
 /** An end of `\0` means up to the last key. */
 const isUnbounded = (end: Uint8Array): boolean => end.length === 1 && end[0] === 0;
 
-/** Whether a range is a prefix: its end is the same text, with the last byte one higher. */
+/** Whether the range is a prefix query, meaning that `rangeEnd` is `key` with its last byte incremented. */
 const isPrefix = ({ key, rangeEnd }: KeyRange): boolean =>
   key.length > 0 &&
   rangeEnd.length === key.length &&

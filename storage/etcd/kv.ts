@@ -29,7 +29,7 @@ export const unary =
     }
   };
 
-/** Reads and writes, each as one transaction. A transaction takes one revision for each key that it writes. */
+/** Creates etcd's KV service. Each request is one transaction, which uses one revision per written key. */
 export function createKvService({ store, contents }: EtcdOptions): GrpcService {
   async function decodePutValues(operation: TxnOperation): Promise<PutValues> {
     const puts = collectPuts(operation);
@@ -66,7 +66,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
     }
   }
 
-  /** `before`: the revision before the first write. */
+  /** Builds an operation's response. `before` is the revision before the transaction's first write. */
   const buildResponse = (step: OperationPlan, before: number, revision: number): ResponseOp["response"] => {
     const header = responseHeader(revision);
     switch (step.op) {
@@ -96,7 +96,7 @@ export function createKvService({ store, contents }: EtcdOptions): GrpcService {
       }
     }
   };
-  /** `Output`: the response type that belongs to the operation. */
+  /** Runs an operation, and returns its response as `Output`. */
   const run = async <Output>(operation: TxnOperation): Promise<Output> => {
     const { step, writes, revision } = await applyOperation(operation);
     return buildResponse(step, revision - writes.length, revision).value as Output;

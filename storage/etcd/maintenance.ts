@@ -9,7 +9,7 @@ import type { EtcdOptions } from "./types.js";
 
 /** Source: etcdserver/api/v3rpc/maintenance.go snapshotSendBufferSize. */
 const SNAPSHOT_CHUNK_BYTES = 32 * 1024;
-/** The largest size of an etcd. Source: server/storage/quota.go DefaultQuotaBytes. */
+/** etcd's default backend quota. Source: server/storage/quota.go DefaultQuotaBytes. */
 const QUOTA_BYTES = 2n * 1024n ** 3n;
 
 export function createMaintenanceService({ store, contents, size }: EtcdOptions): GrpcService {

@@ -1,4 +1,6 @@
-/** Plans what a transaction changes. It is decided on the latest state, so a plan may be made more than once. */
+/**
+ * Computes the writes of an etcd transaction from the latest state. Planning may run more than once per transaction.
+ */
 
 import type {
   Compare,
@@ -22,7 +24,7 @@ interface TxnWrite {
 
 /** What is needed to build the response to one operation. */
 export type OperationPlan =
-  /** `after`: the number of writes before it. */
+  /** `after` counts the writes that precede this read in the transaction. */
   | { readonly op: "range"; readonly request: RangeRequest; readonly after: number }
   | { readonly op: "put"; readonly previous: KeyValue | undefined }
   | { readonly op: "delete"; readonly deleted: readonly KeyValue[]; readonly includesPrevKvs: boolean }

@@ -34,7 +34,7 @@ function sortEntries(
 const within = (value: number, min: bigint, max: bigint): boolean =>
   (min === 0n || value >= min) && (max === 0n || value <= max);
 
-/** Answers a range request. `at`: the revision if the request has none. */
+/** Executes a range request. `at` is the default revision. */
 export function executeRange(store: Store, contents: ValueCodec, request: RangeRequest, at?: number): RangeResponse {
   const readRevision = request.revision > 0n ? Number(request.revision) : at;
   const all = readRange(store, request, readRevision);

@@ -52,7 +52,7 @@ interface SnapshotKeyValue {
   readonly value: Buffer;
 }
 
-/** The last state, in the order in which it was written. Errors: the file is not a snapshot, or is damaged. */
+/** Returns the latest value of each key in a snapshot, in write order. Throws if the file is invalid or corrupt. */
 export function readSnapshot(file: Buffer): readonly SnapshotKeyValue[] {
   // a snapshot that was copied from a data folder has no checksum
   const hasChecksum = file.length % SECTOR === CHECKSUM_BYTES;

@@ -6,7 +6,7 @@ export interface ValueCodec {
   toEtcdValue(entry: KeyValue): Buffer;
   /** Reads the value that a client writes. Throws an EtcdError if the key cannot have it. */
   fromEtcdValue(key: string, value: Buffer): Promise<(revision: number) => EncodedValue>;
-  /** What watchers see of a deleted entry. */
+  /** Encodes the value that watchers receive when an entry is deleted. */
   tombstone(entry: KeyValue, revision: number): EncodedValue;
 }
 

@@ -24,7 +24,7 @@ const MAX_READ_AHEAD_ROWS = 32;
 export class RowReader {
   readonly #single: SqliteStatement;
   readonly #joined: SqliteStatement;
-  /** The rows of the last call, and the revision of the key after them. */
+  /** The most recently fetched batch of rows. `#next` is the revision that a sequential reader would request next. */
   #last = new Map<number, DiskRow>();
   #next: number | undefined;
   #isClosed = false;
@@ -65,7 +65,10 @@ export class RowReader {
     return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
   }
 
-  /** Undefined if a binary value was truncated at a zero byte. Clients of etcd's API can store such values. */
+  /**
+   * Reads several rows in one query. Returns undefined if a value was truncated at a NUL byte, which etcd clients can
+   * store.
+   */
   #readMany(wanted: readonly number[]): Map<number, DiskRow> | undefined {
     const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
     const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
@@ -111,7 +114,7 @@ export class DiskEntries implements EntryBytes {
     return this.#row(index).created;
   }
 
-  /** Keeps all bytes in memory from now on, for a fork, which does not have the file. */
+  /** Loads all values into memory, because a fork cannot read the database file. */
   load(): void {
     this.#loaded ??= this.#revisions.map((_, index) => this.#reader.read(this.#revisions, index));
   }

@@ -1,9 +1,8 @@
 import type { KeyValue } from "../store.js";
 
 /**
- * A range of keys that is counted at startup, and loaded on first use. A large cluster has several Events for each pod,
- * and its start would spend seconds on keys that hardly any client asks for. They cannot change meanwhile, because a
- * write looks its key up first.
+ * A key range that is counted at startup but loaded on first use. Loading the Event keys of a large cluster would add
+ * seconds to startup. The range cannot go stale, because every write looks up its key first.
  */
 export class LazyKeyRange {
   constructor(

@@ -15,7 +15,7 @@ export interface EntryBytes {
 /** The bytes of several entries, compressed together, so that common parts are stored once. */
 class Pack implements EntryBytes {
   readonly #ends: Uint32Array;
-  /** One character for each byte, for the reason given at StoredEntry. */
+  /** Stored as a one-byte string, because Buffers fragment native memory. */
   readonly #compressed: string;
   /** The unpacked bytes, because the neighbours of an entry are usually read in the same turn. */
   #unpacked: WeakRef<Buffer> | undefined;
@@ -48,7 +48,7 @@ class Pack implements EntryBytes {
  * millisecond.
  */
 const PACK_BYTES = 128 * 1024;
-/** Fast, and a quarter smaller than deflate at its fastest setting. */
+/** Brotli settings that are fast, with output 25% smaller than deflate's fastest level. */
 const PARAMS = { [constants.BROTLI_PARAM_QUALITY]: 3, [constants.BROTLI_PARAM_LGWIN]: 18 };
 
 /** Compresses entries that are seldom read into packs, outside of the event loop. */

@@ -37,8 +37,8 @@ export function asPackedEntry(entry: KeyValue | undefined): PackedEntry | undefi
 }
 
 /**
- * Adjacent cold entries, in a form that takes some tens of bytes for each instead of hundreds. Of each key, it stores
- * only the part that differs from the key before. Reading an entry makes a new object. Immutable.
+ * An immutable run of adjacent cold entries, using tens of bytes per entry instead of hundreds. Keys are
+ * prefix-compressed. Each read allocates a new entry object.
  */
 export class PackedLeaf {
   readonly length: number;
@@ -47,7 +47,7 @@ export class PackedLeaf {
   readonly #numbers: Uint32Array;
   readonly #packs: readonly EntryBytes[];
 
-  /** Sorted by key; at least one. */
+  /** `packedEntries` must be non-empty and sorted by key. */
   constructor(packedEntries: readonly PackedEntry[]) {
     this.length = packedEntries.length;
     this.last = packedEntries[packedEntries.length - 1].entry.key;
@@ -83,12 +83,12 @@ export class PackedLeaf {
     return this.slice().flatMap((entry) => asPackedEntry(entry) ?? []);
   }
 
-  /** A leaf without this key; at least one entry must remain. */
+  /** Returns a copy of the leaf without `key`. At least one entry must remain. */
   without(key: string): PackedLeaf {
     return new PackedLeaf(this.packedEntries().filter(({ entry }) => entry.key !== key));
   }
 
-  /** The index of the first key that is not below this one. */
+  /** Returns the index of the first key that is >= `key`. */
   lowerBound(key: string): number {
     return this.#search(key).offset;
   }
@@ -137,7 +137,7 @@ export class PackedLeaf {
   }
 }
 
-/** As many leaves as these entries need. */
+/** Splits the entries into packed leaves. */
 export function buildPackedLeaves(packedEntries: readonly PackedEntry[]): PackedLeaf[] {
   const leaves: PackedLeaf[] = [];
   for (let i = 0; i < packedEntries.length; i += PACKED_LEAF_LIMIT)

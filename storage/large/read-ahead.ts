@@ -22,7 +22,7 @@ export function readAhead(file: string, largeBytes = LARGE_BYTES): () => void {
   const descriptor = openSync(file, "r");
   const buffers = new Array<Buffer>(FILLS).fill(Buffer.allocUnsafe(BUFFER_BYTES));
   let isClosed = false;
-  // after an error, SQLite reads what it needs and reports it
+  // read errors are ignored here, because SQLite reports them when it reads the file
   const read = (from: number): void =>
     readv(descriptor, buffers, from, (error, bytes) => error || isClosed || bytes === 0 || read(from + bytes));
   read(0);

@@ -5,10 +5,7 @@ import { compareKeys } from "../keys.js";
 import type { LiveView, LogState, RevisionLog } from "../revision-log.js";
 import { FIRST_REVISION, type KeyValue, type StoreEvent } from "../store.js";
 
-/**
- * A write with the entry that it replaced. The event itself is not kept, because its encodings are only for current
- * watchers.
- */
+/** A write and the entry it replaced. The event object is not retained, so that its cached encodings can be freed. */
 interface MemoryChange {
   readonly type: StoreEvent["type"];
   readonly entry: KeyValue;
@@ -20,9 +17,8 @@ const CHUNK_SIZE = 64;
 /** The estimated memory of a change in addition to its entries' bytes. */
 const OVERHEAD = 300;
 /**
- * The maximum number of bytes that history may keep in memory: at least 5,000 changes, far more than between a list and
- * the watch or next page that follows it. A watch from before them gets a 410, as from kube-apiserver when its watch
- * cache has moved on.
+ * The memory limit for history. It holds at least 5,000 changes, far more than occur between a list and the following
+ * watch or page. Watches from older revisions get a 410, as in kube-apiserver.
  */
 const HISTORY_BYTES = 16 * 1024 * 1024;
 
@@ -76,7 +72,7 @@ export class MemoryLog implements RevisionLog {
     }
   }
 
-  /** The live state, but with the previous entry of each key that has changed since `at`. */
+  /** Lists entries as of revision `at`, by undoing later changes to the live state. */
   listAt(prefix: string, at: number, from: string | undefined, limit: number | undefined, live: LiveView) {
     const before = new Map<string, KeyValue | undefined>();
     for (let revision = this.#revision; revision > at && revision >= this.#start; revision--) {

@@ -7,8 +7,8 @@ import { readSeal } from "./seal.js";
 const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `mockube export`";
 
 /**
- * Notices for the user if the file was copied, or replaced by another one. Throws StorageError: corrupt, if the copy is
- * incomplete. The integrity check runs only if the WAL is missing or unsealed.
+ * Returns notices for the user if the database file was copied or replaced. Throws StorageError (corrupt) for an
+ * incomplete copy. The integrity check runs only if the WAL is missing or unsealed.
  */
 export function checkCopiedFile(
   db: Database,

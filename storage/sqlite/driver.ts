@@ -3,7 +3,7 @@ import { StorageError } from "../errors.js";
 import { type Libsql, openLibsql, openLibsqlReadOnly } from "./libsql.js";
 import { type NodeSqlite, openNodeSqlite } from "./node-sqlite.js";
 
-/** The interface of SQLite that a store uses, which is that of better-sqlite3. */
+/** The subset of better-sqlite3's Statement API that the store uses. */
 export interface SqliteStatement {
   run(...values: unknown[]): unknown;
   get(...values: unknown[]): unknown;

@@ -25,7 +25,7 @@ export class FileMonitor {
     for (const path of [file, wal]) this.#known.set(path, this.#stat(path));
   }
 
-  /** Examines the files. Once they are lost, they stay lost. */
+  /** Returns an error if a file was removed, moved or replaced. The error is permanent once detected. */
   findLoss(): StorageError | undefined {
     for (const [path, before] of this.#known) {
       if (this.#loss) break;

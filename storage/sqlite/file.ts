@@ -60,8 +60,9 @@ export function prepareFile(file: string): void {
 }
 
 /**
- * Checks a file by its header before SQLite opens it, so that a refused file and its journals stay unchanged. Needs the
- * guard, or it could cancel the lock of another thread. Throws StorageError: unwritable, not-ours, unknown-version.
+ * Validates the file header before SQLite opens it, so that a rejected file and its journals stay untouched. The caller
+ * must hold the guard lock, or closing the file could release another thread's POSIX lock. Throws StorageError:
+ * unwritable, not-ours, unknown-version.
  */
 export function inspectFile(file: string, schema: SqliteSchema): void {
   const header = readHeader(file);
@@ -123,8 +124,7 @@ function createPrivate(file: string): void {
 function checkHeader(file: string, header: Buffer, schema: SqliteSchema): void {
   if (header.length < HEADER_BYTES || header.toString("latin1", 0, MAGIC.length) !== MAGIC)
     throw foreignFileError(file);
-  // `enableIncrementalVacuum` writes a header. If the process was killed before the tables existed, that is all there
-  // is.
+  // A file has only a header if the process was killed between `enableIncrementalVacuum` and creating the tables.
   if (
     header.readInt32BE(CAN_SHRINK_AT) !== 0 &&
     [SCHEMA_COOKIE_AT, USER_VERSION_AT, APPLICATION_ID_AT].every((at) => header.readInt32BE(at) === 0)

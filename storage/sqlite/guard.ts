@@ -11,7 +11,7 @@ import { fileIdentity, lockedError } from "./file.js";
 
 export type ReleaseGuard = () => void;
 
-/** For a missing file, and in a sandbox that allows no guard. */
+/** A no-op, used when the file is missing or a sandbox forbids the lock. */
 const NO_GUARD: ReleaseGuard = () => {};
 /** The size of `sun_path`. Some Node versions pad shorter abstract names, so they would bind different addresses. */
 const ABSTRACT_NAME_BYTES = 108;

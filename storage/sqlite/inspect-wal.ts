@@ -17,7 +17,9 @@ export const sealedBytes = (pageSize: number): number => WAL_HEADER_BYTES + FRAM
 export interface WalStatus {
   /** Whether there is a WAL that belongs to the file. It may be empty. */
   readonly exists: boolean;
-  /** Whether the WAL has no seal, so that its file is not known: an earlier version wrote it, or it is incomplete. */
+  /**
+   * Whether the WAL lacks the seal that ties it to a database file, because it is incomplete or from an older release.
+   */
   readonly isUnsealed: boolean;
   /** The seal at the beginning of the WAL. */
   readonly seal?: Seal;
@@ -43,7 +45,7 @@ export function inspectWal(file: string, isLocked: () => boolean): WalStatus {
   const { seal, size } = header;
   if (!seal) return { exists: true, isUnsealed: size > 0 };
   if (matchesWal(seal, ...readFileSeal(file, header))) return { exists: true, isUnsealed: false, seal };
-  // such an owner may have written to both files while they were read, and may have exited since
+  // a process that does not use the guard may have changed both files while they were read, and then exited
   if (isLocked() || readWalHeader(wal)?.seal?.id !== seal.id) throw lockedError(file);
   if (matchesWal(seal, ...readFileSeal(file, header))) throw lockedError(file);
   const movedTo = unusedFileName(`${wal}-old`);
@@ -85,7 +87,7 @@ function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
   return first === head.readUInt32BE(FRAME_CHECKSUM_AT) && second === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }
 
-/** The seal in the file itself, on the same page as in the WAL, and its schema version. */
+/** Reads the database file's seal and schema version. The seal has the same page number as in the WAL. */
 function readFileSeal(file: string, { page, pageSize }: WalHeader): [seal: Seal | undefined, schema: number] {
   const found = withOpenFile(file, (descriptor): [Seal | undefined, number] => {
     const version = read(descriptor, SCHEMA_VERSION_AT, 4);

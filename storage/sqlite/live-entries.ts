@@ -7,8 +7,8 @@ import type { Database, SqliteStatement } from "./driver.js";
 /** The number of keys that are read as one row: returning a row takes SQLite's drivers much longer than reading it. */
 const KEYS_PER_QUERY = 4096;
 /**
- * Fetched values stay in the heap, and share no parts when they are parsed. Without a limit, a start could need more
- * memory than the process before it.
+ * Limits the values loaded eagerly. They stay on the heap without structural sharing, so a restart could otherwise need
+ * more memory than the previous run.
  */
 const MAX_FETCHED_BYTES = 8 * 1024 * 1024;
 /** Greater than every key, because SQLite sorts blobs after text. */
@@ -16,13 +16,13 @@ export const BEYOND_ALL_KEYS = Buffer.alloc(0);
 
 export interface LiveOptions {
   /**
-   * The prefix of entries that are hardly ever read. Their values stay in the file; so do their keys, if it names one
-   * resource.
+   * The key prefix of rarely read entries, whose values are loaded lazily. If the prefix covers exactly one resource,
+   * keys are loaded lazily too.
    */
   readonly seldomRead?: string | undefined;
   /**
-   * If there are more other entries than this, their values stay in the file, too. Default: 20,000, which take half a
-   * second to read and parse.
+   * The maximum number of entries outside `seldomRead` for which values are loaded eagerly. Default: 20,000, which take
+   * half a second to read and parse.
    */
   readonly readAtOnce?: number | undefined;
 }
@@ -34,10 +34,7 @@ interface LiveState {
   readonly onDisk: readonly DiskEntries[];
 }
 
-/**
- * All live entries. The index of keys is enough to find them, so a start reads nothing of the history, which can be
- * several times larger.
- */
+/** Loads the live entries using only the key index, so that startup never reads the much larger history. */
 export function readLiveEntries(
   db: Database,
   reader: RowReader,
@@ -56,7 +53,7 @@ export function readLiveEntries(
   return { entries, onDisk: keys.onDisk };
 }
 
-/** Returns false if it has left values in the file because of their size. */
+/** Loads the entries' values into memory. Returns false if it stopped at the size limit. */
 function fetchAll(entries: readonly StoredEntry[]): boolean {
   let bytes = 0;
   for (const entry of entries) {
@@ -112,7 +109,7 @@ class LiveKeyReader {
     return entries;
   }
 
-  /** Counts the keys below a prefix. `last`: the greatest of them, also if it was deleted. */
+  /** Counts the keys under a prefix. `last` is the greatest key, including deleted keys. */
   count(prefix: string): { readonly lazyRanges: readonly LazyKeyRange[]; readonly last: string } {
     const counting = this.db.prepare(`SELECT json_quote(max(key)), sum(deleted = 0) FROM (${newestRows("<")})`).raw();
     const lazyRanges: LazyKeyRange[] = [];

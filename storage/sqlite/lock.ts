@@ -22,7 +22,7 @@ export function retryWhileLocked<T>(action: () => T): T {
   }
 }
 
-/** Takes the guard of a file on which no process holds SQLite's lock either. Throws StorageError: locked. */
+/** Acquires the guard lock, and verifies that no process holds SQLite's lock. Throws StorageError: locked. */
 export const claimFile = (file: string, sqlite: SqliteDriver): ReleaseGuard =>
   retryWhileLocked(() => {
     const release = acquireGuard(file);

@@ -50,7 +50,7 @@ export class SqliteLog implements RevisionLog {
   /** The bytes that were written since the last compaction began. */
   #appended = 0;
   #onDisk: readonly DiskEntries[] = [];
-  /** The number of keys after the last page that was listed: the next page need not count them again. */
+  /** Caches the count of keys after the last listed page, so that the next page need not recount them. */
   #nextPage: { readonly page: string; readonly keys: number } | undefined;
   readonly #live: LiveOptions;
   readonly #wal: Wal | undefined;
@@ -195,7 +195,7 @@ export class SqliteLog implements RevisionLog {
     return false;
   }
 
-  /** Without history, because clients of the copy cannot know an earlier revision. */
+  /** Creates an in-memory log without history, because the fork's clients cannot know any earlier revision. */
   fork(): RevisionLog {
     const revision = this.#newest();
     for (const entries of this.#onDisk) entries.load();
@@ -226,7 +226,7 @@ export class SqliteLog implements RevisionLog {
     return this.#getMeta.get(name) as number;
   }
 
-  /** `single`: one statement, which is a transaction by itself. */
+  /** Runs `work` in a transaction. `single` skips BEGIN and COMMIT, because one statement is already atomic. */
   #transaction(work: () => void, single = false): void {
     if (single) {
       work();

@@ -1,6 +1,6 @@
 import type { Database } from "./driver.js";
 
-/** A migration from the version before to `to`. */
+/** Migrates the schema from version `to - 1` to version `to`. */
 export interface Migration {
   readonly to: number;
   /** Runs in one transaction with all other migrations, so that a file is migrated completely or not at all. */

@@ -49,12 +49,10 @@ function isInTransaction(db: NodeSqliteDatabase): boolean {
 export type RowMapper = (row: unknown) => unknown;
 const asBuffer = (value: unknown): unknown =>
   value instanceof Uint8Array ? Buffer.from(value.buffer, value.byteOffset, value.byteLength) : value;
-/**
- * A row is a list if the statement supports that, else an object with its columns in order, which need different names.
- */
+/** Returns a row's values. Where node:sqlite lacks array mode, rows are objects, so column names must be unique. */
 const rowValues = (row: unknown): unknown[] => (Array.isArray(row) ? row : Object.values(row as object)).map(asBuffer);
 
-/** Node 22 binds an empty buffer as NULL if no memory is behind it. This view has some. */
+/** Node 22 binds an empty Buffer as NULL unless it has backing memory, so this is an empty view of one byte. */
 const EMPTY_BLOB = Buffer.from(new ArrayBuffer(1), 0, 0);
 const toParameter = (value: unknown): unknown =>
   value instanceof Uint8Array && value.length === 0 ? EMPTY_BLOB : value;

@@ -28,7 +28,7 @@ import { Wal } from "./wal.js";
 /** An open database that is locked for this process until `close`. */
 export interface OpenDatabase {
   readonly db: Database;
-  /** Only for a database in a file. */
+  /** Absent for in-memory databases. */
   readonly wal?: Wal;
   readonly reserve?: FileReserve;
   readonly monitor?: FileMonitor;
@@ -72,7 +72,7 @@ export function openDatabase(name: string, schema: SqliteSchema, options: OpenOp
   }
   const file = resolve(name);
   return retryWhileLocked(() => {
-    // in each attempt, because the process that had the file open may have removed it
+    // repeated on every attempt, because the previous lock holder may have removed the file
     prepareFile(file);
     const id = fileIdentity(file);
     const release = options.isClaimed ? undefined : acquireGuard(file);
@@ -107,7 +107,7 @@ function retryWithReserve(file: string, open: () => OpenDatabase): OpenDatabase 
   }
 }
 
-/** `id`: the identity of the file whose guard this process holds. */
+/** Opens and locks the database file. `id` identifies the file that the guard lock was taken for. */
 function openFile(
   file: string,
   id: string | undefined,

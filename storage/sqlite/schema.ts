@@ -2,9 +2,8 @@ import type { Database } from "./driver.js";
 import { type Migration, migrations } from "./migrations.js";
 
 /**
- * What marks a file as mockube's: the application id and the user version in SQLite's header. Both are only written
- * with a rollback journal, never through the WAL, so the header of the main file is always right, and can be checked
- * without SQLite.
+ * Identifies a mockube database by the application ID and user version in SQLite's header. Both are written with a
+ * rollback journal, never through the WAL, so they can be read directly from the main file.
  */
 export interface SqliteSchema {
   /** The version that this program writes. Newer files are refused; older ones are migrated. */

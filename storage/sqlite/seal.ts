@@ -2,9 +2,8 @@ import { randomBytes } from "node:crypto";
 import type { Database } from "./driver.js";
 
 /**
- * A mark that a file and its WAL share, so that the WAL is never applied to another file that has replaced the
- * original. SQLite does not check this, and would mix the pages of both. The seal is the only row of its table. Each
- * new WAL begins with a new seal, which the file gets, too.
+ * A marker stored in both the database file and its WAL. It prevents a WAL from being applied to a replacement file,
+ * which SQLite does not detect. The seal is the only row of its table, and is renewed whenever the WAL restarts.
  */
 export interface Seal {
   readonly id: string;
@@ -12,7 +11,7 @@ export interface Seal {
   readonly before: string;
   /** SQLite's schema version. It changes when VACUUM rewrites the file with other pages. */
   readonly schema: number;
-  /** False in a file whose later changes are in a WAL; true if the file has all changes. */
+  /** Whether the database file is complete without its WAL. */
   readonly isWhole: boolean;
   /** Milliseconds since the epoch. */
   readonly made: number;

@@ -28,11 +28,11 @@ interface WalOptions {
 /** Runs WAL checkpoints. SQLite's automatic checkpoints are off, because each new WAL must begin with a new seal. */
 export class Wal {
   readonly #pageSize: number;
-  /** The id of the seal at the beginning of the WAL; undefined while it is empty. */
+  /** The ID of the seal at the start of the WAL, or undefined while the WAL is empty. */
   #sealId: string | undefined;
   /** Whether the seal comes before all other data in the WAL. */
   #isSealed = false;
-  /** The estimated number of bytes after the seal. SQLite does not tell it, and the file of the WAL is longer. */
+  /** The estimated bytes written since the seal. SQLite does not report this, and the WAL's file size overstates it. */
   #bytes = 0;
   #limit = WAL_BYTES;
   #timer: NodeJS.Timeout | undefined;
@@ -79,7 +79,7 @@ export class Wal {
     clearTimeout(this.#timer);
     if (this.options.monitor.findLoss()) return;
     try {
-      // completes the seal after a process that ended between the checkpoint and the new seal
+      // finish a rotation that was interrupted between the checkpoint and writing the new seal
       const seal = readSeal(this.db);
       if (seal && !seal.isWhole) writeSeal(this.db, { ...seal, isWhole: true });
     } catch {
@@ -104,7 +104,7 @@ export class Wal {
     this.#sealId ??= id;
     const isDone = this.#checkpoint(mode);
     if (isDone) this.#sealId = id;
-    // Only the WAL has this seal yet. When SQLite copies the WAL into the file, the file is complete.
+    // This seal reaches the database file only with the next checkpoint, at which point the file is complete.
     writeSeal(this.db, { id: this.#sealId, before: this.#sealId, isWhole: true });
     this.#isSealed = isDone;
     this.#bytes = 0;

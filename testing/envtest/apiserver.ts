@@ -1,6 +1,6 @@
 /**
- * What envtest starts as `kube-apiserver`. It passes its flags to the `etcd` process, where mockube is loaded already,
- * and represents the server that runs there.
+ * The stand-in for envtest's `kube-apiserver` binary. It forwards its flags to the `etcd` stand-in, which has already
+ * loaded mockube and runs the server.
  */
 import { request } from "node:http";
 import type { Socket } from "node:net";

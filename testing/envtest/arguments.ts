@@ -65,7 +65,7 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
 
 const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS[name] === "false";
 
-/** Reads short flags. kube-apiserver has only -v and -h. */
+/** Parses short flags. kube-apiserver has only -v and -h. */
 function readShort(
   letters: string,
   rest: string[],
@@ -81,7 +81,7 @@ function readShort(
   setFlag("v", value, "-v, --v");
 }
 
-/** The last value counts. */
+/** Returns a flag's last value. */
 export const getFlagValue = (flags: EnvtestFlags, name: string): string | undefined => flags.get(name)?.at(-1);
 /** All values of a repeatable, comma-separated flag. */
 export const getFlagList = (flags: EnvtestFlags, name: string): readonly string[] | undefined =>

@@ -1,6 +1,6 @@
 /**
- * What envtest starts as `etcd`. It answers health checks at once, and the API server runs in this process: mockube is
- * loaded while envtest still waits for etcd. `kube-apiserver` connects to this process.
+ * The stand-in for envtest's `etcd` binary. It answers health checks immediately, and loads mockube while envtest
+ * waits. The API server runs in this process once `kube-apiserver` connects.
  */
 import { writeSync } from "node:fs";
 import { createServer } from "node:http";
@@ -33,7 +33,7 @@ const RESPONSES: Readonly<Record<string, string>> = {
   "/version": `{"etcdserver":"${VERSION}","etcdcluster":"3.6.0","storage":"3.6.0"}`,
 };
 
-/** Listens, and leaves the API server to host.ts. */
+/** Starts the listener. host.ts runs the API server. */
 export async function beginEtcd(args: readonly string[], printError: (line: string) => void): Promise<Etcd> {
   if (args.some((arg) => /^--?version$/.test(arg))) {
     writeSync(1, `etcd Version: ${VERSION}\n`);

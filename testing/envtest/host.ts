@@ -19,7 +19,7 @@ import { whenOrphaned } from "./parent.js";
 import { parsePortRange } from "./port-range.js";
 import { onDefaultNamespaceRead, servingCertificates } from "./serving-certs.js";
 
-/** The folder for objects in etcd's data folder: a control plane that starts there again finds them. */
+/** The state folder inside etcd's data directory, so that objects survive a control plane restart. */
 const STATE = "mockube";
 
 /** Serves until a signal stops the process or its parent has ended. */
@@ -113,7 +113,7 @@ async function run(
   } catch (error) {
     return refuse(connection, (error as Error).message);
   }
-  // Only reads: an operator reads from its cache and writes to the server, so a delay of writes would slow it down too.
+  // Delay only reads. Operators read from a cache but write to the server, so delaying writes would slow them down too.
   if (latencyMs) cluster.fault({ verb: ["get", "list"], delayMs: latencyMs });
   sendMessage(connection, { ready: true });
   await disconnected;

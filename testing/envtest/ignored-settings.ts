@@ -20,7 +20,7 @@ const ALWAYS_ON = ["allow-privileged", "enable-bootstrap-token-auth"];
 
 const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value.trim());
 
-/** `setting`: `Gate=true`, optionally with the component: `kube:Gate=true`. */
+/** Whether a setting such as `Gate=true` or `kube:Gate=true` changes a feature gate's default. */
 function changesGate(setting: string, version: KubernetesVersion): boolean {
   const [name, value = ""] = setting.replace(/^\s*(kube)?:/, "").split("=");
   const gate = name.trim();

@@ -9,6 +9,6 @@ export function klogLine(severity: "I" | "W" | "E", location: string, text: stri
   return `${severity}${day} ${time} ${String(process.pid).padStart(7)} ${location}] ${text}`;
 }
 
-/** Why a server did not start. Source: component-base cli/run.go. */
+/** Formats a startup failure as a klog error line. Source: component-base cli/run.go. */
 export const klogError = (reason: string): string =>
   klogLine("E", "run.go:72", `"command failed" err=${JSON.stringify(reason)}`);

@@ -2,7 +2,9 @@
 import type { Socket } from "node:net";
 import { StringDecoder } from "node:string_decoder";
 
-/** The first line, and the only one to the `etcd` process. Closing the connection ends the API server. */
+/**
+ * The start request, which is the only message sent to the `etcd` process. Closing the connection stops the API server.
+ */
 export interface EnvtestStart {
   readonly words: readonly string[];
   readonly cwd: string;

@@ -11,8 +11,8 @@ import { validatePluginFlags } from "../../server/pipeline/admission/plugin-flag
 import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
 
 /**
- * The options of a cluster for those flags of kube-apiserver that have an effect. Relative paths start at `cwd`. Throws
- * kube-apiserver's error messages.
+ * Converts the supported kube-apiserver flags to cluster options. Relative paths are resolved against `cwd`. Throws
+ * with kube-apiserver's error messages.
  */
 export async function optionsOf(
   flags: EnvtestFlags,

@@ -8,7 +8,7 @@ const POLL_INTERVAL_MS = 250;
 
 const originalParentPid = (): number => Number(process.env[PARENT_PID_VARIABLE]);
 
-/** Unix gives a process another parent when its own has ended. Windows keeps reporting the old one. */
+/** Whether the parent has exited. Unix reparents orphans, while Windows keeps reporting the original parent PID. */
 export function isOrphan(parent = originalParentPid(), platform = process.platform): boolean {
   return parent > 0 && (platform === "win32" ? !isProcessRunning(parent) : process.ppid !== parent);
 }

@@ -80,8 +80,8 @@ export ${VERSION_VARIABLE}=${quote(kubernetesVersion)} ${LATENCY_VARIABLE}=${lat
 ${run(name, paths)}`;
 
 /**
- * Runs kubectl from the path in the script. If it has moved, the first on the PATH that is not a script of mockube's:
- * the folder of these scripts may be on the PATH.
+ * Builds a script that runs the given kubectl. If that has moved, the script searches the PATH, skipping mockube's
+ * wrappers.
  */
 export const kubectlScript = (kubectl: string | undefined): string => `${HEADER}
 kubectl=${quote(kubectl ?? "")}

@@ -31,7 +31,7 @@ export function onDefaultNamespaceRead(callback: () => void): void {
 /** The longest time from an envtest's first folder until it sees the namespace. */
 const START_MS = 60_000;
 
-/** Whether no other envtest was starting at that time, judging by the control plane folders other than `own`. */
+/** Whether no other envtest was starting at the same time, judging by other control planes' temporary folders. */
 async function isAlone(
   seen: number,
   own: ReadonlySet<string>,
@@ -48,8 +48,8 @@ async function isAlone(
 }
 
 /**
- * The certificate folder of an envtest that saw the namespace at `seen` and has ended. `own` are its other folders.
- * Empty if the folder could belong to another envtest, which may still need it.
+ * Finds the webhook certificate folder of an exited envtest that read the default namespace at time `seen`. Returns
+ * nothing if the folder could belong to another envtest.
  */
 export async function servingCertificates(
   seen: number,

@@ -18,12 +18,12 @@ export interface LoadObjects {
   readonly update: number;
   readonly delete: number;
   readonly template: Filler;
-  /** What an update changes. */
+  /** The patch template for updates. */
   readonly patch: Filler;
 }
 
 export interface LoadDescription {
-  /** Its namespaces are `NAME-1`, `NAME-2`, … */
+  /** The load's name, which prefixes its namespaces: `NAME-1`, `NAME-2`, and so on. */
   readonly name: string;
   readonly seed: number;
   readonly namespaces: number;

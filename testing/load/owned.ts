@@ -43,7 +43,7 @@ export async function ownedBy(
   return found;
 }
 
-/** Deletes these objects, and waits until they are gone. An object of the same name that is not this one stays. */
+/** Deletes the objects and waits until they are gone. Objects that were recreated under the same name are kept. */
 export async function removeOwned(
   api: ClusterApi,
   owned: readonly OwnedObject[],

@@ -37,7 +37,7 @@ interface PlannedOperation {
   readonly slot: Slot;
 }
 
-/** The positions of some objects of a template: `from` is included, `to` is not. */
+/** A half-open range of object indexes within a template. */
 interface Range {
   readonly from: number;
   readonly to: number;
@@ -57,7 +57,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
     0,
   );
   const batches = Math.ceil(size / batchSize);
-  // by batch and template: the objects that the next round continues with
+  // the objects carried over to the next round, indexed by batch and template
   const kept: Slot[][][] = [];
   const lastIndex = description.objects.map(() => 0);
   for (let round = 0; round < description.rounds; round++) {
@@ -97,7 +97,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
 const freeSlots = (objects: LoadObjects, { from, to }: Range): Slot[] =>
   Array.from({ length: to - from }, () => ({ objects, index: 0, replicas: 1, exists: false, name: "" }));
 
-/** What happens to these objects in one round. Each is created before it is changed, and deleted last. */
+/** Plans one round of operations. Each object is created first, then changed, and deleted last. */
 function planRound(
   slots: readonly Slot[],
   range: Range,
@@ -121,7 +121,8 @@ function planRound(
 }
 
 /**
- * How often each object of the range is chosen, so that 30% of 10 are always 3, however they are divided into ranges.
+ * Returns how many times each object in the range is chosen. Totals are exact across ranges: 30% of 10 objects is
+ * always 3.
  */
 export function spread(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;

@@ -95,7 +95,7 @@ async function send(
   }
 }
 
-/** The texts in `Warning` headers, which Node joins with commas: `299 - "one", 299 - "two"`. Their bytes are UTF-8. */
+/** Extracts the UTF-8 messages from comma-joined `Warning` headers, such as `299 - "one", 299 - "two"`. */
 const warningsIn = (header = ""): string[] =>
   [...header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) =>
     Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString(),

@@ -15,7 +15,7 @@ export class PodTimes {
     return this.pending.size;
   }
 
-  /** `now`: milliseconds. */
+  /** Records a pod watch event at time `now`, in milliseconds. */
   observe(type: string, { metadata: { uid = "" }, spec, status }: Pod, now: number): void {
     if (type === "ADDED") this.pending.set(uid, { since: now, isScheduled: false });
     const pod = this.pending.get(uid);

@@ -1,4 +1,4 @@
-/** When requests are sent. Pure. */
+/** Pure functions that compute the send time of each request. */
 
 /** A linear ramp to `target` requests per second, as in k6. */
 export interface LoadRamp {
@@ -29,7 +29,7 @@ export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<numb
     const within = seconds === Number.POSITIVE_INFINITY ? (from > 0 ? seconds : 0) : ((from + target) / 2) * seconds;
     for (; sent - before < within; sent += burst) {
       const due = sent - before;
-      // the rate is a line, so the number of requests is a parabola
+      // the rate changes linearly, so solve a quadratic for the request's time
       const at =
         growth === 0 ? due / from : (2 * due) / (from + Math.sqrt(Math.max(0, from * from + 2 * growth * due)) || 1);
       for (let i = 0; i < burst; i++) yield (stageStart + at) * 1000;

@@ -30,7 +30,7 @@ export interface ReplayCounts {
   incomplete: number;
 }
 
-/** `speed`: 10 plays ten seconds of the log in one. */
+/** Yields the requests of an audit log. A `speed` of 10 replays it ten times as fast. */
 export async function* replay(
   file: string,
   speed: number,

@@ -11,7 +11,7 @@ interface ResponseCounts {
 
 interface LoadFailure {
   count: number;
-  /** The message of the first one. */
+  /** The message of the first occurrence. */
   readonly message: string;
 }
 
@@ -36,7 +36,7 @@ export class LoadReport {
     this.onWarning?.(this.warnings.size > MAX_WARNINGS ? "further warnings are not shown" : warning);
   }
 
-  /** `failure`: its reason, such as `409 AlreadyExists`, and its message. */
+  /** Records a response. `failure` has a reason, such as `409 AlreadyExists`, and a message. */
   recordResponse(
     { verb, resource }: { readonly verb: string; readonly resource: string },
     ms: number,

@@ -7,7 +7,7 @@ import type { LoadStep } from "./plan.js";
 export interface LoadRequest {
   /** Milliseconds from the beginning. */
   readonly at: number;
-  /** The names in the report: `scale`, `deployments`. */
+  /** `verb` and `resource` label the request in the report, as in `scale deployments`. */
   readonly verb: string;
   readonly resource: string;
   readonly method: string;

@@ -1,4 +1,4 @@
-/** Where the requests of a run come from, and what they need in the cluster. */
+/** Request sources for a load run, with the cluster setup that each needs. */
 
 import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
@@ -17,7 +17,7 @@ export interface LoadSource {
   readonly created?: (request: LoadRequest, response: string) => void;
   /** What the run has created so far. */
   owned(): Promise<readonly OwnedObject[]>;
-  /** What the report has to add at the end. */
+  /** Returns notes to append to the report. */
   notes(): readonly string[];
 }
 

@@ -15,8 +15,8 @@ export const between = (random: Random, from: number, to: number): number =>
   from + Math.floor(random() * (to - from + 1));
 
 /**
- * Undefined for templates of other programs, such as `{{ .Value }}`, which an object may contain. Throws an Error for a
- * placeholder that looks misspelt.
+ * Compiles a placeholder. Returns undefined for other tools' templates, such as `{{ .Value }}`. Throws if the
+ * placeholder looks misspelt.
  */
 function fillerOf(expression: string): ((index: number, random: Random) => number | string) | undefined {
   if (expression === "index") return (index) => index;

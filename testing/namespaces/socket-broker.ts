@@ -1,6 +1,5 @@
 /**
- * Sockets in another network namespace. Only a process there can open them, so a short-lived one does, and hands them
- * to mockube.
+ * Opens sockets in another network namespace through a short-lived helper process, which passes them back to mockube.
  */
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket as DatagramSocket } from "node:dgram";
@@ -8,8 +7,8 @@ import type { Server, Socket } from "node:net";
 import type { NamespaceTools } from "./tools.js";
 
 /**
- * A program for `node -e`. A handed-over server still accepts connections here until it is closed; a connection must
- * not be read here.
+ * The helper's source, for `node -e`. It must close servers after passing them on, or it would keep accepting
+ * connections. It must not read from sockets.
  */
 const SCRIPT = `
 const { connect, createServer } = require("node:net");
@@ -46,7 +45,7 @@ export interface SocketBroker {
   close(): void;
 }
 
-/** `owner`: a process in the namespace. */
+/** Creates a broker for the network namespace of the process with PID `owner`. */
 export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, idleMs = IDLE_MS): SocketBroker {
   const waiting = new Map<number, (response: Omit<BrokerResponse, "id">, handle?: unknown) => void>();
   let child: ChildProcess | undefined;

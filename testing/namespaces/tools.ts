@@ -2,7 +2,7 @@
 import { accessSync, constants, statSync } from "node:fs";
 import path from "node:path";
 
-/** Not every user has the last two on the PATH. */
+/** Adds the sbin folders, which are not on every user's PATH. */
 export const TOOL_PATH = [process.env.PATH, "/usr/sbin", "/sbin"].join(":");
 const ALWAYS_NEEDED = ["nsenter", "unshare", "mount", "pivot_root"] as const;
 
@@ -29,7 +29,7 @@ export function findProgram(name: string, folders: string): string | undefined {
     });
 }
 
-/** The paths of the programs; a string names those that are missing. */
+/** Returns the tools' paths, or an error message that lists the missing ones. */
 export function findTools<More extends OptionalTool>(optional: readonly More[]): NamespaceTools<More> | string {
   const found = [...ALWAYS_NEEDED, ...optional].map((name) => [name, findProgram(name, TOOL_PATH)] as const);
   const missing = found.filter(([, file]) => !file).map(([name]) => name);

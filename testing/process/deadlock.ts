@@ -17,7 +17,7 @@ export interface DeadlockWatch {
 /** The child processes that the test's thread does not wait for. */
 export interface BackgroundCommands {
   readonly pids: readonly number[];
-  /** Whether the thread is about to start another, which has no process ID yet. */
+  /** Whether the thread is spawning a child process that has no PID yet. */
   readonly isSpawning: boolean;
 }
 
@@ -38,7 +38,7 @@ const readProc = (file: string): string => unlessGone(() => readFileSync(`/proc/
 
 const isSleeping = (thread: string): boolean => /^State:\s+S/m.test(readProc(`${thread}/status`));
 
-/** Oldest first. `thread`: a folder below /proc. Source: proc_tid_children(5). */
+/** Returns a thread's child PIDs, oldest first. `thread` is its folder in /proc. Source: proc_tid_children(5). */
 export const childrenOfThread = (thread: string): number[] =>
   readProc(`${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
 
@@ -63,7 +63,9 @@ const processTree = (pid: number, children: (pid: number) => number[]): number[]
   ...children(pid).flatMap((child) => processTree(child, children)),
 ];
 
-/** Undefined if something else blocks the thread, such as `Atomics.wait`. */
+/**
+ * Finds the child process that the thread is blocked on. Returns undefined for other causes, such as `Atomics.wait`.
+ */
 const findSynchronousCommand = (thread: string, { pids, isSpawning }: BackgroundCommands): number | undefined =>
   childrenOfThread(thread)
     .filter((pid) => !pids.includes(pid))
@@ -84,7 +86,9 @@ function isConnected(pids: readonly number[], port: number): boolean {
   );
 }
 
-/** `thread`: the folder of the test's thread below /proc. `tests` receives a `DeadlockWatch` for each test. */
+/**
+ * Monitors the test thread, whose /proc folder is `thread`. The `tests` port receives a `DeadlockWatch` for each test.
+ */
 export function watchForDeadlocks(thread: string, tests: MessagePort): void {
   let background: BackgroundCommands = { pids: [], isSpawning: false };
   tests.on("message", (message: DeadlockWatch | BackgroundCommands) => {

@@ -7,7 +7,7 @@ import { requireSuccess } from "../../client/remote/cluster-api.js";
 import { createTransport } from "../../client/remote/transport.js";
 import { UserError } from "../../client/user-error.js";
 
-/** `route`: below `/mockube/`. Throws a UserError if the server refuses the upgrade. */
+/** Opens a connection to a route under `/mockube/`. Throws a UserError if the server rejects the upgrade. */
 export type OpenConnection = (
   route: string,
   query: Readonly<Record<string, string | number | undefined>>,

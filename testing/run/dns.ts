@@ -20,7 +20,7 @@ export interface RunResolver {
   isExternal(address: string): boolean;
 }
 
-/** `search`: the domains that the pod's resolver appends to names. */
+/** Creates the pod's DNS resolver. `search` lists the pod's search domains. */
 export function createResolver(
   queryCluster: (message: Buffer) => Promise<Buffer | undefined>,
   search: readonly string[],

@@ -54,8 +54,8 @@ async function connectLocally(port: number): Promise<Socket> {
 }
 
 /**
- * The ports of the pod at which another program of this machine listens. It must not get the pod's connections, or
- * probes would succeed for it.
+ * Finds pod ports that another host program already listens on. Forwarding to them would make probes succeed against
+ * the wrong program.
  */
 async function takenPorts({ ports }: RunContainer, { options, warn }: RunSettings): Promise<number[]> {
   const isTaken = async (port: number): Promise<boolean> =>

@@ -22,8 +22,8 @@ import { isWithin } from "./plan.js";
 import { entryExists, type PlacedVolume } from "./volumes.js";
 
 /**
- * $1 is the new root, $2 the list of mounts, $3 the host name, if it has one of its own. A process may make further
- * user namespaces after pivot_root, but not after chroot.
+ * The mount setup script. $1 is the new root, $2 the mount list and $3 an optional hostname. It uses pivot_root because
+ * chroot would forbid nested user namespaces.
  */
 const SETUP = `
 [ -z "$3" ] || hostname "$3" 2>/dev/null || true
@@ -39,7 +39,7 @@ const NETWORK_NAMESPACE_FLAGS = ["--net", "--uts"];
 
 type FolderBinding = readonly [source: string, target: string];
 
-/** The path without links in its folders: /var/run/secrets is /run/secrets. */
+/** Resolves symlinks in a path's parent folders, so that /var/run/secrets becomes /run/secrets. */
 function resolved(file: string): string {
   if (file === "/") return file;
   const named = path.join(resolved(path.dirname(file)), path.basename(file));
@@ -68,10 +68,7 @@ function entriesOf(folder: string): Dirent[] {
   }
 }
 
-/**
- * Fills a folder of the new root with what the machine has there, except for the paths that are `missing`, and the
- * folders on the way to them.
- */
+/** Mirrors a host folder into the new root, except for the `missing` paths and their ancestors. */
 function mirror(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
   return entriesOf(folder).flatMap((entry): FolderBinding[] => {
@@ -97,7 +94,7 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
       (other) => other.path.length < volume.path.length && isWithin(volume.path, other.path),
     );
     if (outer) makeMountPoint(path.join(outer.source, path.relative(outer.path, volume.path)), isFolder(volume));
-    // each user may write there, and the process should share its temporary files with the machine
+    // /tmp is world-writable and should stay shared with the host
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
     return !outer && !isCoverable(volume);
   });

@@ -1,4 +1,4 @@
-/** Decides with which command line and variables the process starts. Pure. */
+/** Pure functions that compute the process's command line and environment. */
 import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
@@ -20,7 +20,7 @@ export const withRoot = (text: string, root: string, mounts: readonly string[]):
     mounts.some((mount) => isWithin(file, mount)) ? path.join(root, file) : file,
   );
 
-/** These keep the host's values, because the container's refer to files in its image. */
+/** Variables that keep the host's values, because the container's values refer to files in its image. */
 const HOST_VARIABLES = ["PATH", "HOME", "LD_LIBRARY_PATH"];
 
 export interface ProcessEnvOptions {

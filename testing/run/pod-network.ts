@@ -45,7 +45,7 @@ const ANSWER_COUNT = 6;
 /** Probes come every few seconds, and each would start the broker again. */
 const BROKER_IDLE_MS = 60_000;
 
-/** The cluster, for a process that has the pod's network. */
+/** The cluster operations that the pod's network needs. */
 export interface ClusterSide {
   /** The ports of all Services and their endpoints. */
   ports(): readonly number[];
@@ -74,7 +74,7 @@ function machinePorts(): number[] {
   return [...tables.join("").matchAll(/^ *\d+: \w+:(\w+) \w+:\w+ 0A /gm)].map(([, port]) => Number.parseInt(port, 16));
 }
 
-/** `owner`: a process in the pod's namespaces. Rejects as `hold` does. */
+/** Sets up the pod's network in the namespaces of PID `owner`. Rejects if the host does not allow namespaces. */
 export async function openPodNetwork(
   tools: NamespaceTools,
   owner: number,
@@ -120,7 +120,8 @@ export async function openPodNetwork(
   let isClosed = false;
   dns.on("message", async (query, from) => {
     const response = await names.resolve(query);
-    // the process connects as soon as it has an address. Most queries are for names with a search domain, and get none
+    // open new listeners before returning an address, because the process connects immediately. Most search-domain
+    // queries have no answer, and skip this
     if (response?.readUInt16BE(ANSWER_COUNT) && !isClosed) await update();
     if (response && !isClosed) dns.send(response, from.port, from.address);
   });

@@ -11,11 +11,11 @@ import { withWatchdog } from "../process/watchdog.js";
 export interface UserProcess {
   /** The exit code, after all output. */
   readonly exited: Promise<number>;
-  /** Also reaches the processes that it has started, such as the program of `go run`. */
+  /** Signals the process and its descendants, such as the binary that `go run` starts. */
   signal(signal: NodeJS.Signals): void;
 }
 
-/** How long the other processes may take to stop after the first one. */
+/** How long descendants may take to stop after the main process exits. */
 const DESCENDANT_GRACE_MS = 10_000;
 
 /** Resolves the program's path, so that a wrong name is reported before a pod is replaced. */
@@ -36,8 +36,7 @@ export function startProcess(
   onOutput: (stream: "stdout" | "stderr", bytes: Buffer) => void,
 ): UserProcess {
   const hasGroups = process.platform !== "win32";
-  // in a group of its own: Ctrl-C would reach it twice otherwise, and controller-runtime gives up its clean stop at a
-  // second signal
+  // use a separate process group, or Ctrl-C would arrive twice and abort controller-runtime's graceful shutdown
   const child = withWatchdog(
     () => spawn(program, args, { env, stdio: ["inherit", "pipe", "pipe"], detached: hasGroups }),
     { isGroupLeader: true },
@@ -53,8 +52,8 @@ export function startProcess(
   };
   let isSignalled = false;
   let timer: NodeJS.Timeout | undefined;
-  // as in a container, nothing outlives the first process. But a signal ends `go run` or a shell at once, while the
-  // real program still cleans up
+  // As in a container, descendants end with the main process. They get a grace period, because `go run` or a shell
+  // exits while the real program is still cleaning up.
   child.on("exit", () => {
     timer = setTimeout(signal, isSignalled ? DESCENDANT_GRACE_MS : 0, "SIGKILL");
   });

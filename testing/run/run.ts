@@ -29,7 +29,7 @@ interface ProcessRun {
   readonly start: number;
   readonly environment: RunEnvironment;
   readonly process: UserProcess;
-  /** The kubelet stops the container, so the next one starts the process again. */
+  /** Whether the kubelet stopped the container, in which case the process restarts with the next container. */
   isStopped?: boolean;
 }
 

@@ -32,8 +32,8 @@ export interface PlacedVolume {
 const hostNamesFor = (folder: string, host = THIS_HOST): HostNames => new HostNames(host, path.dirname(folder));
 
 /**
- * Finds paths from the cluster in a folder, which they cannot leave. A real process opens files by their own names, so
- * a path that this machine cannot store as it is, such as `KEY` next to `key` on macOS, is refused.
+ * Returns a function that resolves volume paths inside `folder` without escaping it. It rejects names that the host
+ * cannot store verbatim, such as `KEY` next to `key` on macOS.
  */
 function pathsIn(folder: string, names: HostNames): (name: string) => string {
   return (name) => {
@@ -72,7 +72,7 @@ export function writeVolume(folder: string, files: readonly RunFile[], host?: Ho
   if (old && THIS_HOST.isWindows) unlinkSync(link);
   renameSync(`${link}_tmp`, link);
   const names = readdirSync(data);
-  // before the new links, whose names may differ from these only in case
+  // remove stale links first, because new names may differ from them only in case
   for (const name of old ? readdirSync(old) : [])
     if (!names.includes(name)) rmSync(path.join(folder, name), { force: true });
   for (const name of names)
@@ -122,7 +122,7 @@ function mergeLinks(link: string, source: string): void {
     for (const name of readdirSync(source)) mergeLinks(path.join(link, name), path.join(source, name));
 }
 
-/** Makes `root` a folder in which links lead to the volumes. */
+/** Creates symlinks to the volumes under `root`. */
 export function linkVolumes(root: string, volumes: readonly PlacedVolume[]): void {
   const resolvePath = pathsIn(root, hostNamesFor(root));
   for (const volume of [...volumes].sort((a, b) => b.path.length - a.path.length)) {

@@ -20,7 +20,10 @@ export interface Suite {
   readonly file: Suite;
 }
 
-/** One hook, and the clusters with its changes: copies of those of the hook before it, one for each set of options. */
+/**
+ * A `beforeAll` hook and the clusters it has modified, one per set of options. Each is forked from the previous hook's
+ * cluster.
+ */
 interface HookLayer {
   readonly name: FixtureName;
   readonly clusters: BaseClusterCache<object, Cluster | ThreadCluster>;
@@ -61,12 +64,12 @@ async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): P
   return outcome.value;
 }
 
-/** `first`: the clusters before any hook. */
+/** Tracks the clusters of each `beforeAll` hook. `first` provides the unmodified base clusters. */
 export function createHookLayers(
   first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> },
 ) {
   const layers = new WeakMap<Suite, HookLayer[]>();
-  /** The clusters with the changes of all hooks for a suite. `before`: only of the hooks before this one. */
+  /** Returns the clusters with all of a suite's hooks applied, or only the hooks that precede `before`. */
   const latestClusters = (
     name: FixtureName,
     suite: Suite,
@@ -85,7 +88,7 @@ export function createHookLayers(
       const teardowns: (() => unknown)[] = [];
       let layer: HookLayer | undefined;
       return {
-        /** `options`: absent if they are computed for each test. Then the first test waits for its cluster. */
+        /** `options` is undefined if they are computed per test, in which case the first test waits for its cluster. */
         async before(suite: Suite, options: object | undefined): Promise<void> {
           const own: HookLayer = {
             name,

@@ -31,28 +31,28 @@ function startWatchdog(): Worker | null {
   // a thread at a breakpoint looks like a blocked one
   if (process.features.inspector && createRequire(script)("node:inspector").url()) return null;
   const worker = new Worker(script, { workerData: readlinkSync("/proc/thread-self"), execArgv: [], env: {} });
-  // without it, a blocked test only takes longer
+  // watchdog errors are harmless: a blocked test just takes longer to fail
   worker.on("error", () => {}).unref();
   return worker;
 }
 
-/** While this code runs, the thread waits for none of its children. */
+/** Reports the current child processes as asynchronous. The thread cannot be blocked on them while this code runs. */
 function reportBackgroundCommands(isSpawning = false): void {
   watchdog?.postMessage({ pids: childrenOfThread("thread-self"), isSpawning } satisfies BackgroundCommands);
 }
 
 export interface BlockingWatch {
-  /** Says that the test blocked its cluster, or returns an empty text. `failure`: its error message. */
+  /** Explains that the test blocked its cluster, or returns "" if it did not. `failure` is the test's error message. */
   describe(failure?: string): Promise<string>;
   /**
-   * The error for terminated commands that neither method has reported yet. The test must fail with it, because it may
-   * have taken the termination for the failure that it expected.
+   * Returns an error for terminated commands that have not been reported yet. The test must fail with it, because it
+   * may have mistaken the termination for an expected failure.
    */
   takeTermination(): Error | undefined;
   stop(): void;
 }
 
-/** `port`: that of a cluster in this thread. `advice`: how to avoid the problem with this runner. */
+/** Detects blocking of the in-thread cluster that listens on `port`. `advice` is the runner-specific fix to suggest. */
 export function watchForBlocking(port: number, advice: string): BlockingWatch {
   const shared = (): Int32Array => new Int32Array(new SharedArrayBuffer(4));
   const watch: DeadlockWatch = { port, heartbeats: shared(), terminated: shared() };

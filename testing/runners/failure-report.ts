@@ -13,7 +13,7 @@ export interface TestFailure {
 
 /** Observes one test and its cluster. */
 export interface FailureReporter {
-  /** What may have caused the failure and is not in its message, or an empty text. It never rejects. */
+  /** Returns likely causes of the failure that `message` does not mention, or "". Never rejects. */
   describe(message?: string): Promise<string>;
   /** The error to fail with, if mockube has terminated a command and `describe` has not said so. */
   takeTermination(): Error | undefined;
@@ -26,13 +26,16 @@ const FAKE_TIMERS =
 
 const SAMPLE_MS = 100;
 
-/** The build binds the name `setTimeout` to the real one. Vitest's and Jest's has a `clock`; node:test's is bound. */
+/**
+ * Detects fake timers. The build binds the bare name `setTimeout` to the real function. Vitest's and Jest's fakes have
+ * a `clock` property, and node:test's fake is a bound function.
+ */
 function hasFakeTimers(): boolean {
   const own: object & { readonly name?: string } = Reflect.get(globalThis, "setTimeout") ?? {};
   return "clock" in own || own.name === "bound #createTimer";
 }
 
-/** `threadAdvice`: how to get a cluster in a worker thread with this runner. */
+/** Creates a test's failure reporter. `threadAdvice` explains how to use a worker thread cluster with this runner. */
 export function createFailureReporter(cluster: Cluster | ThreadCluster, threadAdvice: string): FailureReporter {
   const blocking = "client" in cluster ? watchForBlocking(cluster.port, threadAdvice) : undefined;
   // sampled while the test runs, because its hooks restore the timers before the report is created

@@ -7,7 +7,7 @@ import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
 const START_TIMEOUT_MS = 30_000;
 
-/** What a test threw, and for most errors even if the test was declared. */
+/** An error as Jest records it. Most are pairs of the thrown value and an error with the test declaration's stack. */
 type JestError = TestFailure | [thrown: TestFailure | string | undefined, declared: Error];
 
 /**

@@ -14,8 +14,8 @@ interface ActiveKubeconfig {
 }
 
 /**
- * Tests that run at the same time share one environment, so it can name no cluster. kubectl shows the name of this
- * context.
+ * A kubeconfig without a usable cluster, for concurrent tests, which share one environment. kubectl prints its context
+ * name as a hint.
  */
 const concurrentTestsKubeconfig = lazyKubeconfigFile(`apiVersion: v1
 kind: Config

@@ -11,7 +11,7 @@ import { validateOptionsStrictly } from "../../cluster/options/validate.js";
 import { createFailureReporter, type FailureReporter } from "./failure-report.js";
 import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
-// until the process ends, because no hook is sure to run last
+// never restored, because no hook is guaranteed to run last
 hideUserKubeconfig();
 
 /**
@@ -23,7 +23,7 @@ export interface ClusterPerTest {
   (options?: ClusterOptions & { readonly thread?: false }): Cluster;
 }
 
-/** The hooks of a test runner. `T`: its description of a test. */
+/** The hooks of a test runner. `T` is the runner's test object. */
 export interface RunnerHooks<T> {
   before(run: () => Promise<void>): void;
   after(run: () => Promise<void>): void;
@@ -90,7 +90,10 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
   let origin: Cluster | undefined;
   let running: RunningTest<T> | undefined;
   let leaveOrigin: (() => void) | undefined;
-  /** Observes hooks, which use the original. Runners have no event for their end, so our next hook reports for them. */
+  /**
+   * Observes user hooks, which run against the base cluster. Runners do not signal when a hook ends, so mockube's next
+   * hook reports the result.
+   */
   let originReporter: FailureReporter | undefined;
   const fail = (test: T, error: Error | undefined): void => {
     if (!error) return;

@@ -21,7 +21,7 @@ interface ClusterFixtures {
   clusterOptions: ClusterOptions;
 }
 
-// now, because hooks and top-level code run before the first test
+// called on import, because hooks and top-level code run before the first test
 hideUserKubeconfig();
 
 /** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
@@ -88,8 +88,8 @@ function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
       const name = requestedFixture(hook);
       if (!name) return Reflect.apply(originalBeforeAll, test, [hook, timeoutMs]);
       const { before, after } = layers.hooksFor(name, hook as () => unknown);
-      // Vitest 4 passes the suite after the fixtures. It reads from the function's text which fixtures a hook needs,
-      // and this one needs none
+      // Vitest 4 passes the suite as the second argument. Declare no parameters, because Vitest parses them as fixture
+      // requests.
       const start = function () {
         // biome-ignore lint/complexity/noArguments: see above
         return before([...arguments].at(-1), typeof options === "object" ? (options as ClusterOptions) : undefined);

@@ -18,10 +18,9 @@ const API_VERSION = `${RBAC_GROUP}/v1`;
 const CONTEXT = serverContext("kube-apiserver");
 
 /**
- * Creates missing roles and bindings of a new cluster, and updates existing ones. A new cluster gets all of them in one
- * commit: creating them one by one would take as long as the rest of the start. `aggregate`: aggregated roles get their
- * rules here, not from the controller. `extraRoles`: cluster roles that other parts create at the same time. Source:
- * pkg/registry/rbac/rest EnsureRBACPolicy.
+ * Creates or reconciles the default roles and bindings. A new cluster gets them in one commit, which halves startup
+ * time. With `aggregate`, aggregated roles are filled in here instead of by the controller. `extraRoles` are
+ * ClusterRoles that other components create at the same time. Source: pkg/registry/rbac/rest EnsureRBACPolicy.
  */
 export async function ensurePolicy(
   services: Services,
@@ -45,7 +44,7 @@ export async function ensurePolicy(
   await Promise.all(work);
 }
 
-/** The aggregated roles, each after those that it aggregates: view, edit, admin. */
+/** Sorts aggregated roles in dependency order: view, edit, admin. */
 function innermostFirst(roles: readonly RbacObject[]): RbacObject[] {
   const out: RbacObject[] = [];
   const visit = (role: RbacObject): void => {

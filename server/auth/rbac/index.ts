@@ -65,7 +65,7 @@ export function rbacAuthorizer(store: Store): Authorizer {
   );
 }
 
-/** `resolveRules`: the rules for a user in a namespace, cluster-wide ones first. */
+/** Creates an authorizer from `resolveRules`, which returns a user's rules in a namespace, cluster-wide rules first. */
 function createRuleAuthorizer(
   resolveRules: (user: UserInfo, namespace: string) => readonly (readonly ResolvedRule[])[],
   on?: Authorizer["on"],

@@ -72,7 +72,7 @@ export function getRoleReferenceRules(
   return entry ? (decodeEntry(entry, of).rules ?? []) : { missing: kind as MissingRole["missing"], name };
 }
 
-/** `RoleBinding "reader/default" of Role "reader" to User "ann"`. */
+/** Describes a binding, as in `RoleBinding "reader/default" of Role "reader" to User "ann"`. */
 export function describeBinding({ binding, subject }: Exclude<ResolvedRule, MissingRole>): string {
   const { name = "", namespace = "" } = binding.metadata;
   const title = namespace ? `RoleBinding ${quote(`${name}/${namespace}`)}` : `ClusterRoleBinding ${quote(name)}`;

@@ -37,7 +37,7 @@ export interface BoundObjects {
   readonly node?: ApiObject;
 }
 
-/** The node of a pod; only its name when the node does not exist any more. */
+/** Returns a pod's node, or a stub with only the name if the node no longer exists. */
 export function getPodNode({ spec }: Pod, find: (name: string) => ApiObject | undefined): ApiObject | undefined {
   const name: string | undefined = spec?.nodeName;
   return name ? (find(name) ?? { metadata: { name } }) : undefined;

@@ -13,7 +13,7 @@ interface OpenIdOptions {
   readonly issuer: string;
   /** The URL of the keys; by default at `address`. */
   readonly jwksUri?: string;
-  /** `127.0.0.1:6443` */
+  /** The server's host and port, such as `127.0.0.1:6443`. */
   readonly address: string;
   readonly keys: readonly PublicKey[];
 }
@@ -24,7 +24,7 @@ function toJsonWebKey({ id: kid, algorithm: alg, key }: PublicKey): object {
   return { use: "sig", kty, kid, ...(crv ? { crv } : {}), alg, ...(kty === "EC" ? { x, y } : { n, e }) };
 }
 
-/** Whether the issuer can have such documents: it is an https URL without query and fragment. */
+/** Whether the issuer supports OIDC discovery, which requires an https URL without query or fragment. */
 export function isDiscoverable(issuer: string): boolean {
   return /^https:/i.test(issuer) && URL.canParse(issuer) && !/[?#]./.test(issuer);
 }

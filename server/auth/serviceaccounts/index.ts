@@ -22,7 +22,7 @@ export interface TokenOptions {
   readonly store: Pick<StoreView, "get">;
   /** The cluster's clock. */
   now(): number;
-  /** The first one issues new tokens; tokens of all of them are accepted. */
+  /** The accepted issuers. New tokens use the first. */
   readonly issuers: readonly [string, ...string[]];
   /** The default audiences of tokens: the API server itself. */
   readonly audiences: readonly string[];

@@ -27,7 +27,7 @@ const HASHES: Readonly<Record<SigningAlgorithm, string>> = {
   ES512: "sha512",
 };
 
-/** A new key as PEM. Of a type that is fast to make, because every cluster makes one. */
+/** Generates a PEM signing key. The key type is fast to generate, because every cluster needs one. */
 export const generateSigningKey = (): string =>
   generateKeyPairSync("ec", {
     namedCurve: "P-256",

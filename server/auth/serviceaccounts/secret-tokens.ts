@@ -5,7 +5,7 @@ import type { UserInfo } from "../../pipeline/types.js";
 import { type AuthenticationRequest, type MaybePromise, reject } from "../authenticator.js";
 import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 
-/** The issuer of these tokens, whatever the cluster's issuer is. */
+/** The fixed issuer of Secret-based tokens. */
 export const SECRET_ISSUER = "kubernetes/serviceaccount";
 
 /** Keys are sorted, as Go writes them. */
@@ -44,8 +44,8 @@ export interface SecretTokenOptions {
 }
 
 /**
- * The user of a token whose signature is valid. Throws InvalidCredentialsError when its Secret or its account does not
- * exist any more, or has another token. Source: legacyValidator.Validate.
+ * Returns the user of a Secret-based token with a verified signature. Throws InvalidCredentialsError if the Secret or
+ * account is gone, or the Secret holds a different token. Source: legacyValidator.Validate.
  */
 export function validateSecretToken(
   claims: SecretClaims,

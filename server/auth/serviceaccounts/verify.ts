@@ -39,7 +39,7 @@ interface TokenHeader {
 interface ParsedToken {
   readonly header: TokenHeader;
   readonly issuer: string;
-  /** Whether the token names the objects that it is bound to; then it does not come from a Secret. */
+  /** Whether this is a bound token, as opposed to a legacy Secret-based token. */
   readonly isBound: boolean;
 }
 
@@ -63,7 +63,7 @@ function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefi
   }
 }
 
-/** The claims of a token before its signature is checked. undefined: it is not a signed token. */
+/** Parses a token's claims without verifying the signature. Returns undefined if it is not a signed JWT. */
 function parseToken(token: string): ParsedToken | undefined {
   const [header = "", payload = "", signature, ...more] = token.split(".", 4);
   if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
@@ -79,8 +79,8 @@ function parseToken(token: string): ParsedToken | undefined {
 const formatList = (texts: readonly string[]): string => `[${texts.map(quote).join(" ")}]`;
 
 /**
- * Authenticates these tokens. The signature is checked once; each request checks that the token has not expired, and
- * that the objects that it is bound to still exist.
+ * Authenticates service account tokens. Signature checks are cached. Expiry and bound objects are checked on every
+ * request.
  */
 export function serviceAccountTokenAuthenticator({
   issuers,
@@ -89,7 +89,7 @@ export function serviceAccountTokenAuthenticator({
   now,
   ...secretOptions
 }: TokenVerifierOptions): TokenAuthenticator {
-  /** Verified tokens by their digests, the last used one at the end. */
+  /** An LRU cache of verified tokens, keyed by digest. */
   const verified = new Map<string, SignedToken>();
   const cacheToken = (digest: string, token: SignedToken): void => {
     verified.delete(digest);

@@ -67,7 +67,7 @@ export function* readBolt(file: Buffer, bucket: string): Generator<BoltEntry> {
   for (const { key, value, isBucket } of walk(pageAt(root))) {
     if (!isBucket || key.toString() !== bucket) continue;
     const page = Number(value.readBigUInt64LE(0));
-    // a small bucket is stored next to its name
+    // small buckets are stored inline in the parent page
     yield* walk(page === 0 ? value.subarray(SIZE.bucket) : pageAt(page));
     return;
   }

@@ -5,9 +5,9 @@ export type BucketEntries = Iterable<readonly [key: Uint8Array, value: Uint8Arra
 
 interface PageElement {
   readonly key: Uint8Array;
-  /** Only in a leaf. */
+  /** Set only in leaf pages. */
   readonly value?: Uint8Array;
-  /** Only in a branch: the number of the page below. */
+  /** The child's page number. Set only in branch pages. */
   readonly page?: number;
 }
 
@@ -68,10 +68,7 @@ function writePage(pages: PageWriter, elements: readonly PageElement[], size: nu
   return pages.add(elements[0]?.page === undefined ? FLAG.leaf : FLAG.branch, elements.length, body, size);
 }
 
-/**
- * Writes the elements into as many pages as needed, and branches above them until there is one root. Returns its
- * number.
- */
+/** Writes the elements as a B+ tree, and returns the root's page number. */
 function writeTree(pages: PageWriter, elements: Iterable<PageElement>, isBuckets = false): number {
   const parents: PageElement[] = [];
   let page: PageElement[] = [];
@@ -114,7 +111,7 @@ function metaPage(id: number, root: number, freelist: number, flushPage: number)
   return page;
 }
 
-/** A complete file with these buckets, by name. */
+/** Serializes the named buckets as a bbolt file. */
 export function writeBolt(buckets: Readonly<Record<string, BucketEntries>>): Buffer {
   const pages = new PageWriter();
   const roots = Object.keys(buckets)
