@@ -8,7 +8,7 @@ import type { CustomResourceDefinition, WebhookConversion } from "../api/kinds/s
 import type { KeyValue, Store, Watcher } from "../storage/store.js";
 import { decodeEntry } from "./pipeline/objects.js";
 
-/** The definition, and the kinds that it makes. */
+/** A CRD and the kinds that it defines. */
 interface ServedDefinition {
   readonly definition: CustomResourceDefinition;
   readonly kinds: readonly Kind[];
@@ -25,8 +25,8 @@ const definesSameKinds = (a: CustomResourceDefinition, b: CustomResourceDefiniti
   sameJson(a.spec, b.spec) && sameJson(a.status?.acceptedNames, b.status?.acceptedNames);
 
 /**
- * Keeps the kinds of all definitions in the catalogue. A change takes effect in the turn that stores it, so a client
- * that sees an established definition can use its kind. `convertBy` calls a conversion webhook.
+ * Keeps the kind catalogue in sync with the stored CRDs. Updates are synchronous with the commit, so an established CRD
+ * is immediately usable. `convertBy` calls conversion webhooks.
  */
 export function serveDefinitions(
   store: Store,

@@ -39,7 +39,7 @@ export interface GroupResource {
   readonly resource: string;
 }
 
-/** `pods`, `statefulsets.apps`. */
+/** Formats a group-qualified resource, such as `pods` or `statefulsets.apps`. */
 export const qualifiedResource = (r: GroupResource): string => (r.group ? `${r.resource}.${r.group}` : r.resource);
 
 /**
@@ -111,7 +111,7 @@ export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Un
 export const methodNotSupported = (): ApiError =>
   statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
 /**
- * A resource that serves the method, but not for this purpose: lists that cannot be watched. Source:
+ * The error for an unsupported verb on a supported HTTP method, such as watching a list-only resource. Source:
  * errors.NewMethodNotSupported.
  */
 export const actionNotSupported = (r: GroupResource, action: string): ApiError =>
@@ -169,16 +169,10 @@ export function invalid(subject: InvalidSubject, name: string, errors: readonly 
   const tail = texts.length === 0 ? "" : texts.length === 1 ? `: ${texts[0]}` : `: [${texts.join(", ")}]`;
   return statusError(422, "Invalid", `${what} ${quote(name)} is invalid${tail}`, details);
 }
-/**
- * For features of a real server that mockube does not support: the error names the feature, instead of a hang or a
- * success without effect.
- */
+/** The error for a kube-apiserver feature that mockube does not implement. */
 export const notImplemented = (what: string): ApiError =>
   statusError(501, "NotImplemented", `mockube does not support ${what}`, {});
-/**
- * For a resource that mockube does not support: it is not found, as on a server where it is disabled, and the error
- * says why.
- */
+/** A 404 for a resource that mockube does not implement, with a message that explains why. */
 export const resourceNotImplemented = (resource: string): ApiError =>
   statusError(
     404,
@@ -186,7 +180,7 @@ export const resourceNotImplemented = (resource: string): ApiError =>
     `the server could not find the requested resource: mockube does not serve ${resource}`,
     {},
   );
-/** For errors without a function of their own: code, reason, message and details are given. */
+/** Creates an ApiError from an explicit code, reason, message and details. */
 export const customError = statusError;
 
 const hasReason = (error: unknown, reason: string): boolean =>

@@ -1,6 +1,6 @@
 /**
- * JSON text as Go reads it. Most text goes through JSON.parse. It hides duplicate keys, the spelling of numbers and
- * Go's syntax errors: the fast `countJsonKeys` finds text with these, and the slower `parseExactly` reads it.
+ * Parses JSON with Go's semantics. JSON.parse handles most input, but loses duplicate keys, number formatting and Go's
+ * syntax errors. `countJsonKeys` cheaply detects input that needs the slower `parseExactly`.
  */
 
 import { ExactEntries as AnyEntries, compact, define, NumberText, RawText } from "../../api/machinery/exact.js";
@@ -8,7 +8,7 @@ import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
 export { NumberText, RawText };
-/** The entries of an object, in order, where a JavaScript object would change them. */
+/** An object's entries in source order, used when a JavaScript object would reorder or deduplicate them. */
 export class JsonEntries extends AnyEntries<ExactJson> {}
 
 /** An exact JSON value. A bigint is an integer that a double cannot hold. */
@@ -28,8 +28,8 @@ export type ExactJson =
 const MAX_DEPTH = 10_000;
 
 /**
- * Deeper values stay text: code that walks documents recursively (decoding, patches, comparisons) must not exhaust the
- * stack. An overflow while a regular expression is compiled would even end the process.
+ * Values nested deeper than this stay unparsed, so that recursive code cannot overflow the stack. An overflow during
+ * regex compilation would crash the process.
  */
 export const MAX_PARSED_DEPTH = 500;
 
@@ -261,7 +261,7 @@ export function parseExactly(text: string): ExactJson {
       }
       close();
     } else addValue(scan.scalar());
-    // after a finished value: the next one, or the end of the object or list around it
+    // a value is followed by a comma or by the end of its container
     for (;;) {
       scan.space();
       const top = open[open.length - 1];
@@ -296,8 +296,8 @@ export function parseJson(text: string): unknown {
 }
 
 /**
- * Parses a patch: like `parseJson`, but numbers keep their spelling where JavaScript would change it. In Go `1.0` is
- * not an integer, and values of a merge or a JSON patch stay text until the patched document is decoded.
+ * Parses a patch, preserving how numbers are written. Go rejects `1.0` for an integer field, so the difference must
+ * survive until the patched document is decoded.
  */
 export function parsePatch(text: string): unknown {
   return /\d[.eE]|\d{16}/.test(text)
@@ -316,7 +316,10 @@ export function findFloatOverflow(value: unknown): string | undefined {
   return undefined;
 }
 
-/** Whether a value is nested deeper than the limit: a combination of shallow parts may be. Does not recurse. */
+/**
+ * Checks, without recursion, whether a value exceeds the nesting limit. Combining shallow values can produce a deep
+ * one.
+ */
 export function nestsTooDeep(value: unknown): boolean {
   let level: unknown[] = [value];
   for (let depth = 0; level.length > 0; depth++) {
@@ -353,8 +356,8 @@ function toGoNumber({ value, whole }: NumberText): number | bigint {
 }
 
 /**
- * An exact value as JSON.parse would return it, except for large integers, numbers for which `keep` returns true, and
- * values that are nested too deep.
+ * Converts a lossless value to plain JSON. Large integers, numbers selected by `keep` and overly nested values are
+ * preserved.
  */
 export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boolean): unknown {
   if (value === null || typeof value !== "object" || value instanceof RawText) return value;
@@ -377,8 +380,8 @@ export function countKeysDeep(value: unknown): number {
 }
 
 /**
- * The errors of strict decoding for valid JSON: `duplicate field "metadata.labels.a"`, each once. `value`: the parsed
- * text, if it is known. Source: sigs.k8s.io/json UnmarshalStrict.
+ * Returns one strict decoding error per duplicate field, such as `duplicate field "metadata.labels.a"`. The JSON must
+ * be valid. Pass `value` if it is already parsed. Source: sigs.k8s.io/json UnmarshalStrict.
  */
 export function duplicateFields(text: string, value?: unknown): string[] {
   const keys = countJsonKeys(text);

@@ -1,4 +1,4 @@
-/** The parsed body of a patch, cached because a patch may be applied several times: its decision can be repeated. */
+/** Caches parsed patch bodies, because a retried write applies its patch again. */
 import { duplicateFields, parsePatch } from "./json.js";
 
 const decodeUtf8 = (body: Uint8Array): string =>

@@ -1,7 +1,7 @@
 /**
- * Decoders compiled from the schema facts, one for each struct: they return a JSON value as Go would write it. Without
- * a `DecodeTracker` a decoder is fast: a value of the wrong type throws `RETRY`, and unknown fields are only counted.
- * With one it continues after errors, as Go does, and collects them. Callers begin without one.
+ * Compiles a decoder for each struct in the generated schema. Decoders return values as Go would serialize them.
+ * Callers first try fast mode, in which a type mismatch throws `RETRY` and unknown fields are only counted. With a
+ * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
 
 import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
@@ -16,8 +16,9 @@ import { DecodeTracker, TypeMismatchError } from "./tracker.js";
 export const RETRY = new Error("decode again with a track");
 
 /**
- * The counts of the current fast run. Runs are synchronous and not nested, so no two of them share these variables.
- * `keys` counts keys (only when `counting`), `unknown` the unknown ones. `storing`: the result will be stored.
+ * The state of the current fast-mode decode. It can be global because decodes are synchronous and never nested. `keys`
+ * counts all keys if `counting` is set, and `unknown` counts unknown keys. `storing` means that the result will be
+ * persisted.
  */
 export const fastDecodeState: {
   counting: boolean;
@@ -36,7 +37,7 @@ export const fastDecodeState: {
 /** Returns the canonical value; undefined for null, and for values that Go reads as the zero value. */
 export type Decoder = (value: ExactJson, tracker: DecodeTracker | undefined) => unknown;
 
-/** When a field is written: unless undefined, unless falsy (scalars with omitempty), always. */
+/** When a field is serialized: if defined ("present"), if non-zero ("truthy", for omitempty scalars), or always. */
 type FieldPresence = "present" | "truthy" | "always";
 
 interface FieldSlot {
@@ -54,7 +55,7 @@ interface StructPlan {
   readonly type: string;
   readonly slots: readonly FieldSlot[];
   readonly index: ReadonlyMap<string, number>;
-  /** The slots that are always written, one bit for each. Undefined when there are more slots than bits. */
+  /** A bitmask of the fields that are always serialized. Undefined if the struct has too many fields for a bitmask. */
   readonly always: number | undefined;
 }
 
@@ -125,7 +126,7 @@ const keepingZeroTime =
     return fastDecodeState.storing ? null : ZERO_TIME;
   };
 
-/** The value that Go writes for an unset field; a new object every time. */
+/** Returns a factory for the zero value that Go serializes for an unset field. */
 function zeroValueFactory(type: TypeRef): () => unknown {
   if (type.ptr) return () => null;
   switch (type.k) {
@@ -173,7 +174,7 @@ function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   }
 }
 
-/** Handles a value of the wrong type: fast runs end, tracked ones record the error and ignore the value. */
+/** Handles a type mismatch. Fast mode aborts, while a tracker records the error and skips the value. */
 function typeMismatch(
   value: ExactJson,
   type: string,
@@ -335,9 +336,8 @@ function specialDecoder(name: GoSpecial): Decoder {
 }
 
 /**
- * The three types that are a schema or another value. Their unmarshallers begin a new decoding: unknown fields inside
- * are not reported, and the path in type errors begins again below the outer field. Source: apiextensions/v1
- * marshal.go.
+ * Decodes the three JSONSchemaPropsOr* union types. Their Go unmarshallers start a nested decode, which ignores unknown
+ * fields and restarts the error path. Source: apiextensions/v1 marshal.go.
  */
 function schemaOrDecoder(name: GoSpecial): Decoder {
   const schema = structDecoder("io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps");
@@ -456,8 +456,8 @@ const isObject = (value: ExactJson): value is { [key: string]: ExactJson } =>
   value !== null && !isNonObject(value) && !(value instanceof JsonEntries);
 
 /**
- * The result when Go reads a second value into the first: structs and list items keep fields that the second one omits,
- * maps get additional entries.
+ * Emulates Go decoding `second` into the existing value `first`. Structs and list items keep omitted fields, and maps
+ * are merged.
  */
 function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, second: ExactJson): ExactJson {
   if (second === null) {

@@ -1,4 +1,4 @@
-/** Types with a JSON form of their own: their accepted values, canonical forms and errors. */
+/** Validates and canonicalizes Go types with custom JSON marshalling. */
 
 import type { GoSpecial } from "../../api/kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
@@ -79,10 +79,10 @@ function isPlain(value: ExactJson): boolean {
 const raw = (value: ExactJson): unknown =>
   isPlain(value) ? value : value instanceof RawText ? value : new RawText(exactText(value));
 
-/** Managed fields that JSON.parse could have made. */
+/** Caches the FieldsV1 values that are known to be plain JSON. */
 export const plainFields = new WeakSet<object>();
 
-/** Like `raw`, for managed fields. They never change, so each is checked once, not at every write of its object. */
+/** Decodes a FieldsV1 value. These values are immutable, so each is checked only once. */
 function fields(value: ExactJson): unknown {
   if (typeof value === "object" && value !== null && plainFields.has(value)) return value;
   const out = raw(value);
@@ -93,8 +93,8 @@ function fields(value: ExactJson): unknown {
 type SpecialDecoder = (value: ExactJson) => unknown;
 
 /**
- * The readers of all special types except the three with schemas, which the plans read themselves. Never called with
- * null. undefined is the zero value.
+ * Decoders for the special types, except the JSONSchemaProps unions that plan.ts handles. They are never called with
+ * null, and return undefined for the zero value.
  */
 export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${string}`>, SpecialDecoder>> = {
   Time: (value) =>
@@ -130,7 +130,7 @@ export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
 const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z0-9+/]{2}[AEIMQUYcgkosw048]=)?$/;
 
 /**
- * Go's base64 (standard alphabet, newlines ignored): the canonical text, or the position of the error. Source:
+ * Canonicalizes standard base64, ignoring newlines as Go does. Invalid input yields an error with its offset. Source:
  * encoding/base64 decodeQuantum.
  */
 export function canonicalBase64(text: string): string | InvalidSpecialValue {

@@ -3,7 +3,7 @@ import { DecodeError } from "./errors.js";
 
 /** Go's UnmarshalTypeError before its context is known. */
 export interface TypeMismatch {
-  /** `string`, `number 1.5`, `object` … */
+  /** Describes the JSON value, such as `string`, `number 1.5` or `object`. */
   readonly value: string;
   /** The expected Go type. */
   readonly type: string;
@@ -24,8 +24,8 @@ export class TypeMismatchError extends DecodeError {
 const MAX_STRICT = 100;
 
 /**
- * The position and the errors of a decoding. There are two paths, as in Go: strict errors contain list indexes and map
- * keys, type errors only struct fields (embedded structs included) and the struct that has the field.
+ * Tracks the current path and the errors during decoding. As in Go, strict errors have paths with list indexes and map
+ * keys. Type errors name only the struct and its field path, including embedded structs.
  */
 export class DecodeTracker {
   readonly strict: string[] = [];
@@ -65,7 +65,7 @@ export class DecodeTracker {
     this.error ??= { message };
   }
 
-  /** A type's own unmarshaller failed: Go stops at once. */
+  /** Aborts decoding, as Go does when a custom unmarshaller fails. */
   abort(failure: string | TypeMismatch): never {
     if (typeof failure === "string") throw new DecodeError(failure);
     throw new TypeMismatchError(this.#text(failure), { ...failure, field: [...this.fields, ...failure.field] });

@@ -48,7 +48,7 @@ function kindOf(value: unknown): string {
 const whole = ({ whole: exact, value }: NumberText): bigint | number =>
   exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
-/** The value with numbers in the struct's types; the same value when nothing changes. */
+/** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */
 function struct(name: string, value: unknown, path: string, unknown: string[]): unknown {
   if (kindOf(value) !== "map") throw new DecodeError(`cannot restore struct from: ${kindOf(value)}`);
   if (value instanceof RawText) return value;

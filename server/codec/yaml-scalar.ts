@@ -10,10 +10,7 @@ export const wordValue = (text: string): boolean | null | undefined => WORDS.get
 
 const INT64 = 2n ** 63n;
 
-/**
- * An integer as strconv.ParseInt with base 0 reads it (0x, 0o, 0b and the old 0777), int64 or uint64; undefined for
- * other text.
- */
+/** Parses an int64 or uint64 like strconv.ParseInt with base 0 (0x, 0o, 0b, 0777). Returns undefined if invalid. */
 export function wholeNumber(text: string): bigint | undefined {
   // at most the digits of 64 bits, because parsing a million digits takes long
   const match =

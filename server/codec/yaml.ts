@@ -14,7 +14,7 @@ import { readYaml, type YamlJson } from "./yaml/read.js";
 import { decodeSource } from "./yaml/source.js";
 import { emitYaml } from "./yaml-out.js";
 
-/** The text of yaml.v2 for several errors in one error. */
+/** Combines duplicate key errors into one message, in yaml.v2's format. */
 export const duplicatesMessage = (duplicates: readonly string[]): string =>
   `yaml: unmarshal errors:\n  ${duplicates.join("\n  ")}`;
 
@@ -56,7 +56,7 @@ export async function yamlToJson(input: string | Uint8Array): Promise<YamlJson> 
   return (isJson ? jsonInYaml(source.text.slice(0, -4)) : undefined) ?? readYaml(source);
 }
 
-/** Whether a part of a value is nested too deep, and therefore text. */
+/** Whether a value contains raw JSON that was too deeply nested to parse. */
 function hasRaw(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (value instanceof RawText) return true;

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 
-/** Reads the proxy's response, and not a byte more: the following bytes come from the server behind it. */
+/** Reads exactly the proxy's response, leaving later bytes for the tunnelled connection. */
 export class ProxyResponseReader {
   #wake: () => void = () => {};
   #error: Error | undefined;

@@ -13,12 +13,12 @@ export interface EgressTarget {
   readonly port: number;
 }
 
-/** The proxy for a request; undefined: none. Throws when the environment cannot be trusted. */
+/** Returns the proxy for a request, or undefined for a direct connection. Throws if the environment is untrusted. */
 export type FindProxy = (target: EgressTarget) => URL | undefined;
 
 type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => boolean;
 
-/** The rules of the current environment variables. */
+/** Builds the proxy lookup from environment variables. */
 export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
   const any = (name: string): string => env[name] || env[name.toLowerCase()] || "";
   const proxies = { "http:": parseProxyUrl(any("HTTP_PROXY")), "https:": parseProxyUrl(any("HTTPS_PROXY")) };
@@ -36,7 +36,7 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
   };
 }
 
-/** A URL, or `host:port`, which means HTTP. Other text is ignored. */
+/** Parses a proxy URL, treating `host:port` as HTTP. Returns undefined if invalid. */
 function parseProxyUrl(text: string): URL | undefined {
   if (text === "") return undefined;
   const whole = URL.canParse(text) ? new URL(text) : undefined;

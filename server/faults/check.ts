@@ -1,4 +1,4 @@
-/** Validates faults, whose authors may write them without types: errors list the allowed values. */
+/** Validates fault options at runtime, because callers may be untyped. Errors list the allowed values. */
 import { didYouMean } from "../../api/kinds/nearest.js";
 import { badRequest } from "../errors.js";
 

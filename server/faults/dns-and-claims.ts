@@ -60,7 +60,7 @@ function namePattern(text: string): (name: string) => boolean {
   return (name) => name.endsWith(end);
 }
 
-/** Throws a 400 with the allowed values: those in `possible`. */
+/** Compiles a DNS fault. Throws a 400 if it is invalid. `possible` lists the allowed failure modes. */
 export function nameRule<How extends string>(
   fault: NameFaultOptions<How>,
   possible: readonly How[],
@@ -78,7 +78,7 @@ export interface ClaimReference {
   readonly operation: ClaimOperation;
 }
 
-/** Throws a 400 with the allowed values. Its effect is the driver's error message. */
+/** Compiles a claim fault, whose effect is the driver's error message. Throws a 400 if it is invalid. */
 export function claimRule(fault: ClaimFaultOptions): FaultRule<ClaimReference, string> {
   const input = checkOptionNames(fault, ["claim", "namespace", "operation", "message", ...HOW_OFTEN]);
   checkStrings(input, ["claim", "namespace"]);

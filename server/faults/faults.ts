@@ -4,7 +4,7 @@ export interface FaultRule<Target, Effect> {
   readonly effect: Effect;
   /** The fault ends after this many hits. Default: when it is removed. */
   readonly times?: number;
-  /** The first matches, up to this number, pass. */
+  /** The number of initial matches to let through. */
   readonly skip?: number;
   /** The probability that a match is hit, from 0 to 1; default 1. */
   readonly chance?: number;
@@ -39,7 +39,7 @@ export class Faults<Target, Effect> {
   /** The number of faults that can still hit. */
   private active = 0;
 
-  /** `random`: at least 0 and less than 1, used only for probabilities. */
+  /** `random` returns a number in [0, 1), and is used only for `chance`. */
   constructor(private readonly random: () => number) {}
 
   get isEmpty(): boolean {
@@ -51,7 +51,7 @@ export class Faults<Target, Effect> {
     return this.entries.has(id);
   }
 
-  /** Returns its count. */
+  /** Adds a fault, and returns its hit counter. */
   add(id: string, rule: FaultRule<Target, Effect>): HitCount {
     const entry = { id, rule, seen: 0, hits: 0 };
     this.entries.set(id, entry);

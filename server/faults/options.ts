@@ -15,13 +15,13 @@ import { checkSelection, type RequestSelection, type RequestVerb, SELECTION, VER
 type OptionType = "text" | "list" | "number" | "boolean" | "duration";
 
 interface FaultType {
-  /** The type of the option that has the fault type's name. */
+  /** The value type of the option that selects this fault type. */
   readonly type: OptionType;
   /** Its line in `mockube fault --help`. */
   readonly usage: string;
-  /** Set for the types that hit requests. The others validate their own options. */
+  /** Present only for request faults. DNS and claim faults validate their options separately. */
   readonly request?: {
-    /** The allowed values of a text. */
+    /** The allowed values of a string option. */
     readonly values?: readonly string[];
     /** The verbs that it can hit. Default: all. */
     readonly verbs?: readonly RequestVerb[];

@@ -1,4 +1,4 @@
-/** Matches an exact text, or a prefix: a star at the end matches any rest. */
+/** Compiles a pattern that matches exactly, or by prefix if it ends with `*`. */
 export function compilePattern(pattern: string): (text: string) => boolean {
   if (!pattern.endsWith("*")) return (text) => text === pattern;
   const start = pattern.slice(0, -1);

@@ -7,7 +7,7 @@ import { compileRequestSelection, type Selectable } from "./selection.js";
 export interface FaultTarget extends Selectable {
   /** Whether the request accepts cached data: it has a resourceVersion. */
   readonly cached?: boolean;
-  /** Whether it comes from the cluster's own process. Only faults that name a user hit such requests. */
+  /** Whether the request comes from an in-process component. Only faults that name a user apply to such requests. */
   readonly own?: boolean;
 }
 
@@ -33,7 +33,7 @@ export class RequestFaults {
   private readonly faults: Faults<FaultTarget, Hit>;
   private readonly watches = new Set<OpenWatch>();
 
-  /** `kinds`: the kinds that the cluster currently serves. */
+  /** `kinds` provides the kinds that the cluster currently serves. */
   constructor(
     random: () => number,
     private readonly kinds: ServedKinds,
@@ -45,7 +45,7 @@ export class RequestFaults {
     return this.faults.isEmpty;
   }
 
-  /** `revision`: the store's current one. */
+  /** Adds a fault that starts at the store's current `revision`. */
   add(id: string, fault: RequestFault, revision: number): HitCount {
     const count = this.faults.add(id, compileFaultRule(fault, revision, this.kinds));
     if (fault.watch === undefined) return count;
@@ -92,7 +92,7 @@ function compileFaultRule(fault: RequestFault, revision: number, kinds: ServedKi
 /** The annotation in audit events. */
 export const FAULT_ANNOTATION = "mockube.dev/fault";
 
-/** A text such as `fault-1: error 504, committed`. */
+/** Describes a triggered fault, as in `fault-1: error 504, committed`. */
 export function describeHit({ id, effect: { fault } }: ChosenHit): string {
   const parts = typesOf(fault).map((name) => {
     const value = fault[name];

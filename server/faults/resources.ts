@@ -20,29 +20,26 @@ export interface RequestedResource {
 
 type ResourceMatcher = (request: RequestedResource) => boolean;
 
-/** `pods/status` → pods, status */
+/** Splits `pods/status` into resource and subresource. */
 const splitSubresource = (text: string): readonly [string, string | undefined] => {
   const [word = "", subresourceName] = text.split("/", 2);
   return [word, subresourceName];
 };
 
-/** `deployments.v1.apps` → deployments, v1.apps */
+/** Splits `deployments.v1.apps` into `deployments` and `v1.apps`. */
 const splitGroup = (word: string): readonly [string, string | undefined] => {
   const dot = word.indexOf(".");
   return dot < 0 ? [word, undefined] : [word.slice(0, dot), word.slice(dot + 1)];
 };
 
-/** The plural as in URLs, or a prefix of it. */
+/** Matches a resource by its plural name, which may end with a wildcard. */
 function matchPlural(word: string): ResourceMatcher {
   const [name, qualifier] = splitGroup(word);
   const [resource, group] = [compilePattern(name), qualifier === undefined ? () => true : compilePattern(qualifier)];
   return (request) => resource(request.resource) && group(request.group);
 }
 
-/**
- * The resource that kubectl would find for the word. A word without a group matches the resource of this name in every
- * group, as its plural does.
- */
+/** Matches a resource name as kubectl resolves it. A name without a group matches in every group. */
 function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatcher {
   const qualifier = splitGroup(word)[1]?.toLowerCase();
   let seen: readonly Kind[] | undefined;
@@ -60,7 +57,7 @@ function matchKubectlName(word: string, servedKinds: ServedKinds): ResourceMatch
   };
 }
 
-/** `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale`, `pod*`. */
+/** Compiles a resource pattern such as `pods`, `po`, `Pod`, `deployment.apps`, `deploy/scale` or `pod*`. */
 export function compileResourceMatcher(text: string, servedKinds: ServedKinds): ResourceMatcher {
   const [word, subresourceName] = splitSubresource(text);
   const [byPlural, meant] = [matchPlural(word), word.endsWith("*") ? () => false : matchKubectlName(word, servedKinds)];

@@ -42,7 +42,7 @@ export interface RequestSelection {
 
 export const SELECTION = ["verb", "resource", "subresource", "namespace", "name", "user"] as const;
 
-/** Throws a 400 with the allowed values. Other options are ignored here. */
+/** Validates the request selection options. Throws a 400 that lists the allowed values. */
 export function checkSelection(selection: RequestSelection, kinds: ServedKinds): void {
   checkStrings(selection as Readonly<Record<string, unknown>>, SELECTION);
   for (const verb of [selection.verb ?? []].flat())

@@ -8,10 +8,7 @@ import {
 
 /** A store whose reads stay at one revision. */
 interface StaleStore extends Store {
-  /**
-   * Continues its watches: they get the events that they missed. Throws CompactedError when these are no longer
-   * available.
-   */
+  /** Resumes the paused watches and replays missed events. Throws CompactedError if those events are gone. */
   resume(): void;
 }
 

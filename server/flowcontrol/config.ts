@@ -1,4 +1,4 @@
-/** Flow schemas and priority levels in the form that requests need. */
+/** Compiles FlowSchemas and PriorityLevelConfigurations for request classification. */
 import { MANDATORY_LEVELS, MANDATORY_SCHEMAS } from "../../api/kinds/flowcontrol/bootstrap.js";
 import { flowSchema } from "../../api/kinds/flowcontrol/flowschema/index.js";
 import { priorityLevelConfiguration } from "../../api/kinds/flowcontrol/prioritylevelconfiguration/index.js";
@@ -28,10 +28,10 @@ export interface LevelConfig {
 }
 
 export interface FlowConfig {
-  /** The first match wins. */
+  /** The flow schemas in matching order. */
   readonly schemas: readonly FlowSchemaConfig[];
   readonly levels: ReadonlyMap<string, LevelConfig>;
-  /** The seats of the levels when no request needs any. */
+  /** Each level's seat allocation when there is no demand. */
   readonly idle: ReadonlyMap<string, number>;
 }
 

@@ -25,13 +25,13 @@ interface FlowCandidate {
 }
 
 export class FlowControl {
-  /** undefined: not read since the last change. */
+  /** Cleared whenever the configuration changes. */
   private cachedConfig: FlowConfig | undefined;
   private readonly users = new Map<
     string,
     { readonly groups: readonly string[]; readonly candidates: readonly FlowCandidate[] }
   >();
-  /** Only levels that requests have used. */
+  /** The priority levels by name, created on first use. */
   private readonly levels = new Map<string, PriorityLevel>();
   private isWatching = false;
   private lastAdjusted = 0;
@@ -121,7 +121,7 @@ export class FlowControl {
     }
   }
 
-  /** Levels lend each other unused seats. While no request needs a seat, there is nothing to compute. */
+  /** Periodically rebalances borrowed seats between levels, but only while there is demand. */
   private watchDemand(): void {
     if (this.timer !== undefined) return;
     this.timer = this.clock.setTimeout(() => {

@@ -1,7 +1,6 @@
 /**
- * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat: all
- * others are answered one after the other, however many come. Source: apiserver
- * pkg/util/flowcontrol/fairqueuing/queueset.
+ * The seats and queues of a priority level. Only requests that wait for a webhook or another server hold a seat. The
+ * event loop already serializes all other requests. Source: apiserver pkg/util/flowcontrol/fairqueuing/queueset.
  */
 import type { PriorityLevelConfigurationSpec } from "../../api/kinds/schema/api/flowcontrol.v1.js";
 import type { StreamClock } from "../http/watch-stream.js";
@@ -68,7 +67,7 @@ const ESTIMATED_DURATION_MS = 3;
 export class PriorityLevel {
   private limit = 0;
   private readonly allocatedQueues: FlowQueue[] = [];
-  /** Requests that have a seat, but came through no queue. */
+  /** Requests that got a seat without going through a queue. */
   readonly seated = new Set<FlowSeat>();
   readonly demand: Demand;
   readonly counts = { held: 0, waiting: 0, passed: 0, refused: 0, cancelled: 0 };
@@ -120,17 +119,14 @@ export class PriorityLevel {
     return this.counts.held + this.counts.waiting === 0;
   }
 
-  /** `seats`: how many requests may have one. Waiting requests continue as far as there are seats. */
+  /** Applies a new spec and concurrency limit, then dispatches waiting requests. */
   configure(spec: PriorityLevelConfigurationSpec, seats: number): void {
     this.spec = spec;
     this.limit = seats;
     this.dispatch();
   }
 
-  /**
-   * Made when the first request needs them, which is rare. Waiting requests stay in their queue, even if the number of
-   * queues is reduced.
-   */
+  /** The level's queues, created lazily. Waiting requests keep their queue even if the queue count is reduced. */
   get queues(): readonly FlowQueue[] {
     const { allocatedQueues } = this;
     const wanted = this.queuing?.queues ?? 0;
@@ -211,7 +207,7 @@ export class PriorityLevel {
     this.dispatch();
   }
 
-  /** Lets waiting requests continue, as far as there are seats. */
+  /** Dispatches waiting requests while seats are free. */
   private dispatch(): void {
     while (this.counts.waiting > 0 && this.counts.held < this.limit) {
       const queue = this.queues
@@ -224,7 +220,7 @@ export class PriorityLevel {
     }
   }
 
-  /** A request's turn is never before its arrival: a queue cannot save unused time. */
+  /** Returns a queue's virtual start time. It is never before the request's arrival, so idle queues earn no credit. */
   private virtualStart({ next, waiting }: FlowQueue): number {
     return Math.max(next, waiting[0]?.arrived ?? 0);
   }
@@ -248,7 +244,7 @@ export class PriorityLevel {
     this.demand.set(this.counts.held + this.counts.waiting, this.clock.now());
   }
 
-  /** The shortest of the queues that the flow may use; the search begins with another one each time. */
+  /** Picks the shortest queue in the flow's shuffle-sharded hand. The starting offset rotates to break ties. */
   private choose({ schema, distinguisher }: RequestFlow): FlowQueue {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
     const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);

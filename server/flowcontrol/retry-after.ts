@@ -1,5 +1,5 @@
 /**
- * The time in the header Retry-After of refused requests. Source: apiserver
+ * Computes the Retry-After header for rejected requests. Source: apiserver
  * pkg/util/flowcontrol/dropped_requests_tracker.go.
  */
 

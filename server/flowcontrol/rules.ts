@@ -14,7 +14,7 @@ import {
 } from "../auth/authorizer.js";
 import type { UserInfo } from "../pipeline/types.js";
 
-/** `isForAll`: the rule matches all requests of its subjects, so their attributes are not needed. */
+/** A flow schema rule. `isForAll` means that it matches every request from its subjects. */
 export interface FlowRule extends PolicyRulesWithSubjects {
   readonly isForAll: boolean;
 }

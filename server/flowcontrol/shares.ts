@@ -41,7 +41,7 @@ export function computeSeatBounds(
   });
 }
 
-/** The current seats of levels with type Limited. The exempt level first gets all the seats that it wants. */
+/** Allocates seats to the Limited levels, after satisfying the exempt level's demand. */
 export function allocate(
   levels: readonly (SeatBounds & SeatDemand)[],
   exempt: SeatBounds & Pick<SeatDemand, "peak">,
@@ -69,7 +69,7 @@ interface Bounded {
   readonly target: number;
 }
 
-/** Divides a sum: all get the same multiple of their target, within their bounds. */
+/** Divides `sum` among the levels in proportion to their targets, within their bounds. */
 function fairShares(sum: number, all: readonly Bounded[]): number[] {
   const share = (multiple: number): number[] =>
     all.map(({ lower, upper, target }) => Math.max(lower, Math.min(upper, multiple * target)));

@@ -1,5 +1,5 @@
 /**
- * The queues that a flow may use: a few of many, so that a flow that fills its own leaves room for most others. Source:
+ * Shuffle sharding: each flow uses a small subset of the queues, so one busy flow cannot block most others. Source:
  * apiserver pkg/util/shufflesharding.
  */
 import { createHash } from "node:crypto";

@@ -6,7 +6,7 @@ export interface AcceptClause {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** Removes only spaces: tabs belong to the text. */
+/** Trims spaces, but not tabs. */
 const trim = (text: string): string => text.replace(/^ +| +$/g, "");
 
 function parseClause(part: string): AcceptClause | undefined {
@@ -28,7 +28,7 @@ function parseClause(part: string): AcceptClause | undefined {
 const wildcards = (c: AcceptClause): number => Number(c.type === "*") + Number(c.subtype === "*");
 
 /**
- * The clauses of an Accept header, best first: by weight, then the less general; invalid clauses are ignored. Source:
+ * Parses an Accept header, sorted by quality and then specificity. Invalid clauses are ignored. Source:
  * goautoneg.ParseAccept.
  */
 export function parseAccept(header: string): AcceptClause[] {

@@ -19,8 +19,8 @@ const priorityOf = (group: string, version: string): Priority =>
   builtInPriority(group, version) ?? (group === apiService.group ? FIRST : CUSTOM_PRIORITY);
 
 /**
- * The built-in groups and those of APIServices, the highest priority first. The aggregated form has only available
- * versions, and sorts groups of the same priority in another way.
+ * Returns built-in and APIService groups in priority order. Aggregated discovery omits unavailable versions and breaks
+ * ties differently.
  */
 export function registeredGroups(kinds: KindCatalogue, store: Store, form: "plain" | "aggregated"): ApiGroup[] {
   const groups = new Map<string, RegisteredVersion[]>();

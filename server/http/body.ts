@@ -55,8 +55,8 @@ async function withBadRequestErrors<T>(run: () => Promise<T>): Promise<T> {
 }
 
 /**
- * The object in the body of a create or an update, decoded with `schema` (undefined: that of the kind in the body).
- * `fieldValidation` decides whether strict decoding errors fail the request, become warnings or are ignored.
+ * Decodes the body of a create or update. `schema` defaults to that of the body's kind. `fieldValidation` determines
+ * whether strict decoding errors fail, warn or are ignored.
  */
 export async function decodeBody(
   request: FastifyRequest,
@@ -120,7 +120,7 @@ function checkDeleteOptions({ group, version, kind }: GroupVersionKind): void {
 
 const CONVERTING = "error converting YAML to JSON: ";
 
-/** The body of an apply patch, YAML or JSON, as a value, and its duplicate keys. */
+/** Parses a YAML or JSON apply patch, and reports its duplicate keys. */
 export async function decodeApply(
   request: FastifyRequest,
 ): Promise<{ body: unknown; strictErrors: readonly string[] }> {

@@ -1,6 +1,6 @@
 /**
- * Long lists, compressed. The items are divided into groups; each group is compressed once, and kept as long as its
- * entries exist. When a client lists again after a few writes, only the changed groups are compressed.
+ * Compresses long lists in groups of items. Compressed groups are cached, so a repeated list recompresses only the
+ * groups that changed.
  */
 
 import { Readable } from "node:stream";
@@ -11,7 +11,7 @@ import { compressPart, type GzipPart, joinGzipParts, storedPart } from "./gzip-p
 
 /** The parts of a list before they are joined. */
 export interface ListParts extends ListFrame {
-  /** The key of the compressed groups: the form of the items. */
+  /** Identifies the items' encoding, for use as a cache key. */
   readonly form: string;
   readonly entries: readonly KeyValue[];
   /** The bytes of an item. */
@@ -50,7 +50,7 @@ function* listChunks({ head, separator, tail, entries, item }: ListParts): Itera
   yield Buffer.concat([...parts.splice(0), tail]);
 }
 
-/** Whether the list is longer than this; it stops counting as soon as it knows. */
+/** Whether the encoded list exceeds `bytes`. Stops counting at the limit. */
 export function exceedsSize(list: ListParts, bytes: number): boolean {
   let length = list.head.length + list.tail.length;
   for (const entry of list.entries) {
@@ -65,7 +65,7 @@ interface CompressedEntries {
   readonly part: Promise<GzipPart>;
 }
 
-/** By the first entry of a group. */
+/** Caches compressed groups, keyed by their first entry. */
 const groups = new WeakMap<KeyValue, Map<string, CompressedEntries>>();
 
 /**

@@ -1,4 +1,4 @@
-/** Handles connections before there is a request: limits, refusals, and the pause while a client does not read. */
+/** Connection-level HTTP handling: header limits, malformed requests and backpressure. */
 import type { Server } from "node:http";
 import type { Socket } from "node:net";
 
@@ -26,7 +26,7 @@ export function handleClientError(error: Error, socket: Socket): void {
 }
 
 /**
- * If the connection closed at once, a client that still sends would lose the response. Source: net/http
+ * Destroys a socket after a delay, so that a client that is still sending does not lose the response. Source: net/http
  * rstAvoidanceDelay.
  */
 function destroyLater(socket: Socket): void {

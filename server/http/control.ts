@@ -26,17 +26,17 @@ function hijackConnection({ take }: ConnectionHijack, { request, reply, open }: 
 }
 
 /**
- * A command for mockube itself; returns the JSON of the response, or lines of JSON until the client disconnects. Throws
- * ApiErrors. `body`: unchanged, empty if there is none.
+ * Handles a control API request. Returns a JSON value, or streams JSON lines until the client disconnects. `body` is
+ * the raw request body, which may be empty. Throws ApiError.
  */
 type ControlRoute = (query: URLSearchParams, body: Buffer) => object | Promise<object> | Readable;
 
-/** By method and name: `POST clock/advance`. */
+/** Control routes keyed by method and path, such as `POST clock/advance`. */
 export type ControlRoutes = Readonly<Record<string, ControlRoute>>;
 
 /**
- * Serves `/mockube/`: commands that the Kubernetes API does not have. The cluster's own roles allow them only to
- * administrators, like all non-resource paths; arguments are in the query, so that curl is enough.
+ * Serves mockube's control API under `/mockube/`. The default roles allow only administrators to use it. Arguments are
+ * query parameters, for easy use with curl.
  */
 export async function serveControl(routes: ControlRoutes, call: NonResourceRequest): Promise<void> {
   const { parts, query, request, reply } = call;

@@ -22,7 +22,7 @@ function subresourcesOf(kind: Kind): DiscoverySubresource[] {
   if (kind.scale) subs.push({ name: "scale", kind: "Scale", group: "autoscaling", version: "v1", verbs: VIEW_VERBS });
   for (const c of kind.connect ?? [])
     subs.push({ name: c.name, kind: c.kind, group: c.group ?? "", version: c.version ?? "", verbs: c.verbs });
-  // those of custom kinds have a fixed order: status, scale
+  // custom resources keep the fixed order status, scale
   return kind.schema.builtIn ? subs.sort((a, b) => (a.name < b.name ? -1 : 1)) : subs;
 }
 
@@ -36,7 +36,7 @@ const storageVersionHash = (kind: Kind): string => {
   return createHash("sha256").update(`${group}/${storageVersion}/${name}`).digest().subarray(0, 8).toString("base64");
 };
 
-/** `/api/v1`, `/apis/apps/v1`: metav1.APIResourceList. */
+/** Builds the APIResourceList for a path such as `/apis/apps/v1`. */
 export function resourceList(group: string, version: string, kinds: readonly Kind[]): object {
   const resources: object[] = [];
   for (const kind of sortByResource(kinds)) {
@@ -68,7 +68,7 @@ export function resourceList(group: string, version: string, kinds: readonly Kin
 const versionsOf = (group: ApiGroup) =>
   group.versions.map((version) => ({ groupVersion: `${group.name}/${version}`, version }));
 
-/** `/apis/apps`: metav1.APIGroup. */
+/** Builds the APIGroup for a path such as `/apis/apps`. */
 export const apiGroup = (group: ApiGroup): object => ({
   kind: "APIGroup",
   apiVersion: "v1",
@@ -77,7 +77,7 @@ export const apiGroup = (group: ApiGroup): object => ({
   preferredVersion: versionsOf(group)[0],
 });
 
-/** `/apis`: metav1.APIGroupList. */
+/** Builds the APIGroupList for `/apis`. */
 export const apiGroupList = (groups: readonly ApiGroup[]): object => ({
   kind: "APIGroupList",
   apiVersion: "v1",
@@ -86,7 +86,7 @@ export const apiGroupList = (groups: readonly ApiGroup[]): object => ({
     .map((g) => ({ name: g.name, versions: versionsOf(g), preferredVersion: versionsOf(g)[0] })),
 });
 
-/** `/api`: metav1.APIVersions. */
+/** Builds the APIVersions for `/api`. */
 export const apiVersions = (address: string): object => ({
   kind: "APIVersions",
   versions: ["v1"],
@@ -94,8 +94,8 @@ export const apiVersions = (address: string): object => ({
 });
 
 /**
- * `/api` or `/apis` in the aggregated form: apidiscovery.k8s.io/v2 APIGroupDiscoveryList. `remote`: the resources of
- * aggregated APIs, by `GROUP/VERSION`.
+ * Builds the APIGroupDiscoveryList (v2) for `/api` or `/apis`. `remote` has aggregated APIs' resources, keyed by
+ * `GROUP/VERSION`.
  */
 export function aggregateDiscovery(
   groups: readonly ApiGroup[],

@@ -101,7 +101,10 @@ export function getFaultTarget({ user, path, query, request }: ResourceRequest):
   return { ...attributes, version: path.version, user: user.name, cached };
 }
 
-/** A resumed watch is silent at once. A new one first gets its initial state, or its client would never start. */
+/**
+ * Whether a silent fault applies immediately, as it does to a resumed watch. A new watch first gets its initial state,
+ * so that the client can sync.
+ */
 export const isSilentFromStart = (
   hit: ChosenHit | undefined,
   { resourceVersion, sendInitialEvents }: ListQuery,

@@ -1,5 +1,5 @@
 /**
- * `/debug/api_priority_and_fairness/`: the waiting requests. Source: apiserver
+ * Serves the debug pages under `/debug/api_priority_and_fairness/`. Source: apiserver
  * pkg/util/flowcontrol/apf_controller_debug.go.
  */
 import type { FlowControl } from "../flowcontrol/index.js";

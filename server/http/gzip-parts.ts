@@ -4,7 +4,7 @@
  */
 import * as zlib from "node:zlib";
 
-/** Compressed bytes that can be anywhere in a stream. */
+/** A compressed block that can be placed anywhere in a gzip stream. */
 export interface GzipPart {
   /** Whole deflate blocks that end at a byte boundary; none of them is marked as the last. */
   readonly deflated: Buffer;
@@ -24,7 +24,7 @@ export const compressPart = (bytes: Buffer): Promise<GzipPart> =>
     ),
   );
 
-/** A few uncompressed bytes: a stored block of at most 65,535. */
+/** Wraps up to 65,535 bytes in an uncompressed deflate block. */
 export function storedPart(bytes: Buffer, last = false): GzipPart {
   const deflated = Buffer.allocUnsafe(5 + bytes.length);
   deflated[0] = last ? 1 : 0;
@@ -34,7 +34,7 @@ export function storedPart(bytes: Buffer, last = false): GzipPart {
   return { deflated, crc: zlib.crc32(bytes), length: bytes.length };
 }
 
-/** Magic, deflate, no flags, no time, quickest, unknown system. */
+/** The gzip header: magic number, deflate, no flags, no mtime, fastest compression, unknown OS. */
 const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 255]);
 
 /** The stream of these parts; the last of them must be `storedPart(…, true)`. */
@@ -76,7 +76,9 @@ const POWERS: number[] = [];
   }
 }
 
-/** The CRC of two joined texts, from their own CRCs. Source: the algebra of zlib's crc32_combine. */
+/**
+ * Computes the CRC of two concatenated buffers from their individual CRCs. Source: the algebra of zlib's crc32_combine.
+ */
 function combineCrc32(first: number, second: number, secondLength: number): number {
   let shifted = first;
   for (let k = 0, rest = secondLength; rest > 0; k++, rest = Math.floor(rest / 2))

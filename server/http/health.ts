@@ -1,6 +1,6 @@
 /**
- * `/healthz`, `/livez`, `/readyz`, a path for each of their checks, and `/metrics/slis`, which counts them. Source:
- * apiserver pkg/server/healthz.
+ * Serves `/healthz`, `/livez`, `/readyz`, their individual checks, and `/metrics/slis`. Source: apiserver
+ * pkg/server/healthz.
  */
 import { quote } from "../../api/machinery/field.js";
 import { goFloat } from "../codec/yaml-scalar.js";
@@ -69,7 +69,7 @@ export class ServerHealth {
 
   private passes = (name: string): boolean => this.ready() || !BOOTSTRAP_HOOKS.has(name);
 
-  /** `type` is the path's first part. */
+  /** Serves a health endpoint. `type` is healthz, livez or readyz. */
   async serve(type: string, call: NonResourceRequest): Promise<void> {
     const name = call.parts.slice(1).join("/");
     const names = CHECKS[type];

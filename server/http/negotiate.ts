@@ -4,7 +4,7 @@ import { type AcceptClause, parseAccept, routeAccepts } from "./accept.js";
 /** Media types a response can have. */
 export type MediaType = "application/json" | "application/yaml" | "application/vnd.kubernetes.protobuf";
 
-/** The form that the client requests instead of the object itself. */
+/** An alternative representation that the client requests with `as=`. */
 type Transform = "Table" | "PartialObjectMetadata" | "PartialObjectMetadataList";
 
 export interface NegotiatedMediaType {
@@ -27,13 +27,15 @@ interface EndpointRestrictions {
   readonly watchable?: boolean;
   /** false if a response cannot be a Table or partial metadata: errors and discovery. */
   readonly transforms?: boolean;
-  /** false if a response can be partial metadata, but not a Table: objects that are posted to a subresource. */
+  /** Whether Table responses are supported. Objects posted to a subresource support only partial metadata. */
   readonly tables?: boolean;
-  /** false if no router has checked the types before: for paths that the aggregator answers itself. */
+  /** Whether upstream's router checks the media types first. False for paths that the aggregator serves. */
   readonly routed?: boolean;
-  /** Whether it can answer with plain text, although clients cannot request only that: logs. */
+  /** Whether the endpoint returns plain text, as for logs. Clients still cannot request only text/plain. */
   readonly plain?: boolean;
-  /** false if objects have no protobuf form (custom resources); a Table or partial metadata of them has one. */
+  /**
+   * Whether the objects support protobuf. False for custom resources, but this does not restrict transformed responses.
+   */
   readonly protobuf?: boolean;
 }
 
@@ -60,9 +62,8 @@ export const routeNotAcceptable = (produces: readonly string[]): ApiError =>
   customError(406, "NotAcceptable", `406: Not Acceptable\n\nAvailable representations: ${produces.join(", ")}`, {});
 
 /**
- * Negotiates the form of a response. Throws a 406 when nothing matches: with the router's text when no clause names a
- * type of the path, with the negotiator's text when only the parameters do not match. Source:
- * negotiation.NegotiateMediaTypeOptions.
+ * Negotiates the response's media type, or throws a 406. The error has the router's message if no type matches, and the
+ * negotiator's if only parameters mismatch. Source: negotiation.NegotiateMediaTypeOptions.
  */
 export function negotiate(header: string | undefined, options: EndpointRestrictions = {}): NegotiatedMediaType {
   if (!header) return { mediaType: "application/json" };

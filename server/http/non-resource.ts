@@ -52,8 +52,8 @@ export interface NonResourceOptions {
   readonly aggregator: Aggregator;
   readonly flows: FlowControl;
   /**
-   * The server's address for clients, such as `127.0.0.1:6443`. `socket`: the client's connection; clients within this
-   * process have another address.
+   * Returns the server address to advertise on a connection, such as `127.0.0.1:6443`. In-process clients get a
+   * different address.
    */
   address(socket?: Socket): string;
   /** Whether the cluster has started: then readyz answers 200. */
@@ -64,9 +64,9 @@ export interface NonResourceOptions {
   readonly recorder?: ProfileRecorder;
   /** The documents with which other programs verify service account tokens; undefined if the issuer has none. */
   openId?(socket?: Socket): OpenIdDocuments | undefined;
-  /** The commands below /mockube; absent: 404. */
+  /** The control API's routes. Without them, `/mockube` returns 404. */
   readonly control?: ControlRoutes;
-  /** Further metrics of this process as Prometheus' text, which /metrics adds to the server's own. */
+  /** Returns extra metrics in Prometheus text format, which are appended to /metrics. */
   readonly metrics?: () => string;
   readonly serverMetrics: ServerMetrics;
 }
@@ -141,7 +141,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
 }
 
 /**
- * A document of the issuer of service account tokens. Clients may cache it for an hour. Source:
+ * Serves an OIDC discovery document for service account tokens, cacheable for an hour. Source:
  * pkg/routes/openidmetadata.go.
  */
 async function openId(

@@ -18,9 +18,8 @@ interface MergedOpenApi {
 const documentsByKinds = new WeakMap<readonly Kind[], OpenApiDocuments>();
 
 /**
- * Serves /openapi/v2 and /openapi/v3. The documents are made from the kinds at the first request that needs them; until
- * then none of this code is loaded. After a change of the catalogue, only the documents of changed kinds are made
- * again. Documents of aggregated APIs are added.
+ * Serves /openapi/v2 and /openapi/v3, including aggregated APIs. The generator is loaded on the first request. When
+ * kinds change, only the affected documents are rebuilt.
  */
 export function openApiHandler(
   kinds: KindCatalogue,

@@ -9,5 +9,5 @@ export async function sendPlainText(reply: StreamReply, code: number, text: stri
     .send(`${text}\n`);
 }
 
-/** What net/http answers where nothing is served. */
+/** Sends net/http's default 404 response. */
 export const plainNotFound = (reply: StreamReply): Promise<void> => sendPlainText(reply, 404, "404 page not found");

@@ -1,7 +1,4 @@
-/**
- * Receives the bytes of a request's body. Handlers decode them: how depends on the verb and the kind, so Fastify's
- * parsers are of no use.
- */
+/** Reads raw request bodies. Fastify's parsers are bypassed, because decoding depends on the verb and kind. */
 import type { IncomingMessage } from "node:http";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import { type ApiError, badRequest, customError } from "../errors.js";
@@ -11,15 +8,15 @@ import { closeGracefully } from "./connection.js";
 const BODY_LIMIT = 3 * 1024 * 1024;
 const WITH_BODY: ReadonlySet<string> = new Set(["POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
 
-/** Whether the headers say that bytes follow them. Source: RFC 9112, section 6.3. */
+/** Whether the headers indicate a request body. Source: RFC 9112, section 6.3. */
 export const hasBodyHeaders = ({ headers }: Pick<IncomingMessage, "headers">): boolean =>
   headers["transfer-encoding"] !== undefined || Number(headers["content-length"] ?? 0) > 0;
 
 export const hasBody = (request: FastifyRequest): boolean => WITH_BODY.has(request.method) && hasBodyHeaders(request);
 
 /**
- * Rejects with a 413 as soon as it is known that the body is too long. The connection then ends, because the client may
- * go on sending.
+ * Buffers the request body. If it is too large, rejects with a 413 and closes the connection, because the client may
+ * keep sending.
  */
 export function receiveBody(request: IncomingMessage, reply: FastifyReply): Promise<Buffer> {
   return new Promise((resolve, reject) => {

@@ -20,7 +20,7 @@ import { type IncludeObject, toPartialObjectMetadata, toTable } from "./table.js
 export interface ResponseOptions {
   readonly accepted: NegotiatedMediaType;
   readonly now: number;
-  /** The part of each object that a Table contains; checked only when a Table is made, after all other checks. */
+  /** Returns the `includeObject` option. It is validated lazily, only when a Table is built. */
   includeObject(): IncludeObject;
 }
 
@@ -37,7 +37,7 @@ export function parseIncludeObject(query: URLSearchParams): IncludeObject {
 const yamlCodec = loadOnce(() => import("../codec/yaml.js"));
 const NEWLINE = Buffer.from("\n");
 
-/** A response in both formats; only the requested one is made. */
+/** A response body that is encoded lazily as JSON or protobuf. */
 interface ResponseBody {
   /** The Status, if the response is one. */
   readonly status?: Status;
@@ -94,7 +94,7 @@ async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   reply.header("content-encoding", "gzip").header("vary", "Accept-Encoding").send(compressed);
 }
 
-/** Like `sendBytes`, for lists: parts that were compressed before are reused. */
+/** Sends a list, reusing cached compressed groups if the response is gzipped. */
 async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
   if (!exceedsSize(list, GZIP_THRESHOLD)) reply.send(joinList(list));
   else if (!acceptsGzip(reply.request.headers["accept-encoding"])) reply.send(streamList(list));
@@ -112,7 +112,7 @@ const valueBody = (value: object): ResponseBody => ({
   protobuf: (encoder) => encoder.encodeProtobuf(value),
 });
 
-/** Sends one object in the form that the client requested. A Status is never transformed. */
+/** Sends an object in the negotiated representation. A Status is never transformed. */
 export function sendResponse(
   reply: FastifyReply,
   response: VerbResponse,
@@ -163,7 +163,7 @@ const tableOptions = ({ now, includeObject }: ResponseOptions, version: string) 
   version,
 });
 
-/** The Go type of the internal object in two errors: `core.ConfigMap`. */
+/** Returns the internal Go type name for error messages, such as `core.ConfigMap`. */
 const goType = (kind: Kind): string =>
   kind.schema.builtIn
     ? `${kind.group === "" ? "core" : kind.group.split(".")[0]}.${kind.kind}`

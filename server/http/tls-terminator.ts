@@ -1,7 +1,6 @@
 /**
- * A common TLS server for API servers with the same certificate, each on a port of its own. A TLS context takes longer
- * to make than a fork, so a cluster's forks share one, and the HTTP routes. After the TLS handshake, a connection goes
- * to the API server of its port.
+ * Terminates TLS for API servers that share a certificate, and dispatches each connection by port. Forks share the TLS
+ * context and HTTP routes, because creating a context is slower than forking.
  */
 import { createServer, type IncomingMessage, type RequestListener, type Server } from "node:http";
 import type { Socket } from "node:net";
@@ -30,7 +29,7 @@ import { routeUpgrades } from "./upgrade.js";
 export interface TlsTerminator {
   /** Takes a new connection, does the TLS handshake, and passes it to this server. */
   accept(socket: Socket, server: Server): void;
-  /** The same for a connection within this process. */
+  /** Performs the TLS handshake for an in-process connection, and passes it to `server`. */
   acceptInProcess(connection: InProcessConnection, server: Server): void;
 }
 
@@ -49,14 +48,11 @@ const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to 
 export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   const secure = createTlsServer(tlsSettings(options));
   trackClientCertificates(secure, options);
-  // TLS makes a second socket with the same addresses
+  // identifies a connection across its TCP socket and the TLS socket that wraps it
   const addressKey = ({ localPort, remoteAddress, remotePort }: Socket): string =>
     `${localPort} ${remoteAddress} ${remotePort}`;
   const serversByAddress = new Map<string, { readonly server: Server }>();
-  /**
-   * For connections within the process: their addresses are those of a simulated network, and two clusters may have the
-   * same ones.
-   */
+  /** In-process connections are tracked by identity, because simulated addresses can repeat across clusters. */
   const inner = new WeakMap<Socket, { readonly server: Server }>();
   secure.on("secureConnection", (socket) => {
     const found = inner.get(socket) ?? serversByAddress.get(addressKey(socket));
@@ -65,7 +61,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
   });
   secure.on("tlsClientError", handleClientError);
   let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
-  /** slow to make, and made again when the authorities change */
+  /** the context is slow to create, so it is cached until the client CAs change */
   const contextOf = (): SecureContext => {
     const clients = options.clients();
     if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
@@ -104,7 +100,7 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
 const SERVER_CONTEXT = Symbol("the API server that is asked");
 type RequestWithContext = IncomingMessage & { [SERVER_CONTEXT]?: ServerContext };
 
-/** The routes have no data of a cluster: each request names its server. */
+/** The routes can be shared, because they look up the cluster from each request's server. */
 let routes: FastifyInstance | undefined;
 
 /** An API server for connections that other code accepts, and passes with `server.emit("connection", socket)`. */

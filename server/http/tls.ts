@@ -6,10 +6,10 @@ import type { TLSSocket, Server as TlsServer } from "node:tls";
 import type { ClientCaBundle } from "../auth/client-certificates.js";
 
 export interface TlsOptions {
-  /** PEM, both. */
+  /** `key` and `cert` are PEM-encoded. */
   readonly key: string;
   readonly cert: string;
-  /** The accepted authorities of client certificates: the same object until they change. */
+  /** Returns the trusted client CAs. The object's identity changes only when the CAs do. */
   readonly clients: () => ClientCaBundle;
 }
 
@@ -45,8 +45,8 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
     (server as unknown as TlsServer).setSecureContext(tlsSettings(options));
   });
   const chains = new CertificateChainCache();
-  // at once: this also clears OpenSSL's error about the certificate, which the next read would take for an error of the
-  // connection
+  // read the certificates immediately. This clears OpenSSL's verification error, which would otherwise fail the next
+  // read
   (server as TlsServer).on("secureConnection", (socket: TLSSocket) => {
     const certificate = socket.getPeerX509Certificate();
     if (certificate) peerCertificates.set(socket, [certificate, ...chains.of(certificate, socket.isSessionReused())]);

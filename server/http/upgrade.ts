@@ -15,7 +15,7 @@ export interface UpgradeConnection {
 
 const connections = new WeakMap<IncomingMessage, UpgradeConnection>();
 
-/** The connection of a request for any other protocol; undefined for other requests. */
+/** Returns the connection of an upgrade request, or undefined for an ordinary request. */
 export const getUpgradeConnection = (request: IncomingMessage): UpgradeConnection | undefined =>
   connections.get(request);
 

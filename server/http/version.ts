@@ -1,6 +1,6 @@
 import type { Release } from "../../api/kinds/releases/index.js";
 
-/** `/version`. Source: apimachinery pkg/version Info. */
+/** Builds the response for `/version`. Source: apimachinery pkg/version Info. */
 export function versionInfo({ version, gitVersion, goVersion }: Release) {
   const [major, minor] = version.split(".");
   return {

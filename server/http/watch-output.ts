@@ -1,4 +1,4 @@
-/** The two ways in which the events of a watch reach a client. */
+/** Delivers watch events over an HTTP response body or a WebSocket. */
 import type { ServerResponse } from "node:http";
 import { loadOnce } from "../codec/lazy.js";
 import type { UpgradeConnection } from "./upgrade.js";

@@ -1,6 +1,5 @@
 /**
- * The events of one watch on their way to the client. An event is encoded only when the client has room for it, so
- * waiting events need no additional memory.
+ * Queues a watch's events. They are encoded only when the client can accept them, so a backlog needs no extra memory.
  */
 
 import { scheduleTask } from "../cooperative-tasks.js";
@@ -40,7 +39,7 @@ export class WatchQueue {
   readonly #encoder: WatchEncoder;
   readonly #waiting: WatchBatch[] = [];
   #bytes = 0;
-  /** Events wait until the response has begun, and while the client has enough to read. */
+  /** True until the response starts, and during backpressure. */
   #isPaused = true;
   #hasEnded = false;
 
@@ -54,12 +53,12 @@ export class WatchQueue {
     return this.#bytes + this.#output.bufferedBytes;
   }
 
-  /** Skips `undefined`. */
+  /** Queues the events, skipping `undefined` items. */
   add(events: Iterable<QueuedWatchEvent | undefined>): void {
     const batch: WatchBatch = { events: events[Symbol.iterator](), bytes: 0 };
     this.#waiting.push(batch);
     if (!this.#isPaused) this.#send();
-    // most events are sent at once, and measuring an entry may have to make its bytes
+    // measure only events that stay queued, because measuring may require serializing them
     if (this.#waiting.at(-1) !== batch || !Array.isArray(events)) return;
     batch.bytes = events.reduce((sum, event) => sum + eventSize(event), 0);
     this.#bytes += batch.bytes;

@@ -48,9 +48,9 @@ const MIN_TIMEOUT_MS = 1_800_000;
 const BEFORE_END_MS = 2000;
 
 /**
- * Streams a watch until the client disconnects, its time is over, it is too far behind, or `stop` is called. Errors
- * before the first byte are thrown; a compacted version is an ERROR event in a response with status 200, as upstream.
- * Returns `stop`, which sends its error to the client if it gets one.
+ * Streams a watch until it times out, is stopped, or the client disconnects or falls too far behind. Errors before the
+ * first byte are thrown. As upstream, a compacted version yields status 200 with an ERROR event. The returned stop
+ * function can send a final error.
  */
 export function streamWatch(
   services: Services,
@@ -186,7 +186,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
           kind.schema.builtIn ? withTypeMeta(entry.bytes, apiVersion, kind.kind) : entry.bytes,
           Buffer.from("}\n"),
         ]);
-  // watchers of one event share its encodings: each form of the object, JSON or protobuf, has its own slots
+  // watchers share an event's encodings, so the cache key identifies the representation
   const form = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
   return {
     item: ({ type, entry, encoded }) => {

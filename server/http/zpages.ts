@@ -1,5 +1,5 @@
 /**
- * `/statusz` and `/flagz`: a text page, or an object when the client names its kind. Source: apiserver
+ * Serves `/statusz` and `/flagz` as text, or as an object if the Accept header names its kind. Source: apiserver
  * pkg/server/statusz and pkg/server/flagz.
  */
 import { notAcceptable } from "../errors.js";
@@ -17,7 +17,7 @@ interface ZPagesOptions {
   readonly now: () => number;
   readonly started: number;
   readonly goVersion: string;
-  /** `1.36.3` */
+  /** The Kubernetes version, such as `1.36.3`. */
   readonly version: string;
   /** All paths in the list at `/`. */
   readonly paths: () => readonly string[];
@@ -28,8 +28,8 @@ interface ZPagesOptions {
 type ZPagesFormat = { readonly mediaType: MediaType; readonly version: string } | "text";
 
 /**
- * Text must not name a kind; JSON and YAML must. Source: negotiation.NegotiateMediaTypeOptions with
- * StatuszEndpointRestrictions.
+ * Negotiates the format. JSON and YAML require a kind in the Accept header, and plain text forbids one. Source:
+ * negotiation.NegotiateMediaTypeOptions with StatuszEndpointRestrictions.
  */
 function negotiateFormat(accept: string | undefined, kind: string): ZPagesFormat {
   if (!accept?.trim()) return "text";

@@ -18,10 +18,7 @@ const SIZE_BUCKETS = [1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9];
 
 const CONNECTS = new Set(["log", "exec", "portforward", "attach", "proxy"]);
 const APPLY = "application/apply-patch+yaml";
-/**
- * The number of resources above which those that are no longer served are removed: clients can define any number of
- * resources.
- */
+/** Above this many resources, the series of resources that are no longer served are dropped, to bound cardinality. */
 const MAX_RESOURCES = 500;
 
 /** Requests with the same labels. */
@@ -66,9 +63,9 @@ function cleanDryRun(query: URLSearchParams): string {
 
 export class RequestMetrics {
   private readonly resources = new Map<string, ResourceSeries>();
-  /** The same series by kind, which avoids building a key for each request. */
+  /** Indexes the series by kind, to avoid building a key for each request. */
   private readonly byKind = new WeakMap<Kind, ResourceSeries>();
-  /** By kind of request: how many are in progress, and their maximum in the last second. */
+  /** The current and peak numbers of in-flight read-only and mutating requests. */
   private readonly inFlight = { readOnly: new Peak(), mutating: new Peak() };
 
   constructor(private readonly kinds: KindCatalogue) {}
@@ -253,13 +250,13 @@ export class RequestMetrics {
   }
 }
 
-/** A number that goes up and down, with its maximum in the last second. */
+/** A gauge that also tracks its maximum over the last second. */
 class Peak {
   private now = 0;
   private max = 0;
   private since = 0;
 
-  /** `time`: by `performance.now()`. */
+  /** Adjusts the gauge. `time` comes from `performance.now()`. */
   add(change: 1 | -1, time: number): void {
     this.rollWindow(time);
     this.now += change;

@@ -7,7 +7,7 @@ import { getResourceHook } from "./resources/types.js";
 import { encodeWithinLimit } from "./size-limit.js";
 import type { DecisionServices, RequestContext, Services } from "./types.js";
 
-/** What a verb has decided to do with one key. `object` becomes the response if nothing is stored. */
+/** The storage action for one key. `object` is the response if nothing is stored. */
 export type CommitDecision =
   | { readonly action: "put"; readonly object: ApiObject }
   /** `response` is returned to the client instead of the deleted object. */
@@ -15,7 +15,7 @@ export type CommitDecision =
   | { readonly action: "none"; readonly object: ApiObject };
 
 export interface CommitResult {
-  /** The object as it is stored now; for a dry run as it would be, for a deletion as it was. */
+  /** The resulting object. For a dry run it is what would be stored, and for a deletion it is the final state. */
   readonly object: ApiObject;
   /** The stored entry; absent for dry runs that would have changed it. */
   readonly entry: KeyValue | undefined;
@@ -62,13 +62,13 @@ function toWriteDecision(
 }
 
 /**
- * The object as a read from storage would return it: without fields that the storage version of a custom kind does not
- * have. Source: registry.DryRunnableStorage.
+ * Simulates a storage round trip, dropping fields that a custom resource's storage version lacks. Source:
+ * registry.DryRunnableStorage.
  */
 const readBack = (services: DecisionServices, kind: Kind, object: ApiObject): ApiObject =>
   toServedVersion(kind, toStorageVersion(kind, object, services), services);
 
-/** A write in the same commit as the current one: both are stored, or none. */
+/** Adds a write that commits atomically with the enclosing write. */
 export function commitInTransaction(
   services: DecisionServices,
   kind: Kind,
@@ -82,8 +82,8 @@ export function commitInTransaction(
 }
 
 /**
- * Calls `decide` with the latest state of a key, and stores the result. A dry run makes all checks and defaults, but
- * stores nothing. When the write is decided again, the key may differ.
+ * Calls `decide` with a key's latest state and stores the result, unless this is a dry run. The key may change between
+ * retries.
  */
 export async function commit<T extends ApiObject>(
   services: Services,
@@ -111,7 +111,7 @@ export async function commit<T extends ApiObject>(
       );
     return toWriteDecision(attempt, kind, currentKey(), decision, { entry, current });
   };
-  // clients go first: the cluster's own components can have thousands of writes at once
+  // built-in components write at low priority, because they can queue thousands of writes ahead of clients
   const outcome = await write(services, currentKey, decideEntry, ctx.trusted === true && ctx.starting !== true);
   const { action, object } = decision as CommitDecision;
   const response = decision?.action === "delete" ? decision.response : undefined;

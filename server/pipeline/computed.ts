@@ -8,7 +8,7 @@ import { type ComputedQuery, getResourceHook } from "./resources/types.js";
 import { EVERYTHING, type Selection } from "./selection.js";
 import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** Reads kinds that are not stored: their objects are computed for each request, and have no versions and no pages. */
+/** Reads virtual resources, which are computed per request and have no resourceVersions or pagination. */
 
 function computeEntries(
   kind: Kind,

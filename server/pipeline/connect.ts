@@ -1,4 +1,4 @@
-/** Admission for subresources that are not views of their object, such as `pods/binding` and `pods/exec`. */
+/** Admission for action subresources, such as `pods/binding` and `pods/exec`. */
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
@@ -25,10 +25,7 @@ interface AdmittedBody<T> {
   validate(): void;
 }
 
-/**
- * The body of a POST on such a subresource, which is admitted like any new object. Source:
- * handlers.CreateNamedResource.
- */
+/** Runs admission on the body of a POST to an action subresource. Source: handlers.CreateNamedResource. */
 export function admitBody<T extends ApiObject>(
   services: DecisionServices,
   ctx: RequestContext,

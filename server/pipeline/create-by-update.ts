@@ -7,7 +7,7 @@ import { mutateNewObject, newObjectAttributes, prepareNewObject, validateNewObje
 import { validateResourceVersion } from "./resource-version.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "./types.js";
 
-/** Decides a PUT or an apply to a name that does not exist. `object` has defaults and managed fields. */
+/** Handles a PUT or apply that creates the object. `object` already has defaults and managedFields. */
 export function createByUpdate(
   services: DecisionServices,
   ctx: RequestContext,

@@ -18,7 +18,7 @@ import { getResourceHook } from "./resources/types.js";
 import { createReview } from "./review.js";
 import type { RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** POST. `input` is decoded and has no defaults yet. */
+/** Creates an object. `input` is decoded but not yet defaulted. */
 export async function create(
   services: Services,
   ctx: RequestContext,
@@ -38,7 +38,7 @@ export async function create(
   return createNamed(services, ctx, target, input, name || (kind.namelessGetsUid ? services.uid() : ""));
 }
 
-/** Creates an object under its own or a generated name. */
+/** Creates an object with an explicit or generated name. */
 async function createNamed(
   services: Services,
   ctx: RequestContext,
@@ -81,7 +81,7 @@ function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: ApiObjec
 
 function existsError(kind: Kind, object: ApiObject, current: ApiObject): ApiError {
   const error = alreadyExists(resourceName(kind), object.metadata.name ?? "");
-  // also if the object has both a name and a generateName
+  // this error applies even if the object also has an explicit name
   if (object.metadata.generateName) return generatedNameConflict(kind, error);
   if (!current.metadata.deletionTimestamp) return error;
   // Source: registry.Store.Create

@@ -1,7 +1,7 @@
 /**
- * A write is decided on the latest state, in the event loop turn that commits it. A decision that needs an external
- * call, such as to a webhook, is abandoned. The call runs between turns, and the write is then decided again on the
- * latest state, with the result. Source: etcd3 store.GuaranteedUpdate, where admission runs within each attempt.
+ * Writes are evaluated synchronously against the latest state, just before they commit. If evaluation needs an external
+ * call, such as a webhook, it is aborted. It is retried on the latest state once the call's result is available.
+ * Source: etcd3 store.GuaranteedUpdate, where admission runs within each attempt.
  */
 import type { Draft, KeyValue, WriteDecision, WriteOutcome } from "../../storage/store.js";
 import { timeout } from "../errors.js";
@@ -36,7 +36,7 @@ export async function retryWhilePending<T>(
   }
 }
 
-/** Decides a write, retrying as needed, and stores it. For `canWait`, see `Store.write`. */
+/** Evaluates and stores a write, retrying after external calls. `canWait` gives it low priority. */
 export function write(
   services: Services,
   key: () => string,
@@ -50,7 +50,7 @@ export function write(
   );
 }
 
-/** Runs a decision on the latest state without storing anything. */
+/** Evaluates a write against the latest state without storing it. */
 export async function decideWithoutWrite<T>(services: Services, decide: (services: DecisionServices) => T): Promise<T> {
   let result: T | undefined;
   await write(
@@ -67,8 +67,8 @@ export async function decideWithoutWrite<T>(services: Services, decide: (service
 type ExternalResult = { readonly value: unknown } | { readonly error: unknown };
 
 /**
- * The attempts to decide one write. They share the time, UIDs, random numbers and results of external calls, so the
- * same state gives the same decision, and the stored object is the one that the webhooks saw.
+ * State shared by all attempts of one write: the time, UIDs, random numbers and external call results. This makes
+ * retries deterministic, so the stored object is the one that webhooks saw.
  */
 class WriteAttempts implements DecisionServices {
   store!: Draft;

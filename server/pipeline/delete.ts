@@ -23,7 +23,7 @@ import type { DecisionServices, RequestContext, RequestTarget, Services, VerbRes
 export interface DeleteParameters {
   readonly gracePeriodSeconds?: number;
   readonly propagationPolicy?: string;
-  /** Legacy: true means Orphan; overrides everything. */
+  /** The deprecated equivalent of the Orphan policy. It takes precedence if set. */
   readonly orphanDependents?: boolean;
   readonly preconditions?: { readonly uid?: string; readonly resourceVersion?: string };
 }

@@ -11,8 +11,7 @@ import type { RequestContext, Services } from "./types.js";
 const PAGE_SIZE = 10_000;
 
 /**
- * DELETE on a collection: deletes the objects one after the other until one fails, at most `limit`; returns the list of
- * selected objects.
+ * Deletes up to `limit` selected objects in sequence, stopping at the first error. Returns the selected objects.
  * Source: registry.Store.DeleteCollection.
  */
 export async function removeCollection(

@@ -4,13 +4,11 @@ import { deflateRaw, inflateRawSync } from "node:zlib";
 export interface ExpiryItem {
   readonly key: string;
   readonly revision: number;
-  /** NaN where it is not known yet. */
+  /** The expiry time, or NaN if it has not been computed yet. */
   readonly due: number;
 }
 
-/**
- * The number of items that are compressed together: this takes half a millisecond, and saves nine tenths of the memory.
- */
+/** The number of items per compressed block. Compressing a block takes 0.5 ms and saves 90% of its memory. */
 const BLOCK_SIZE = 512;
 /** The number of blocks that are cleaned up at a time: enough to remove items faster than new ones arrive. */
 const BLOCKS_PER_CLEANUP = 2;
@@ -38,7 +36,7 @@ class ExpiryBlock {
     const { items } = this;
     const columns = [items.map(({ key }) => key), items.map(({ revision }) => revision), items.map(({ due }) => due)];
     deflateRaw(JSON.stringify(columns), { level: 3 }, (error, bytes) => {
-      // as a string it is in V8's heap, which does not fragment
+      // stored as a string, because V8's heap does not fragment
       if (!error) this.#items = bytes.toString("latin1");
     });
   }
@@ -52,7 +50,7 @@ function compressBlock(items: readonly ExpiryItem[]): ExpiryBlock {
 
 /** A queue of items in the order in which they expire. Tens of thousands may wait for an hour. */
 export class ExpiryQueue {
-  /** The first items; those before `#next` are removed. */
+  /** The head of the queue. Items before `#next` are already dequeued. */
   #front: readonly ExpiryItem[] = [];
   #next = 0;
   #blocks: ExpiryBlock[] = [];

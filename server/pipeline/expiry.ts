@@ -35,10 +35,9 @@ const DELETE_BATCH_SIZE = 512;
 const SCAN_BATCH_SIZE = 1024;
 
 /**
- * Removes Events one hour after their last write, as etcd does with the API server's lease. For Events that exist at
- * the start, the newest time in the object counts. All live equally long, so they expire in the order of their writes,
- * and one timer for the next one is enough.
- * Source: pkg/registry/core/event/storage (TTLFunc), etcd3 lease manager.
+ * Deletes Events one hour after their last write, like an etcd lease. Events that exist at startup use their newest
+ * timestamp. All Events share one TTL, so a FIFO and a single timer suffice. Source: pkg/registry/core/event/storage
+ * (TTLFunc), etcd3 lease manager.
  */
 export function startEventExpiry(
   services: Services,

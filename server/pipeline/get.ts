@@ -7,8 +7,8 @@ import { parseResourceVersion } from "./resource-version.js";
 import type { RequestTarget, Services, VerbResponse } from "./types.js";
 
 /**
- * GET on one object or a view of it. `resourceVersion`: "" and "0" read the current state; other versions must not be
- * in the future. Source: etcd3 store.Get.
+ * Reads an object or a subresource. A `resourceVersion` of "" or "0" reads the latest state, and a future version is
+ * rejected. Source: etcd3 store.Get.
  */
 export function get<T extends ApiObject>(
   services: Services,

@@ -69,10 +69,7 @@ export function createVersionConverter(
   };
 }
 
-/**
- * metadata.managedFields after a create, update or patch by this request. Returns the object with them (it may be the
- * one given).
- */
+/** Returns the object with managedFields updated for this create, update or patch. It may return the input object. */
 export function trackUpdate<T extends ApiObject>(
   services: ReadServices,
   ctx: RequestContext,

@@ -41,10 +41,10 @@ export interface ObjectChange {
 }
 
 /**
- * The one way an existing object changes: PUT, PATCH, apply, views, scale and the in-process `modify`. Source:
- * registry.Store.Update and rest.BeforeUpdate. Order: transform → mutating admission → resourceVersion check → strategy
- * → validation → validating admission → store; an update that changes nothing stores nothing; one
- * that empties the finalizers of a deleted object removes it.
+ * Updates an existing object. PUT, PATCH, apply, subresource updates and the in-process `modify` all go through here.
+ * Source: registry.Store.Update and rest.BeforeUpdate. Order: transform → mutating admission → resourceVersion check →
+ * strategy → validation → validating admission → store; an update that changes nothing stores nothing; one that empties
+ * the finalizers of a deleted object removes it.
  */
 export async function mutate(
   services: Services,

@@ -9,7 +9,7 @@ const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 const MAX_GENERATED = 63;
 const SUFFIX = 5;
 
-/** `base` cut to leave room, plus five random characters. Source: names.SimpleNameGenerator. */
+/** Appends five random characters to `base`, truncating it to fit. Source: names.SimpleNameGenerator. */
 export function generateName(base: string, random: () => number): string {
   let name = base.slice(0, MAX_GENERATED - SUFFIX);
   for (let i = 0; i < SUFFIX; i++) name += ALPHABET[Math.floor(random() * ALPHABET.length)];
@@ -19,7 +19,7 @@ export function generateName(base: string, random: () => number): string {
 /** The number of generated names to try before giving up. Source: registry.Store.Create (RetryGenerateName). */
 const MAX_NAME_ATTEMPTS = 8;
 
-/** Runs a create with names made of `base`, until one is free. */
+/** Retries a create with generated names until one is unused. */
 export async function createWithGeneratedName(
   services: Services,
   kind: Kind,

@@ -1,7 +1,4 @@
-/**
- * What every new object goes through, whether a POST, a PUT or an apply creates it. Source: registry.Store.Create and
- * rest.BeforeCreate.
- */
+/** The creation steps shared by POST, PUT and apply. Source: registry.Store.Create and rest.BeforeCreate. */
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import { dropDisabledFields } from "../../api/kinds/releases/rules.js";
@@ -55,7 +52,7 @@ export function mutateNewObject(
   return isMutated;
 }
 
-/** Allocates, prepares and validates. `name` is for an object that has none of its own. */
+/** Allocates resources for a new object, then prepares and validates it. `name` is used if the object has none. */
 export function prepareNewObject(
   services: DecisionServices,
   ctx: RequestContext,
@@ -95,7 +92,7 @@ export function prepareNewObject(
   if (!ctx.trusted) for (const warning of warningsIn(release, kind.warnings?.(object) ?? [])) ctx.warn(warning);
 }
 
-/** Runs validating admission on the object as it will be stored. `isMutated`: what `mutateNewObject` returned. */
+/** Runs validating admission on the final object. `isMutated` is the result of `mutateNewObject`. */
 export function validateNewObject(
   services: DecisionServices,
   ctx: RequestContext,

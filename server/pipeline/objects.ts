@@ -18,8 +18,8 @@ import type { DecisionServices, VerbResponse } from "./types.js";
 import { convertByWebhook, convertInDecision, forEachConcurrently } from "./webhook-conversion.js";
 
 /**
- * The parsed object of a stored entry, with kind and apiVersion. It is parsed (and converted) once for each entry and
- * shared: never modify it.
+ * Returns an entry's parsed object, with kind and apiVersion. The result is cached and shared, and must not be
+ * modified.
  */
 export function decodeEntry<T extends ApiObject>(entry: KeyValue, kind: Kind<T>): T {
   const served = toServedEntry(entry, kind);
@@ -81,7 +81,8 @@ interface ParsedEntry {
 /** Converted entries, only the latest for each version. */
 const convertedEntries = new WeakMap<KeyValue, readonly ParsedEntry[]>();
 /**
- * The schemas with which custom objects were written, by the stored bytes, because an entry may drop its parsed object.
+ * The schema that each custom object was written with. It is keyed by the stored bytes, because parsed objects may be
+ * dropped.
  */
 const writeSchemas = new WeakMap<Buffer, KindSchema>();
 
@@ -102,8 +103,8 @@ const findConverted = (entry: KeyValue, kind: Kind): KeyValue | undefined =>
   convertedEntries.get(entry)?.find((converted) => converted.kind === kind)?.entry;
 
 /**
- * The entry in the kind's own version; the same entry if it is stored in this version. The pipeline returns only such
- * entries. Throws PendingDecision if a webhook has to convert it first.
+ * Converts an entry to the requested kind's version if needed. Every entry that the pipeline returns goes through this.
+ * Throws PendingDecision while a conversion webhook is pending.
  */
 export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   if (isServedAsStored(kind) || entry instanceof ServedEntry) return entry;
@@ -151,7 +152,7 @@ export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
   kind.schema.builtIn || findVersion(readWrittenObject(entry, kind), kind) !== undefined;
 
 /**
- * A custom object with the current schema: changes of the definition take effect at once. Source:
+ * Reads a custom object with the CRD's current schema, so that schema changes take effect immediately. Source:
  * customresource_handler.go crdConversionRESTOptionsGetter.
  */
 function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValue {
@@ -160,7 +161,10 @@ function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValu
   return sameJson(read, stored) ? entry : new ServedEntry(entry, read, kind.schema);
 }
 
-/** The converted entry without unknown fields. It gets no defaults, because the stored version has its own. */
+/**
+ * Wraps a converted object as an entry, pruning unknown fields. It is not defaulted again, because the storage version
+ * already was.
+ */
 const readAs = (entry: KeyValue, kind: Kind, object: ApiObject): KeyValue =>
   new ServedEntry(entry, coerceConverted(kind, object), kind.schema);
 
@@ -195,9 +199,7 @@ export async function convertUncached(entry: KeyValue, kind: Kind): Promise<void
     });
 }
 
-/**
- * Converts all these entries at the same time if a webhook does this. Throws PendingDecision while some are missing.
- */
+/** Starts concurrent webhook conversions for the entries. Throws PendingDecision until all have finished. */
 export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void {
   if (!usesConversionWebhook(kind)) return;
   const isMissing = (entry: KeyValue): boolean =>
@@ -223,7 +225,7 @@ export function toStorageVersion(
   return stored;
 }
 
-/** A stored object in the kind's own version. */
+/** Converts a stored object to the requested kind's version. */
 export function toServedVersion(
   kind: Kind,
   stored: ApiObject,
@@ -268,10 +270,7 @@ function serializeForStorage(object: unknown): string {
 
 const PARSED: ParsedForm = { text: serializeForStorage, share: shareParts };
 
-/**
- * The stored bytes of an object (in its stored version) at a revision, and the equal parsed object. The given object is
- * not kept.
- */
+/** Encodes a storage-version object at a revision, returning its bytes and a parsed copy. The input is not retained. */
 export function encodeAt(object: ApiObject, revision: number, schema?: KindSchema): EncodedValue {
   const memo: ApiObject = { ...object, metadata: withResourceVersion(object.metadata, String(revision)) };
   if (schema?.builtIn !== false) {
@@ -283,10 +282,7 @@ export function encodeAt(object: ApiObject, revision: number, schema?: KindSchem
   return { bytes, memo };
 }
 
-/**
- * Like `encodeAt`, for the tombstone of an unchanged object, whose text differs from the entry's only in the
- * resourceVersion.
- */
+/** Encodes the tombstone of an unchanged object by replacing the resourceVersion in its stored JSON. */
 export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: number, schema: KindSchema): EncodedValue {
   const text = isShrinkableEntry(entry) ? entry.content : undefined;
   if (typeof text !== "string" || !text.startsWith('{"metadata":{')) return encodeAt(object, revision, schema);
@@ -302,7 +298,7 @@ export function encodeDeleted(entry: KeyValue, object: ApiObject, revision: numb
   };
 }
 
-/** The entry for an object that another API server over the same store has written, from its stored text. */
+/** Wraps JSON produced by an API server replica as a value for the store. */
 export function fromReplicaText(kind: Kind | undefined, text: string): EncodedValue {
   if (!kind || kind.schema.builtIn) return { bytes: text, form: PARSED };
   const bytes = Buffer.from(text);
@@ -311,9 +307,8 @@ export function fromReplicaText(kind: Kind | undefined, text: string): EncodedVa
 }
 
 /**
- * The object as Go would write it: fields in schema order, without empty ones, quantities and times in canonical form.
- * Returns a new object, which shares unchanged parts with `stored`, because that is canonical: neither may be modified
- * afterwards.
+ * Normalizes an object as Go would serialize it, with ordered fields, no empty fields, and canonical quantities and
+ * times. The result shares unchanged parts with `stored`, so neither may be modified afterwards.
  */
 export function canonicalize(
   kind: Pick<Kind, "group" | "version" | "kind" | "schema">,

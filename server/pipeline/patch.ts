@@ -53,7 +53,7 @@ export const CUSTOM_PATCH_TYPES: readonly PatchType[] = [
   "application/apply-patch+yaml",
 ];
 
-/** PATCH on an object, a view of it, or its scale. Source: handlers.PatchResource. */
+/** Patches an object or one of its subresources. Source: handlers.PatchResource. */
 export function patch(
   services: Services,
   ctx: RequestContext,
@@ -206,7 +206,7 @@ function applyServerSide(
     ...createVersionConverter(services, kind),
   });
   if (request.strictErrors?.length) {
-    // one error of yaml.v2's, or one warning for each of its lines
+    // Strict reports a single yaml.v2 error, while Warn reports each line separately
     if (ctx.fieldValidation === "Strict")
       throw badRequest(
         `error strict decoding YAML: error converting YAML to JSON: yaml: unmarshal errors:\n  ${request.strictErrors.join("\n  ")}`,
@@ -231,7 +231,7 @@ function applyServerSide(
   return decoded;
 }
 
-/** Apply on /scale: the Scale is the object, with the managers of the replicas as its own. */
+/** Runs server-side apply on /scale. The Scale inherits the managers of the parent's replicas field. */
 function applyScale(
   services: ReadServices,
   ctx: RequestContext,
@@ -263,7 +263,7 @@ function applyScale(
 const describeApplied = (kind: Kind, { metadata }: ApiObject): string =>
   `(${metadata?.namespace ?? ""}/${metadata?.name ?? ""}; ${printKind(kind)})`;
 
-/** The result of an apply in its struct's form. */
+/** Decodes the merged result of an apply with the kind's schema. */
 function decodeApplied(kind: Kind, patchObject: ApiObject, merged: ApiObject): ApiObject {
   try {
     return fromUnstructured(kind.schema, merged).object;

@@ -6,7 +6,7 @@ import { mutate, mutateInTransaction, type ObjectChange } from "./mutate.js";
 import { copyToEdit } from "./objects.js";
 import type { DecisionServices, RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** PUT on an object or on a view of it. `input` is decoded and has no defaults yet. Source: handlers.UpdateResource. */
+/** Replaces an object or a subresource. `input` is decoded but not yet defaulted. Source: handlers.UpdateResource. */
 export function put<T extends ApiObject>(
   services: Services,
   ctx: RequestContext,
@@ -32,9 +32,8 @@ export function put<T extends ApiObject>(
 type Edit<T = ApiObject> = KindHook<[current: T], T | undefined>;
 
 /**
- * Read-modify-write inside the commit, for the in-process client: `edit` gets the shared current object and returns a
- * new one, or undefined (or the same) to leave things
- * as they are.
+ * Atomically reads, edits and writes an object for the in-process client. `edit` must not modify its argument.
+ * Returning undefined or the same object changes nothing.
  */
 export const modify = <T extends ApiObject>(
   services: Services,
@@ -58,7 +57,7 @@ function editToChange(ctx: RequestContext, target: RequestTarget, edit: Edit): O
     transform(current: Unstructured | undefined, services) {
       const next: Unstructured | undefined = edit(current as ApiObject);
       if (!next || next === current) return current as ApiObject;
-      // parts of `next` may be shared with `current`; what follows edits in place
+      // copy first, because `next` may share parts with `current` and later steps edit in place
       const object = copyToEdit(next);
       kind.defaults?.(object);
       // a status update writes nothing else: unchanged fields are taken from `current` again, so that the comparison

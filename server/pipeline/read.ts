@@ -1,11 +1,11 @@
-/** Reads kinds that need a conversion webhook. For all other kinds these are the plain reads. */
+/** Wraps reads so that they wait for conversion webhooks where needed. */
 import { type Kind, storageKey, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { KeyValue, ListResult, Store, StoreListOptions } from "../../storage/store.js";
 import { retryWhilePending } from "./deciding.js";
 import { convertUncached } from "./objects.js";
 import type { RequestTarget, Services } from "./types.js";
 
-/** The state at the first read: it does not change while the request waits for a webhook. */
+/** Pins a store's state at the first read, so that it stays consistent while waiting for a webhook. */
 function snapshotStore(store: Store): Store {
   const entries = new Map<string, KeyValue | undefined>();
   const lists = new Map<string, ListResult>();
@@ -47,9 +47,8 @@ export function read<T>(
 }
 
 /**
- * Like `read`, for one object, which is converted again each time: upstream caches converted objects for lists and
- * watches, but reads a single object from etcd, also before it deletes one. So a developer of a webhook sees its
- * current behaviour. Source: apiserver pkg/storage/cacher/delegator.go Get.
+ * Reads one object, bypassing the conversion cache. Upstream also reads from etcd for gets and deletes, so webhook
+ * changes show immediately. Source: apiserver pkg/storage/cacher/delegator.go Get.
  */
 export function readOne<T>(
   services: Services,

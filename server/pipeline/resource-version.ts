@@ -11,9 +11,9 @@ export function validateResourceVersion(text: string): string | undefined {
 const MAX_UINT64 = 2n ** 64n - 1n;
 
 /**
- * The parameter `resourceVersion` as a number, 0 for none. `createError` makes the error from upstream's message,
- * because its code differs between reads. Versions beyond the precision of a double are rounded: they are far in the
- * future in any case. Source: storage.APIObjectVersioner.ParseResourceVersion.
+ * Parses a resourceVersion, returning 0 if it is empty. `createError` wraps upstream's message, because status codes
+ * differ by verb. Values beyond 2^53 are rounded, since they are in the future anyway. Source:
+ * storage.APIObjectVersioner.ParseResourceVersion.
  */
 export function parseResourceVersion(text: string, createError: (reason: string) => Error): number {
   if (text === "") return 0;

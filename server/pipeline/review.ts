@@ -5,7 +5,7 @@ import { canonicalize, objectResponse } from "./objects.js";
 import type { ResourceHook } from "./resources/types.js";
 import type { RequestContext, RequestTarget, Services, VerbResponse } from "./types.js";
 
-/** POST on a kind that is answered and not stored, such as SubjectAccessReview. */
+/** Handles POST for a kind that is never stored, such as SubjectAccessReview. */
 export function createReview(
   services: Services,
   ctx: RequestContext,

@@ -50,8 +50,8 @@ const replicasPath = ({ scale }: Kind): readonly string[] => scale?.replicasPath
 const pathText = (kind: Kind): string => `.${replicasPath(kind).join(".")}`;
 
 /**
- * The value for missing replicas in the current Scale: a change must set a number. Source: scaleUpdatedObjectInfo of
- * custom resources.
+ * A sentinel for replicas that are missing from the current Scale. An update must replace it. Source:
+ * scaleUpdatedObjectInfo of custom resources.
  */
 const NO_REPLICAS = -(2 ** 31);
 

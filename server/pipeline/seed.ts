@@ -4,8 +4,8 @@ import { encodeAt, timestamp } from "./objects.js";
 import type { Services } from "./types.js";
 
 /**
- * Stores one of the server's own objects unchanged: without defaults, admission and validation. All writes of a turn
- * share one commit, so a new cluster gets its hundred objects quickly. An existing object stays.
+ * Stores a bootstrap object unless it exists, bypassing defaulting, admission and validation. Concurrent calls share
+ * one commit, which keeps startup fast.
  */
 export function seed<T extends ApiObject>(services: Services, key: string, object: T): Promise<unknown> {
   return services.store.write(key, (current) =>

@@ -25,8 +25,8 @@ export interface SelectedCollection {
 export const EVERYTHING: Selection = { everything: true, matches: () => true };
 
 /**
- * The selection of `labelSelector` and `fieldSelector`. Throws a 400 with upstream's message for a syntax error or an
- * unsupported field. `name` is set for a watch of a single object.
+ * Parses label and field selectors. Throws a 400 for invalid syntax or an unsupported field. `name` restricts a watch
+ * to one object.
  */
 export function parseSelection(kind: Kind, labelSelector: string, fieldSelector: string, name = ""): Selection {
   const [labels, fields] = parseSelectors(labelSelector, fieldSelector);

@@ -26,7 +26,9 @@ const FAR_TOO_LARGE = 2 * MAX_REQUEST;
 const encoder = loadOnce(() => import("../codec/protobuf/response.js"));
 let measure: typeof import("../codec/protobuf/response.js").measureProtobuf | undefined;
 
-/** Only requests with a long body wait for the code that measures objects, so it does not slow down the start. */
+/**
+ * Whether a body is large enough to need a size check. The measuring code is loaded only then, to keep startup fast.
+ */
 export const needsMeasuring = (bodyBytes: number): boolean => bodyBytes > MEASURE_THRESHOLD / 4;
 
 export async function loadSizeMeasurer(): Promise<void> {
@@ -78,9 +80,8 @@ function checkObjectSize(
 }
 
 /**
- * The stored form of an object at a revision. Throws if etcd would not accept it; an object that is too large first
- * loses its managedFields (handlers.isTooLargeError).
- * `previous` is the revision that it replaces, 0 for none.
+ * Encodes an object for storage, or throws if it exceeds etcd's limit even without managedFields
+ * (handlers.isTooLargeError). `previous` is the replaced revision, or 0.
  */
 export function encodeWithinLimit(
   kind: Kind,

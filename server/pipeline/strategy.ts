@@ -18,8 +18,8 @@ import { canonicalize, equalIgnoringEmpty } from "./objects.js";
  */
 
 /**
- * The view for a subresource name, or undefined. `status: true` is the simple status view: only the status may change,
- * and metadata.
+ * Returns a subresource's update strategy, if any. `status: true` selects the default, which may change only status and
+ * metadata.
  */
 export function getSubresourceView(kind: Kind, subresource: string): ViewSubresource | undefined {
   if (subresource === "status" && kind.status) return kind.status === true ? plainStatus : kind.status;
@@ -94,7 +94,7 @@ function shareUnchanged(object: Unstructured, old: Unstructured): void {
 function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Unstructured): boolean {
   const names = [...new Set([...Object.keys(object), ...Object.keys(old)])].filter((name) => !OUTSIDE_SPEC.has(name));
   if (names.every((name) => sameJson(object[name], old[name]))) return true;
-  // empty lists and maps are not stored; the schema distinguishes them from an empty struct, which is
+  // empty lists and maps are dropped in storage, but empty structs are kept. Only the schema tells them apart
   if (!names.every((name) => equalIgnoringEmpty(object[name], old[name]))) return false;
   const stored: Unstructured = canonicalize(kind, object);
   return names.every((name) => sameJson(stored[name], old[name]));

@@ -1,9 +1,8 @@
 type SharedMembers = Record<string, unknown>;
 
 /**
- * Replaces parts of an object with the equal parts at the same places of its neighbour, to save memory: a thousand pods
- * of one template are mostly equal. This is safe because parsed objects are never modified. Parts that are not plain
- * JSON stay. Returns whether both are equal as a whole.
+ * Deduplicates memory by replacing subtrees of `value` with equal subtrees of `neighbour`. This is safe because parsed
+ * objects are immutable. Non-JSON values are skipped. Returns whether the two values are deeply equal.
  */
 export function shareParts(value: unknown, neighbour: unknown): boolean {
   if (value === neighbour) return true;
@@ -24,7 +23,7 @@ function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
   return isEqual;
 }
 
-/** The order of the keys counts, because it is that of the bytes. */
+/** Key order must match too, because it determines the serialized bytes. */
 function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
   const isMutable = !Object.isFrozen(object);
   const keys = Object.keys(object);
@@ -36,7 +35,7 @@ function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean 
       isEqual = false;
       if (!Object.hasOwn(neighbour, key)) continue;
     }
-    // equal texts are replaced, too, because they are mostly copies
+    // equal strings are also replaced, because they are usually separate copies
     if (!shareParts(object[key], neighbour[key])) isEqual = false;
     else if (isMutable) object[key] = neighbour[key];
   }

@@ -4,8 +4,8 @@ import { type FieldError, invalid as invalidField } from "../../api/machinery/fi
 import { invalid } from "../errors.js";
 
 /**
- * A custom object contains its apiVersion and kind, and is refused when these are wrong; objects of built-in kinds were
- * decoded as the expected type. Source: pkg/registry/customresource/validator.go ValidateTypeMeta.
+ * Validates a custom object's apiVersion and kind. Built-in objects were already checked during decoding. Source:
+ * pkg/registry/customresource/validator.go ValidateTypeMeta.
  */
 export function checkTypeMeta(kind: Kind, object: ApiObject): void {
   if (kind.schema.builtIn) return;

@@ -15,7 +15,7 @@ export interface UserInfo {
   readonly extra?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** The data and functions of one cluster that reads need. The pipeline itself has no state. */
+/** The per-cluster dependencies of reads. The pipeline itself is stateless. */
 export interface ReadServices {
   readonly store: StoreView;
   readonly kinds: KindCatalogue;
@@ -31,59 +31,59 @@ export interface ReadServices {
   random(): number;
 }
 
-/** Objects that are brought up to date only for clients that look at them. */
+/** Objects that are refreshed only when a client reads or watches them. */
 export interface LazyObjects {
   /** Refreshes the objects before a read (`namespace` "" means all). Returns undefined if they are up to date. */
   read(kind: Kind, namespace: string): Promise<void> | undefined;
-  /** A client watches them until the returned function is called. */
+  /** Keeps the objects up to date for a watch, until the returned function is called. */
   watch(kind: Kind, namespace: string): (() => void) | undefined;
 }
 
-/** The data and functions of one cluster that all verbs need. */
+/** The per-cluster dependencies of all verbs. */
 export interface Services extends ReadServices {
   readonly store: Store;
   readonly lazyObjects?: LazyObjects;
   /** Throws an ApiError if there is no capacity for a new object with this key. */
   readonly checkCapacity?: (key: string) => void;
-  /** If absent, all writes are decided in this thread. */
+  /** Worker threads for expensive writes. If absent, all writes run on the main thread. */
   readonly replicas?: PipelineReplicas;
   /** Waits for a webhook or another server while holding a flow control seat. If absent, waits are not limited. */
   readonly waitExternal?: <T>(wait: () => Promise<T>) => Promise<T>;
 }
 
-/** A write of a component in this process, in the form of a request. */
+/** An in-process write, expressed as a request for a replica. */
 export interface OffloadedWrite {
   readonly method: "POST" | "PATCH" | "DELETE";
   readonly url: string;
   /** The media type of the body. */
   readonly type: string;
   readonly body: string;
-  /** Whether the whole response is needed, because it is not stored. */
+  /** Whether the replica must return the full response, because it cannot be read from the store. */
   readonly isWhole?: boolean;
   readonly user: UserInfo;
   readonly userAgent: string;
   readonly annotate?: RequestContext["annotate"];
 }
 
-/** Further API servers over the same store, for long requests (server/replica). */
+/** API server replicas in worker threads, which handle expensive writes (server/replica). */
 export interface PipelineReplicas {
   /** Whether a change of this object would delay other requests noticeably. */
   isLarge(entry: KeyValue): boolean;
-  /** The same for an object that will be written. */
+  /** Whether writing this object would noticeably delay other requests. */
   isLargeObject(object: unknown): boolean;
   /** Resolves with the object's type and metadata, or with the whole object. Rejects with an ApiError. */
   write(write: OffloadedWrite): Promise<ApiObject>;
 }
 
 /**
- * The services for deciding a write, on the latest state. Admission, hooks and strategies read everything from here,
- * including the user's permissions.
+ * The services available while a write is evaluated. Admission, hooks and strategies must read all state, including
+ * permissions, through them.
  */
 export interface DecisionServices extends ReadServices {
   readonly store: Draft;
   /**
-   * Returns the results of these calls, which run concurrently. If one is missing, the decision is abandoned and
-   * repeated when all have arrived.
+   * Returns the results of concurrent external calls. If any is pending, aborts the write attempt, which is retried
+   * when all have finished.
    */
   callExternal<T>(calls: readonly ExternalCall<T>[]): T[];
 }
@@ -100,7 +100,7 @@ export interface ExternalCall<T = unknown> {
 
 export type FieldValidation = "Strict" | "Warn" | "Ignore";
 
-/** When a client stops waiting, by `performance.now()`, and the error that it gets then. */
+/** A request's deadline in `performance.now()` time, and the error to return when it passes. */
 export interface RequestDeadline {
   readonly until: number;
   timeoutError(): Error;
@@ -120,11 +120,11 @@ export interface RequestContext {
   readonly trusted?: boolean;
   /** Adds a `Warning: 299 - "…"` header; duplicates are dropped. */
   warn(text: string): void;
-  /** The client's parameters: CreateOptions and the like without their type. Webhooks get them. */
+  /** The request's write options, without TypeMeta. They are passed to webhooks. */
   readonly options?: { readonly fieldManager?: string; readonly fieldValidation?: string };
   /** If absent, the request waits without a limit. */
   readonly deadline?: RequestDeadline;
-  /** Whether it is part of the server's start: then no webhook is called, because it may need the server. */
+  /** Marks a bootstrap request. These skip webhooks, which may depend on the server being up. */
   readonly starting?: true;
   /**
    * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be decided
@@ -144,8 +144,8 @@ export interface RequestTarget<T extends ApiObject = ApiObject> {
 }
 
 /**
- * The response of a verb: a parsed object and, if it comes from the store unchanged, its stored bytes (without kind and
- * apiVersion), which can be sent without parsing.
+ * A verb's response. If the object comes straight from storage, its bytes (without kind and apiVersion) can be sent
+ * without parsing.
  */
 export interface VerbResponse<T extends ApiObject = ApiObject> {
   readonly code: 200 | 201 | 202;

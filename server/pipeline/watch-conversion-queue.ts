@@ -21,8 +21,8 @@ export interface WatchReader {
 }
 
 /**
- * The steps of a watch on a kind with a conversion webhook. Each step waits for those before it, so events stay in
- * order, and none is lost while the webhook fails. Source: apiserver pkg/storage/cacher, whose cache waits and retries.
+ * Serializes the delivery of watch events that need a conversion webhook. Events stay in order, and none is lost while
+ * the webhook fails. Source: apiserver pkg/storage/cacher, whose cache waits and retries.
  */
 export class WatchConversionQueue {
   readonly #steps: WatchStep[] = [];

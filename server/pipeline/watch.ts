@@ -17,7 +17,7 @@ export interface WatchItem {
 
 export interface WatchParameters {
   readonly resourceVersion: string;
-  /** undefined: the client did not set it. */
+  /** Undefined if the client did not set the parameter. */
   readonly sendInitialEvents?: boolean;
 }
 
@@ -31,9 +31,9 @@ export interface WatchSink {
    * consumer can pause between them.
    */
   items(items: Iterable<WatchItem | undefined>): void;
-  /** The initial state, which is that of `revision`, is complete. Called only if the client requested it. */
+  /** Signals that the initial state at `revision` has been sent. Called only if the client requested it. */
   initialEventsEnd(revision: number): void;
-  /** Absent for watchers of kinds that need no conversion webhook. With it, calls come later, in the same order. */
+  /** Needed only for kinds with a conversion webhook, whose events are delivered asynchronously but in order. */
   readonly reader?: WatchReader;
 }
 
@@ -43,10 +43,10 @@ export interface ActiveWatch extends Watcher {
 }
 
 /**
- * WATCH. "" and "0" (or sendInitialEvents) begin with the current state as ADDED; a version continues from there, even
- * a future one. Throws a 410 ApiError for a compacted version. An object that no longer matches the selection is
- * DELETED with its last matching state.
- * Source: cacher.Watch, watchCache.getAllEventsSinceLocked, cacheWatcher.convertToWatchEvent.
+ * Starts a watch. With resourceVersion "" or "0", or sendInitialEvents, existing objects are sent as ADDED. Any other
+ * version, even a future one, resumes from there. A compacted version throws 410. Objects that stop matching are sent
+ * as DELETED with their last matching state. Source: cacher.Watch, watchCache.getAllEventsSinceLocked,
+ * cacheWatcher.convertToWatchEvent.
  */
 export function watch(
   services: Services,
@@ -96,7 +96,7 @@ const eventsSize = (events: readonly StoreEvent[]): number =>
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
   ensureConverted(entries, kind);
   const items = added(kind, selection, entries);
-  // converted objects are available now, but may not be later
+  // evaluate eagerly, because converted objects may later be evicted from the cache
   sink.items(usesConversionWebhook(kind) ? [...items].values() : items);
 }
 

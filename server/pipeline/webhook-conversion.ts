@@ -1,4 +1,4 @@
-/** Conversions by webhooks: how requests call them. The callers cache the responses. */
+/** Calls conversion webhooks on behalf of requests. Callers cache the results. */
 import { apiVersionOf, type Conversion, type Kind, type Versions } from "../../api/kinds/kind.js";
 import type { ApiObject, Unstructured } from "../../api/kinds/object.js";
 import { storedText } from "../codec/encode.js";

@@ -60,7 +60,7 @@ interface UpgradedResponse {
 }
 
 export interface ProxyExchange {
-  /** The body is written to it, and it must be ended. */
+  /** The outgoing request. The caller must write the body and end it. */
   readonly request: ClientRequest;
   readonly answer: Promise<IncomingMessage | UpgradedResponse>;
 }

@@ -10,7 +10,7 @@ import { serviceUnavailable } from "./location.js";
 import { type ProxyCall, sendProxyResponse, toProxyResponse } from "./response.js";
 
 interface ForwardTarget {
-  /** Escaped. */
+  /** The URL-escaped path. */
   readonly path: string;
   /** Includes the question mark, or is empty. */
   readonly query: string;
@@ -20,7 +20,10 @@ interface ForwardTarget {
 
 const BODILESS = ["GET", "HEAD", "DELETE", "OPTIONS"];
 
-/** The headers as Go's transport sends them. `addsGzip`: the client has not requested gzip, and must not get it. */
+/**
+ * Builds the headers as Go's transport sends them. `addsGzip` means that the proxy requested gzip itself, and must
+ * decompress the response.
+ */
 function outgoingHeaders(
   raw: IncomingMessage,
   uri: string,

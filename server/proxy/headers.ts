@@ -1,14 +1,14 @@
 /**
- * The headers that are passed to the pod, and those that are passed back. Sources: net/http/httputil ReverseProxy,
- * apimachinery pkg/util/proxy, apiserver's filters.
+ * Filters the headers of proxied requests and responses. Sources: net/http/httputil ReverseProxy, apimachinery
+ * pkg/util/proxy, apiserver's filters.
  */
 
 import type { IncomingMessage } from "node:http";
 
-/** By their names in Go's spelling. */
+/** Header values keyed by canonical name. */
 export type ProxyHeaders = Map<string, string[]>;
 
-/** `x-forwarded-for` → `X-Forwarded-For`. Source: net/textproto CanonicalMIMEHeaderKey. */
+/** Canonicalizes a header name, as in `X-Forwarded-For`. Source: net/textproto CanonicalMIMEHeaderKey. */
 export const canonical = (name: string): string =>
   name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 
@@ -85,7 +85,7 @@ export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHea
   return headers.set("X-Forwarded-Uri", [uri]);
 }
 
-/** These come first, the others are sorted by name. Source: net/http Request.write. */
+/** The headers that are sent first. All others are sorted by name. Source: net/http Request.write. */
 const LEADING_HEADERS = ["Host", "User-Agent", "Content-Length", "Transfer-Encoding"];
 
 export const sortHeaders = (headers: ProxyHeaders): [string, string[]][] => {

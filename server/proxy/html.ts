@@ -46,7 +46,7 @@ interface HtmlTag {
   readonly name: string;
   readonly attributes: readonly (readonly [name: string, value: string])[];
   readonly isClosed: boolean;
-  /** The offset after its `>`. */
+  /** The offset just past the tag's closing `>`. */
   readonly end: number;
 }
 
@@ -57,7 +57,7 @@ function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | n
   return pattern.exec(text);
 }
 
-/** The end of the text that the pattern, which may be empty, matches at this offset. */
+/** Returns the offset after the pattern's match at `at`. The match may be empty. */
 const skip = (pattern: RegExp, text: string, at: number): number => at + (matchAt(pattern, text, at)?.[0].length ?? 0);
 
 interface Span {
@@ -150,7 +150,7 @@ function tagText({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string)
 
 const SCRIPT_TOKEN = new RegExp(`<!--|-->|<(/?)script[${SPACE}/>]|<(?![/A-Za-z])`, "gi");
 
-/** The end of a script, which is not within a comment that contains a script. Source: Tokenizer.readScript. */
+/** Finds a script's end tag, skipping nested script tags inside HTML comments. Source: Tokenizer.readScript. */
 function scriptEnd(text: string, start: number): number {
   let state: "plain" | "comment" | "nested" = "plain";
   SCRIPT_TOKEN.lastIndex = start;
@@ -191,9 +191,7 @@ function commentEnd(text: string, start: number): number {
   return end < 0 ? text.length : end + 1;
 }
 
-/**
- * The page with rewritten links. Other text stays unchanged, and a tag that is never closed is dropped, as upstream.
- */
+/** Rewrites a page's links. As upstream, an unterminated tag is dropped. */
 export function rewritePage(text: string, rewrite: (url: string) => string): string {
   const out: string[] = [];
   let done = 0;

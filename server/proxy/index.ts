@@ -19,8 +19,8 @@ import { upgrade } from "./upgrade.js";
 const PANIC = "This request caused apiserver to panic. Look in the logs for details.\n";
 
 /**
- * `resource`: pods, services or nodes; `subpath`: the path after `/proxy`. Throws ApiErrors before the first byte of a
- * response.
+ * Proxies a request to a pod, service or node. `subpath` is the path after `/proxy`. Throws ApiError only before the
+ * response starts.
  */
 export async function serveProxy(call: PodCall, resource: string, subpath: string): Promise<void> {
   const { services, namespace, name, request, reply } = call;

@@ -33,7 +33,7 @@ function formatUrl(url: GoURL, input: string): string {
   return `${url.scheme ? `${url.scheme}:` : ""}${authority}${isAmbiguous ? "./" : ""}${own}${query}${tail && `#${tail}`}`;
 }
 
-/** The link through the proxy, or unchanged if it leads to another host. Throws when the text is not a URL. */
+/** Rewrites a URL to go through the proxy, unless it points to another host. Throws for an invalid URL. */
 export function rewriteUrl(
   text: string,
   { host, requestHost, prefix }: ProxyOrigin,

@@ -17,7 +17,7 @@ import { type SchemeNamePort, splitSchemeNamePort } from "./names.js";
 
 export interface ProxyLocation {
   readonly isSecure: boolean;
-  /** Without brackets. */
+  /** The host address, without IPv6 brackets. */
   readonly address: string;
   /** The port in the request; "" for the scheme's default. */
   readonly port: string;
@@ -92,7 +92,7 @@ const nodes: Locate = (server, _, { scheme, name, port }) => {
 
 const LOCATORS: Readonly<Record<string, Locate>> = { pods, services, nodes };
 
-/** `id`: the name with scheme and port, as in the path. */
+/** Resolves a proxy target. `id` is the `[scheme:]name[:port]` path segment. */
 export function resolveProxyLocation(server: Services, resource: string, namespace: string, id: string): ProxyLocation {
   const named = splitSchemeNamePort(id);
   if (!named) throw badRequest(`invalid ${resource.slice(0, -1)} request ${quote(id)}`);

@@ -23,7 +23,7 @@ const CODECS: Readonly<Record<string, readonly [decode: Codec, encode: Codec]>> 
 const isUtf8 = (text: string): boolean =>
   Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
 
-/** Each character stands for a byte, so pages in any encoding stay intact. */
+/** Returns a URL rewriter that treats each character as a byte, so that any page encoding is preserved. */
 function linkAt(origin: ProxyOrigin): (url: string) => string {
   return (url) => {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: most links

@@ -19,7 +19,7 @@ interface ProxiedResponse {
   trailers(): NodeJS.Dict<string>;
 }
 
-/** `addsGzip`: the API server requested gzip, not the client. Throws ApiErrors. */
+/** Converts a backend response for the client. With `addsGzip`, the body is decompressed. Throws ApiError. */
 export function toProxyResponse(response: IncomingMessage, addsGzip: boolean, origin: ProxyOrigin): ProxiedResponse {
   const headers = toClientHeaders(response.rawHeaders);
   const base = { status: response.statusCode ?? 0, headers, trailers: () => response.trailers };

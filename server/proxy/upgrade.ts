@@ -68,7 +68,7 @@ function withoutFraming(raw: readonly string[]): string[] {
   return [...headers].flatMap(([name, values]) => values.flatMap((value) => [name, value]));
 }
 
-/** Passes data in both directions until one side ends. `sent`: data that the client has sent already. */
+/** Pipes data both ways until one side ends. `sent` is data already received from the client. */
 export function pipeConnections(socket: Duplex, sent: Buffer, connection: Duplex): void {
   if (sent.length > 0) connection.write(sent);
   connection.on("error", () => socket.destroy());

@@ -20,7 +20,7 @@ interface PendingReplicaCall {
   reject(error: unknown): void;
 }
 
-/** The thread's connection to the first server. */
+/** A replica thread's connection to the main server. */
 export class ReplicaChannel {
   readonly #port: MessagePort;
   readonly #syncPort: MessagePort;
@@ -34,7 +34,7 @@ export class ReplicaChannel {
     this.#signal = signal;
   }
 
-  /** Calls a function and blocks the thread until the result arrives, because a decision is synchronous. */
+  /** Calls the main server and blocks until it responds, because writes are evaluated synchronously. */
   callSync<N extends OriginMethod>(name: N, ...args: OriginArguments<N>): OriginResult<N> {
     Atomics.store(this.#signal, 0, 0);
     this.#port.postMessage({ id: 0, name, args, isNow: true } satisfies ReplicaCall);

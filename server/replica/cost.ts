@@ -2,7 +2,7 @@ import type { FastifyRequest } from "fastify";
 import { entrySize } from "../../storage/entry.js";
 import type { KeyValue } from "../../storage/store.js";
 
-/** Texts with fewer values are decoded and validated quickly. */
+/** Bodies with fewer values are cheap enough to handle on the main thread. */
 const MAX_INLINE_VALUES = 4000;
 const MAX_INLINE_BYTES = 512 * 1024;
 /** Stored objects below this size are not counted: most are smaller, and cannot have too many values. */
@@ -32,7 +32,8 @@ const isLargeText = (text: Buffer): boolean =>
   text.length > MAX_INLINE_BYTES || (text.length > MAX_INLINE_VALUES && countValues(text) > MAX_INLINE_VALUES);
 
 /**
- * The approximate number of values: JSON and YAML separate them by commas or line breaks, protobuf by small numbers.
+ * Estimates the number of values by counting separators: commas and newlines in JSON and YAML, and low bytes in
+ * protobuf.
  */
 function countValues(text: Buffer): number {
   const isProtobuf = text[0] === 0x6b && text[3] === 0;
@@ -45,7 +46,7 @@ function countValues(text: Buffer): number {
   return count;
 }
 
-/** The end of a quoted string, which is one value. */
+/** Finds the end of a quoted string. */
 function endOf(text: Buffer, start: number): number {
   let end = start;
   let slashes: number;

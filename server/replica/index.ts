@@ -1,7 +1,6 @@
 /**
- * More API servers over the same store, each in its own thread: they decode and validate long requests, while the first
- * server handles all others. Real clusters also have several over one etcd. A thread handles one request at a time,
- * starts when none is free, and ends after some idle time.
+ * A pool of API server replicas in worker threads, which share the main server's store. They decode and validate
+ * expensive requests, one at a time per thread. Threads start on demand and exit when idle.
  */
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -18,7 +17,7 @@ const METADATA = "application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1, 
 const MAX_THREADS = 4;
 const IDLE_MS = 30_000;
 
-/** Headers for the connection and for authentication, which the first server has handled. */
+/** Connection and authentication headers, which the main server has already handled. */
 const STRIPPED_HEADERS = new Set([
   "authorization",
   "connection",
@@ -39,7 +38,7 @@ export class ReplicaPool implements PipelineReplicas {
 
   constructor(private readonly options: ReplicaThreadOptions) {}
 
-  /** Answers an authorized request, as the first server would. */
+  /** Serves an authorized request in a replica. */
   async serve(request: FastifyRequest, reply: FastifyReply, user: UserInfo, query: URLSearchParams): Promise<void> {
     const { audit, method, url, body } = request;
     const headers = Object.fromEntries(

@@ -1,7 +1,4 @@
-/**
- * Messages between the API servers of a process: the first has the store, the others decide about long requests in
- * their own threads.
- */
+/** Messages between the main API server, which owns the store, and its replica threads. */
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { MessagePort } from "node:worker_threads";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
@@ -34,7 +31,7 @@ export interface ReplicaSettings {
 /** The initial data of the thread. */
 export interface ReplicaSetup {
   readonly port: MessagePort;
-  /** For results that the thread blocks for. */
+  /** The port for the results of blocking calls. */
   readonly now: MessagePort;
   /** A shared flag that is set when a result is waiting on `now`. */
   readonly signal: Int32Array;
@@ -54,21 +51,21 @@ export interface SerializedEvent {
   readonly entry: SerializedEntry;
 }
 
-/** One change in a write. Its text has a placeholder number, because the revision is not known yet. */
+/** One change in a write. Its JSON has a placeholder resourceVersion, because the revision is not known yet. */
 export interface ReplicaChange {
   readonly type: "put" | "delete";
   readonly key: string;
   readonly text: string;
-  /** The position and length of this number. */
+  /** The offset and length of the placeholder resourceVersion. */
   readonly place: readonly [at: number, length: number];
   readonly seldomRead?: boolean;
 }
 
-/** A write that the thread has decided. It is committed only if the data that it read has not changed since. */
+/** A write proposed by a replica. It commits only if the data that it read is unchanged. */
 export interface ReplicaWrite {
-  /** With the revisions that were read; 0: there was no object. */
+  /** The keys that were read, with their revisions (0 for a missing key). */
   readonly keys: readonly (readonly [key: string, revision: number])[];
-  /** With the fingerprints of the lists that were read. */
+  /** The prefixes that were listed, with their fingerprints. */
   readonly prefixes: readonly (readonly [prefix: string, mark: string])[];
   /** The last change is the main write. The earlier ones commit atomically with it. */
   readonly changes: readonly [...ReplicaChange[], ReplicaChange];
@@ -77,16 +74,16 @@ export interface ReplicaWrite {
 /** The calls that a replica can make to the main server. */
 export interface ReplicaOrigin {
   revisions(): { readonly revision: number; readonly compacted: number };
-  /** `known`: the revision that the thread has already. */
+  /** Reads an entry. Returns "known" if its revision equals `known`. */
   get(key: string, known?: number): SerializedEntry | "known" | undefined;
-  /** `known`: the fingerprint of the list that the thread has already. */
+  /** Lists entries. Returns "known" if the list's fingerprint equals `known`. */
   list(prefix: string, known?: string): readonly SerializedEntry[] | "known";
   page(
     prefix: string,
     options: StoreListOptions,
   ): Omit<ListResult, "entries"> & { readonly entries: readonly SerializedEntry[] };
   count(prefix: string): number;
-  /** The revision of the write; undefined when the data has changed, so that it must be decided again. */
+  /** Commits a write and returns its revision. Returns undefined on a conflict, so that the replica retries. */
   commit(proposal: ReplicaWrite): Promise<number | undefined>;
   /** Returns past events. Later ones are sent with this ID. */
   watch(id: number, prefix: string, after: number): readonly SerializedEvent[];
@@ -111,7 +108,7 @@ export interface ReplicaCall {
   readonly isNow?: boolean;
 }
 
-/** Also the thread's response to a request. */
+/** The result of a call to the main server, or a replica's response to a request. */
 export interface ReplicaResult {
   readonly id: number;
   readonly value?: unknown;
@@ -136,7 +133,7 @@ export interface ReplicaRequest {
   readonly audit?: AuditLevel;
 }
 
-/** The calls of a request to the audit log, which are repeated in the first server. */
+/** An audit call made in a replica, which the main server replays. */
 export type AuditMessage =
   | { readonly type: "annotate"; readonly args: readonly [key: string, value: string, level?: AuditLevel] }
   | {
@@ -157,7 +154,7 @@ export interface ReplicaResponse {
   readonly auditMessages: readonly AuditMessage[];
 }
 
-/** The parts of an error in a message. */
+/** An error serialized for transfer between threads. */
 interface ReplicaError {
   /** The index of its class in `ERROR_CLASSES`. */
   readonly known: number;

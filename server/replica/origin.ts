@@ -91,9 +91,7 @@ export function createOrigin(
   };
 }
 
-/**
- * Stores the thread's decision, if the data that it read has not changed, including earlier writes in the same turn.
- */
+/** Commits a replica's write, unless the data that it read has changed, even within the same batch. */
 async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
   const decisionOf = (change: ReplicaChange): WriteDecision => {

@@ -1,4 +1,4 @@
-/** An API server like the first one, over a store in another thread. */
+/** The API server that runs in a replica thread, using the main thread's store. */
 import type { IncomingMessage } from "node:http";
 import inject from "light-my-request";
 import { createApiServer } from "../apiserver.js";
@@ -19,7 +19,7 @@ export function createReplicaServer(
   { tokens, ...settings }: ReplicaSettings,
 ): ReplicaServer {
   const store = new RemoteStore(channel);
-  // this server has no timers, because the first one does all background work
+  // a replica needs no timers, because the main server does all background work
   const clock = { now: () => channel.callSync("now"), setTimeout: () => undefined, clearTimeout: () => {} };
   const server = createApiServer({
     ...settings,

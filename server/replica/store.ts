@@ -1,6 +1,6 @@
 /**
- * The storage contract over the connection to the server with the store. Decisions are made here and committed there,
- * if the data that was read has not changed.
+ * A replica's proxy for the main thread's store. Writes are evaluated locally and committed with optimistic
+ * concurrency.
  */
 import { decideBatch } from "../../storage/batch.js";
 import { StoredEntry } from "../../storage/entry.js";
@@ -80,7 +80,7 @@ export class RemoteStore implements Store {
   async write(key: string, decide: DecideWrite): Promise<WriteOutcome> {
     for (;;) {
       const view = new RecordingView(this);
-      // a placeholder for the revision; random, so that no text of a user can contain the same number in its place
+      // the placeholder revision is random, so that user data cannot imitate it
       const number = 1e14 + Math.floor(Math.random() * 8e14);
       const { events, outcomes } = decideBatch([{ key, decide, resolve() {}, reject() {} }], view, number);
       const [verdict] = outcomes;
@@ -173,6 +173,6 @@ function toReplicaChange({ type, key, revision, entry }: StoreEvent): ReplicaCha
   };
 }
 
-/** The stored text of a change at a revision. */
+/** Returns a change's JSON with the real revision in place of the placeholder. */
 export const textAt = ({ text, place: [at, length] }: ReplicaChange, revision: number): string =>
   text.slice(0, at) + revision + text.slice(at + length);

@@ -11,9 +11,9 @@ import { formatDuration, formatTime } from "../../api/kinds/time.js";
 import { formatQuantity, type QuantityFormat } from "../../api/machinery/quantity.js";
 
 export interface MetricsUsage {
-  /** Nanocores: a whole CPU is 1,000,000,000. */
+  /** CPU usage in nanocores. */
   readonly cpu: number;
-  /** Bytes. */
+  /** Memory usage in bytes. */
   readonly memory: number;
 }
 
@@ -25,7 +25,7 @@ export interface UsageSource {
   readonly every: number;
   /** The usage of running containers, by name. */
   containers(pod: Pod): ReadonlyMap<string, MetricsUsage>;
-  /** `pods`: the usage of the node's pods. */
+  /** Returns a node's usage, given the total usage of its pods. */
   node(node: Node, pods: MetricsUsage): MetricsUsage;
 }
 
@@ -86,13 +86,13 @@ export function computePodMetrics(pod: Pod, source: UsageSource, now: number): P
   };
 }
 
-/** Whether the kubelet of a node answers; it also does when it reports that the node is not ready. */
+/** Whether a node's kubelet is reachable. A kubelet that reports NotReady still counts. */
 export function isKubeletReachable({ status }: Node): boolean {
   const ready = (status?.conditions ?? []).find(({ type }) => type === "Ready");
   return ready !== undefined && ready.status !== "Unknown";
 }
 
-/** The NodeMetrics of a node with this usage of its pods; undefined while they are not available. */
+/** Computes NodeMetrics from the usage of the node's pods. Returns undefined while metrics are unavailable. */
 export function computeNodeMetrics(
   node: Node,
   pods: MetricsUsage,

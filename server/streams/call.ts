@@ -12,7 +12,7 @@ export interface WireClock {
 /** The subset of FastifyReply that streams use, so that a plain Node server can provide it too. */
 export interface StreamReply {
   readonly raw: ServerResponse;
-  /** From now on the caller handles the connection. */
+  /** Takes over the connection from the framework. */
   hijack(): unknown;
   code(status: number): StreamReply;
   header(name: string, value: unknown): StreamReply;

@@ -1,5 +1,5 @@
 /**
- * Several streams in the messages of one WebSocket: the first byte of each message is its channel. Source: streaming
+ * Multiplexes streams over one WebSocket. Each message's first byte is its channel number. Source: streaming
  * pkg/httpstream/wsstream Conn.
  */
 import { Readable, Writable } from "node:stream";
@@ -12,7 +12,7 @@ import type { NegotiatedWebSocket } from "./websocket.js";
 /** With v5, the client sends this byte and a channel's number to close the channel. */
 const CLOSE = 255;
 const ZERO = 48;
-/** The maximum size of unread data, above which the client's connection is not read. */
+/** The amount of buffered input at which the client's connection is paused. */
 const HIGH_WATER_MARK = 256 * 1024;
 const BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
@@ -24,7 +24,7 @@ export class Channels {
   private readonly isBase64: boolean;
   private readonly canClose: boolean;
 
-  /** `count`: the number of channels. */
+  /** Creates `count` channels. */
   constructor(
     { socket, messages, protocol }: NegotiatedWebSocket,
     private readonly count: number,

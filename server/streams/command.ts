@@ -1,6 +1,6 @@
 /**
- * exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST, pkg/kubelet/server getExec and
- * getAttach.
+ * Serves the pod subresources exec and attach. Sources: pkg/registry/core/pod/rest ExecREST and AttachREST,
+ * pkg/kubelet/server getExec and getAttach.
  */
 import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { badRequest } from "../errors.js";

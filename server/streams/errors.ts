@@ -1,4 +1,4 @@
-/** The kubelet's refusals, as the API server passes them on. */
+/** Translates kubelet errors into API server responses. */
 
 import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { ApiError, badRequest, customError, internalError } from "../errors.js";

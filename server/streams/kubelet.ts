@@ -18,7 +18,7 @@ interface NodeCall extends StreamCall {
   pod(namespace: string, name: string): Pod | undefined;
 }
 
-/** For servers that use only Node's own HTTP. */
+/** Adapts a plain Node response to StreamReply. */
 export function createStreamReply(raw: ServerResponse): StreamReply {
   const reply: StreamReply = {
     raw,
@@ -74,7 +74,7 @@ function validatePorts(ports: readonly string[]): string | undefined {
 }
 
 const FORM = /^application\/x-www-form-urlencoded\b/i;
-/** Longer forms are ignored. Source: net/http parsePostForm. */
+/** Form bodies above this size are ignored. Source: net/http parsePostForm. */
 const MAX_FORM_BYTES = 10 * 1024 * 1024;
 
 /** A parameter from the body or the URL. Source: net/http FormValue. */
@@ -147,7 +147,7 @@ const ROUTES: Readonly<Record<string, StreamRoute>> = {
 /** Whether the first segment of a path is one of these endpoints. */
 export const isStreamEndpoint = (root: string): boolean => Object.hasOwn(ROUTES, root);
 
-/** `path`: `exec`, namespace, pod, optionally its UID, and the container. */
+/** Serves a kubelet streaming request. `path` has the endpoint, namespace, pod, optional UID and container. */
 export async function serveStreamEndpoint(
   call: NodeCall,
   path: readonly string[],

@@ -7,20 +7,20 @@ import { badRequest, bareError } from "../errors.js";
 import { get } from "../pipeline/get.js";
 import type { Services } from "../pipeline/types.js";
 
-/** Throws a 404 when it does not exist. */
+/** Returns a pod, or throws a 404. */
 export function getPod(services: Services, namespace: string, name: string): Pod {
   const kind = services.kinds.find("", "v1", "pods");
   if (!kind) throw new Error("pods are not served");
   return get(services, { kind, namespace, name, subresource: "" }).object as unknown as Pod;
 }
 
-/** In upstream's order. */
+/** Returns a pod's container names in upstream's order. */
 const containersOf = ({ spec }: Pod): string[] =>
   [...(spec?.initContainers ?? []), ...(spec?.containers ?? []), ...(spec?.ephemeralContainers ?? [])].map(
     ({ name }) => name,
   );
 
-/** The container of the request; without a name the only one. Source: validateContainer. */
+/** Resolves the requested container, which defaults to the pod's only container. Source: validateContainer. */
 export function resolveContainer(pod: Pod, named: string): string {
   const name = pod.metadata?.name;
   const all = containersOf(pod);

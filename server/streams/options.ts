@@ -6,7 +6,7 @@ import { EMPTY_PATH, type FieldError, forbidden, invalid as invalidField } from 
 import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../http/query.js";
 
-/** A time; an empty text means Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
+/** Parses a time parameter. An empty string is Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
 function time(query: URLSearchParams, name: string): string | undefined {
   const text = query.get(name);
   if (text === null) return undefined;

@@ -32,7 +32,7 @@ function failed(code: number, reason: string): { message: string } {
   } as { message: string };
 }
 
-/** undefined: no message is sent. */
+/** Formats the message for the error channel. Returns undefined if none is sent. */
 export function outcomeText(
   outcome: CommandOutcome,
   version: StreamVersion,

@@ -1,6 +1,6 @@
 /**
- * The functions for running pods that the API server needs. `cluster/` provides them; without them, requests for logs
- * and streams are refused.
+ * The container runtime interface that `cluster/` provides to the API server. Without it, log and streaming requests
+ * are rejected.
  */
 import type { Duplex, Readable, Writable } from "node:stream";
 import type { PodLogOptions } from "../../api/kinds/schema/api/core.v1.js";
@@ -40,11 +40,11 @@ export interface LogStream extends AsyncIterable<Uint8Array> {
   end(): void;
 }
 
-/** Refusals are errors with the kubelet's text; `status` is its HTTP status (500 when absent). */
+/** Streaming operations on pods. Errors have the kubelet's message, and an HTTP `status` that defaults to 500. */
 export interface StreamingRuntime {
   /** The log as text that is ready to send. With `follow` it ends with the container. */
   logs(target: ContainerReference, options: PodLogOptions): Promise<LogStream>;
-  /** `terminal`: the command gets a terminal of this size, and all of its output is on stdout. */
+  /** Runs a command. With `terminal`, it gets a TTY of that size, and all output goes to stdout. */
   exec(
     target: ContainerReference,
     command: readonly string[],
@@ -55,9 +55,8 @@ export interface StreamingRuntime {
   /** Connects to a port of the pod. */
   forward(target: Omit<ContainerReference, "container">, port: number): Promise<Duplex>;
   /**
-   * Connects to the address of a pod or a service in the cluster's own network; never to a socket of the machine.
-   * Errors have a `code`: ECONNREFUSED, EHOSTUNREACH; ETIMEDOUT (without a delay) for an address that would never
-   * answer. `isSimulated`: no real program runs there, only a simulated answer.
+   * Connects to a pod or Service address in the simulated network, never to a host socket. Rejects with ECONNREFUSED,
+   * EHOSTUNREACH or an immediate ETIMEDOUT. `isSimulated` means that no real program is behind the connection.
    */
   connect(address: string, port: number): Promise<Duplex & { readonly isSimulated?: boolean }>;
 }

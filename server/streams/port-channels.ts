@@ -10,8 +10,8 @@ import { openWebSocket } from "./websocket.js";
 const PROTOCOLS = ["", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
 
 /**
- * Ports in the channels of a WebSocket, each with its own connection: two channels for every port, the first for data,
- * the second for errors. Both begin with the number of the port. Source: portforward handleWebSocketStreams.
+ * Forwards ports over WebSocket channels. Each port has one connection, a data channel and an error channel. Both
+ * channels start with the port number. Source: portforward handleWebSocketStreams.
  */
 export async function forwardChannels(
   { pods, clock, open, reply }: StreamCall,

@@ -49,7 +49,7 @@ const isTunnelRequest = ({ reply }: StreamCall): boolean =>
 export const isChannelRequest = (call: StreamCall): boolean =>
   isWebSocketRequest(call.request.raw.headers) && !isTunnelRequest(call);
 
-/** The kubelet's implementation of `/portForward`. `requestedPorts`: the ports, if they have channels. */
+/** Serves the kubelet's `/portForward`. `requestedPorts` applies only to the WebSocket channel protocol. */
 export async function forwardTo(call: StreamCall, pod: Pod, requestedPorts: readonly number[]): Promise<void> {
   const { namespace = "", name = "", uid = "" } = pod.metadata ?? {};
   if (!hasSandbox(pod)) return sendKubeletError(call, 500, `pod not found ("${name}_${namespace}")`);

@@ -1,7 +1,7 @@
 import type { Duplex, Readable, Writable } from "node:stream";
 import type { WireClock } from "./call.js";
 
-/** When one side has ended, the other may be silent for this long. Source: containerd's portForward. */
+/** The idle timeout after one side has closed. Source: containerd's portForward. */
 const QUIET_MS = 1000;
 
 /**
@@ -38,7 +38,7 @@ export function pump(
       else resolve();
     });
     source.on("close", () => {
-      // a source that ended normally is read to its end; one that broke off is not
+      // destroy the connection only if the client's stream was aborted, so that a normal end can drain
       if (!source.readableEnded) port.destroy();
     });
     source.pipe(port);

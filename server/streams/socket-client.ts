@@ -20,7 +20,10 @@ const V5 = "v5.channel.k8s.io";
 /** The protocols of container runtimes. */
 const OLDER = ["", "channel.k8s.io", "base64.channel.k8s.io", "v4.channel.k8s.io", "v4.base64.channel.k8s.io"];
 
-/** A client that uses WebSocket. undefined: it was refused. Source: remotecommand createWebSocketStreams. */
+/**
+ * Accepts a WebSocket client. Returns undefined if the handshake is rejected. Source: remotecommand
+ * createWebSocketStreams.
+ */
 export async function socketClient(
   { reply, open, clock }: StreamCall,
   connection: UpgradeConnection,

@@ -14,10 +14,7 @@ type StreamType = (typeof TYPES)[number];
 /** The timeout for the client to create its streams. Source: DefaultStreamCreationTimeout. */
 const CREATION_MS = 30_000;
 
-/**
- * A client that uses SPDY, with all streams that its command needs. undefined: it was refused, has disconnected, or
- * took too long.
- */
+/** Accepts a SPDY client and waits for its streams. Returns undefined on rejection, disconnect or timeout. */
 export function spdyClient(
   call: StreamCall,
   connection: UpgradeConnection,

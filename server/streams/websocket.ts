@@ -26,8 +26,8 @@ export interface NegotiatedWebSocket {
 }
 
 /**
- * Accepts with the client's first protocol that is also in `ours`. undefined: there is none, and the client got an
- * error. Source: wsstream handshake.
+ * Accepts a WebSocket with the client's first supported protocol. If there is none, sends an error and returns
+ * undefined. Source: wsstream handshake.
  */
 export async function openWebSocket(
   response: ServerResponse,
@@ -61,7 +61,7 @@ export async function openWebSocket(
   return { socket: opened.on("error", () => {}), messages: new MessageWriter(opened, socket), protocol };
 }
 
-/** The bytes of all messages, as one stream in each direction. */
+/** Wraps a WebSocket as a duplex byte stream. */
 export async function toDuplex(socket: WebSocket): Promise<Duplex> {
   const { createWebSocketStream } = await library();
   return createWebSocketStream(socket);

@@ -14,7 +14,7 @@ export interface WebhookAddress {
     readonly path?: string;
     readonly port?: number;
   };
-  /** PEM in base64. Without it, the machine's authorities are used. */
+  /** Base64-encoded PEM certificates. Defaults to the system's trusted CAs. */
   readonly caBundle?: string;
 }
 

@@ -28,8 +28,8 @@ export { SimulatedServiceError, WebhookConfigError, WebhookError } from "./error
 type ServiceAddress = Pick<ConnectionPeer, "host" | "port" | "connect">;
 
 /**
- * Finds the server behind a service. Throws an error with upstream's message when there is none, and a
- * SimulatedServiceError when its pods cannot answer; `connect` rejects with the same errors.
+ * Resolves a Service to its backend. Throws upstream's error if there is none, or SimulatedServiceError if its pods are
+ * only simulated. `connect` can reject with the same errors.
  */
 export type FindService = (namespace: string, name: string, port: number) => ServiceAddress;
 
@@ -48,9 +48,8 @@ const MAX_RETRIES = 10;
 const CLIENT_SECONDS = 30;
 
 /**
- * `isClosed`: no URL can be called, whatever configured it. `findProxy`: the proxy for URLs. kube-apiserver also uses a
- * proxy for services unless NO_PROXY has `.svc`; but the cluster's own network is in this process, where no proxy is
- * needed.
+ * Creates the webhook client. `isClosed` forbids all URL webhooks. `findProxy` applies only to URLs. kube-apiserver
+ * also proxies Services unless NO_PROXY has `.svc`, but here they are in-process.
  */
 export function createWebhookClient(
   findService: FindService,

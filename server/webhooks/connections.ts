@@ -10,7 +10,7 @@ import { verifyServerCertificate, type WebhookTrust } from "./trust.js";
 export interface ConnectionPeer {
   readonly host: string;
   readonly port: number;
-  /** The name that its certificate must have, which may differ from `host`; undefined: without TLS. */
+  /** The name to verify in the server's certificate, which may differ from `host`. Undefined disables TLS. */
   readonly name?: string;
   readonly trust?: WebhookTrust;
   /** The proxy for the connection. */
@@ -58,7 +58,7 @@ export const unreachable = (address: string, port: number): GoDialError =>
     goError(Object.assign(new Error(), { code: "ENETUNREACH", syscall: "connect", address, port }), address, ""),
   );
 
-/** `protocol` is the protocol over TLS. */
+/** Connects to a webhook. `protocol` is the ALPN protocol. */
 export async function dial(
   { host, port, name, trust, connect: customConnect }: ConnectionPeer,
   protocol = "http/1.1",

@@ -27,8 +27,8 @@ export interface WebhookReply {
 }
 
 /**
- * The deadline for the response, by `performance.now()`, and whether it is the HTTP client's own limit, for which Go
- * has other errors.
+ * A deadline in `performance.now()` time. It records whether it is the HTTP client's timeout, for which Go has
+ * different errors.
  */
 export interface Deadline {
   readonly at: number;
@@ -42,8 +42,8 @@ export const HEADERS = {
 };
 
 /**
- * One and a half times the limit of a request, which is enough for the patch of any object in base64. kube-apiserver
- * has no limit here, and reads even 100 MB; in mockube all other clients would wait.
+ * 1.5 times the request size limit, which fits a base64 patch of any object. kube-apiserver has no limit, but here a
+ * huge response would block other clients.
  */
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
@@ -66,7 +66,7 @@ export function createTimeoutError({ isClientTimeout }: Deadline, hasResponse: b
   );
 }
 
-/** Rejects with an error with Go's message. If an idle connection was closed, the request is repeated. */
+/** Sends a request, retrying if a reused idle connection was closed. Errors use Go's wording. */
 export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadline): Promise<WebhookReply> {
   const { method, host, path, body, peer, headers: more } = call;
   return new Promise((resolve, reject) => {
@@ -153,10 +153,7 @@ function start(bytes: Buffer): number {
   return at;
 }
 
-/**
- * The text of a response, without white space before it. For a response that is too long, the beginning is enough if it
- * is invalid anyway.
- */
+/** Reads a response body without leading whitespace. An oversized body is truncated if it is invalid anyway. */
 export async function read(response: Readable, headers: IncomingHttpHeaders, isSuccess: boolean): Promise<string> {
   const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
   const parts: Buffer[] = [];
@@ -188,5 +185,5 @@ export async function read(response: Readable, headers: IncomingHttpHeaders, isS
   return size === 0 && isBlank ? " " : decodeUtf8(Buffer.concat(parts));
 }
 
-/** Without a byte order mark, which upstream's decoder accepts. */
+/** Decodes UTF-8, stripping a byte order mark, which upstream also accepts. */
 const decodeUtf8 = (bytes: Buffer): string => new TextDecoder().decode(bytes);

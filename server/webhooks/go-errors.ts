@@ -35,8 +35,8 @@ export const formatSocketAddresses = (socket: {
 const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 /**
- * The error of a request without a response, without the prefix `Post "…": `. `host` is the name that was looked up,
- * `ends` are both ends of the connection.
+ * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and `ends`
+ * has the local and remote addresses.
  */
 export function goError(failure: NodeJS.ErrnoException, host: string, ends: string): string {
   const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
@@ -70,7 +70,7 @@ const ALERTS: Readonly<Record<string, string>> = {
   ERR_SSL_TLSV1_ALERT_INTERNAL_ERROR: "internal error",
 };
 
-/** The error in the first lines of a response. */
+/** Returns Go's error for a malformed status line or header. */
 function malformed(text: string): string {
   const [first = "", ...headers] = text.split(/\r?\n/);
   const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(first) ?? [];

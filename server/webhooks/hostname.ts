@@ -4,14 +4,14 @@ import { isIP } from "node:net";
 const canonical = (address: string): string =>
   address.includes(":") ? new URL(`http://[${address}]`).hostname : address;
 
-/** A star matches only the first label. */
+/** Matches a name against a certificate pattern, whose wildcard covers only the first label. */
 const covers = (pattern: string, name: string): boolean =>
   pattern === name ||
   (pattern.startsWith("*.") && name.includes(".") && pattern.slice(1) === name.slice(name.indexOf(".")));
 
 /**
- * The error, undefined when the host matches. Only alternative names count, in the form that Node prints; the common
- * name does not.
+ * Returns an error message unless `host` matches a subject alternative name (in Node's format). The common name is
+ * never accepted.
  */
 export function verifyHostname(host: string, alternatives = "", commonName = ""): string | undefined {
   const names = alternatives.split(", ").filter(Boolean);

@@ -1,7 +1,6 @@
 /**
- * One request over HTTP/2, for webhooks that support only this. Upstream offers it only to webhooks on the same
- * machine, because connections to several pods need load balancing. Source: isLocalHost in apiserver
- * pkg/util/webhook/client.go.
+ * Sends requests to HTTP/2-only webhooks. Upstream offers HTTP/2 only on localhost, because it would defeat load
+ * balancing across pods. Source: isLocalHost in apiserver pkg/util/webhook/client.go.
  */
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingHttpStatusHeader } from "node:http2";

@@ -7,8 +7,8 @@ export interface ProgramAddress {
 }
 
 /**
- * The options of a cluster can name programs on any host. While it runs, this annotation of a Service can only name
- * programs on this machine, so that its users cannot make mockube connect to other hosts.
+ * The Service annotation that points to a local program. Unlike the cluster options, it accepts only local addresses,
+ * so that API users cannot make mockube connect to other hosts.
  */
 export const SERVED_AT = "mockube.dev/served-at";
 

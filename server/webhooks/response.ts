@@ -6,8 +6,7 @@ import { yamlToJson } from "../codec/yaml.js";
 import { WebhookError } from "./client.js";
 
 /**
- * The value of a response; an empty one is an empty object. Upstream's decoder reads text as YAML unless it begins
- * like JSON.
+ * Parses a webhook response as YAML, unless it starts like JSON, as upstream does. An empty body is an empty object.
  */
 export async function parseWebhookResponse(text: string): Promise<unknown> {
   try {

@@ -20,14 +20,11 @@ const SERVICE_NAME = "kubernetes.io/service-name";
 export interface ServiceRouting {
   /** Programs behind services, by `NAME.NAMESPACE`, or `NAME.NAMESPACE:PORT` for one port. */
   readonly programs?: ReadonlyMap<string, ProgramAddress>;
-  /**
-   * Whether simulated pods refuse connections like stopped ones. Default: no; then the caller gets a
-   * SimulatedServiceError.
-   */
+  /** Whether simulated pods refuse connections. By default, callers get a SimulatedServiceError instead. */
   readonly strict?: boolean;
   /**
-   * Whether only `programs` outside of the cluster can be reached: for clusters whose administrators may not use the
-   * network of this machine.
+   * Blocks all external addresses except `programs`, for clusters whose administrators must not reach the host's
+   * network.
    */
   readonly isClosed?: boolean;
   /** Connects to running pods; undefined when no pods run. */

@@ -30,8 +30,8 @@ function statusMessage(body: string): string | undefined {
 }
 
 /**
- * The error for a response with this code. `type` is its Content-Type. `about`: the requested resource, where client-go
- * knows it, such as `get pods.metrics.k8s.io`.
+ * Builds client-go's message for a failed response. `type` is the Content-Type. `about` describes the request, such as
+ * `get pods.metrics.k8s.io`.
  */
 export function responseErrorText(code: number, type: string | undefined, body: string, about?: string): string {
   const message = statusMessage(body);

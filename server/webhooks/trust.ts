@@ -8,7 +8,7 @@ import { quote } from "../../api/machinery/field.js";
 import { WebhookConfigError } from "./errors.js";
 import { verifyHostname } from "./hostname.js";
 
-/** The authorities in a caBundle, or the machine's. */
+/** The CAs to trust, from a caBundle or the system. */
 export interface WebhookTrust {
   /** Part of the connection pool's key. */
   readonly id: number;
@@ -34,7 +34,7 @@ function splitPemCertificates(pem: string): readonly string[] {
   return found;
 }
 
-/** More bundles than clusters usually have webhooks. */
+/** The number of cached CA bundles, which exceeds a typical cluster's webhook count. */
 const MAX_CACHED = 200;
 
 /** Parses each bundle once: a context with the machine's authorities takes some milliseconds. */
@@ -83,8 +83,8 @@ export function verifyServerCertificate(
     validateValidityPeriod(certificate, now) ?? verifyHostname(host, subjectaltname, String(subject.CN ?? ""));
   if (error !== undefined || socket.authorized) return error;
   const reason = String(socket.authorizationError);
-  // OpenSSL takes a certificate with the name of its authority for a self-signed one. Knative makes such certificates,
-  // and Go looks at the signature
+  // OpenSSL treats a certificate with its CA's subject as self-signed, while Go checks the signature. Knative issues
+  // such certificates
   const isSigned =
     reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
   if (isSigned && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true)) return undefined;
@@ -113,9 +113,7 @@ const FAILURES: Readonly<Record<string, string>> = {
   ed25519: "x509: Ed25519 verification failure",
 };
 
-/**
- * An authority with the right name that did not sign the certificate: the bundle is older than the current authority.
- */
+/** Returns Go's hint for a CA with the right name but the wrong key, which indicates an outdated caBundle. */
 function hint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
   const candidate = bundle.find(({ subject }) => subject === certificate.issuer);
   if (!candidate) return "";

@@ -9,7 +9,7 @@ import { DecodeError } from "../errors.js";
 import { decodeMessage } from "./decode.js";
 import { unwrap } from "./envelope.js";
 
-/** An opened body. */
+/** A protobuf request body whose envelope has been parsed. */
 interface ProtobufBody {
   /** The type in the envelope, empty if it is missing. An invalid apiVersion counts as missing. */
   readonly gvk: GroupVersionKind;
@@ -17,7 +17,7 @@ interface ProtobufBody {
   decode(schema: KindSchema, gvk: GroupVersionKind): ApiObject;
 }
 
-/** Opens a body. Throws DecodeError with only the reason. */
+/** Parses a body's envelope. Throws a DecodeError without a message prefix. */
 export function protobufBody(body: Buffer): ProtobufBody {
   const { apiVersion, kind, raw } = unwrap(body);
   const parts = apiVersion === "/" ? [""] : apiVersion.split("/");

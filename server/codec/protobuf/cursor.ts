@@ -45,7 +45,7 @@ export class ProtobufCursor extends BinaryReader {
     return length;
   }
 
-  /** Reads bytes with a length before them. Throws DecodeError. */
+  /** Reads length-prefixed bytes. Throws DecodeError. */
   block(): Buffer {
     const length = this.length();
     const start = this.pos;

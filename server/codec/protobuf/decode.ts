@@ -27,13 +27,13 @@ function readTag(reader: ProtobufCursor): ProtobufTag {
   return { start, no: Number(BigInt.asIntN(32, all >> 3n)), wire: Number(all & 7n), text: String(all) };
 }
 
-/** The checks of a tag that every message makes first. */
+/** Validates a tag's wire type and field number. */
 function checkTag({ no, wire, text }: ProtobufTag, message: string): void {
   if (wire === WireType.EndGroup) throw new DecodeError(`proto: ${message}: wiretype end group for non-group`);
   if (no <= 0) throw new DecodeError(`proto: ${message}: illegal tag ${no} (wire type ${text})`);
 }
 
-/** Skips a field; a group with all of its contents. Source: gogo's skipGenerated. */
+/** Skips a field, including the contents of a group. Source: gogo's skipGenerated. */
 function skipField(reader: ProtobufCursor, start: number): void {
   reader.pos = start;
   let depth = 0;
@@ -237,5 +237,5 @@ export function decodeMessage(struct: string, bytes: Buffer): DecodedFields {
   return out;
 }
 
-/** Reads the fields of a message that is not in the facts. */
+/** Reads the fields of a message that is not in the generated schema. */
 export const readFields = fields;

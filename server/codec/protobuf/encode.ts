@@ -1,7 +1,6 @@
 /**
- * Encodes objects as protobuf, with the same bytes as gogo's generated code: fields in the order of their numbers,
- * values that are not pointers even when they are zero, maps sorted by key. One writer for each struct, compiled from
- * the facts at its first use.
+ * Encodes objects as protobuf, byte for byte like gogo's generated code. Fields are written in numeric order,
+ * non-pointer zero values are included, and maps are sorted by key. Each struct's writer is compiled on first use.
  */
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
@@ -73,7 +72,7 @@ function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): 
     const values = (value ?? EMPTY_STRUCT) as EncodedFields;
     let pendingBits = always;
     for (const name in values) pendingBits |= bits.get(name) ?? 0;
-    // the lowest bit is the lowest number
+    // iterate from the lowest set bit, which gives field number order
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1)
       fields[31 - Math.clz32(pendingBits & -pendingBits)](writer, values);
   };

@@ -28,7 +28,7 @@ export function wrap(apiVersion: string, kind: string, message: Uint8Array): Buf
   return out;
 }
 
-/** The beginning of the last envelope of each kind. Only built-in kinds have one. */
+/** Caches the most recent envelope prefix for each built-in kind. */
 const heads = new Map<string, { readonly apiVersion: string; readonly bytes: Uint8Array }>();
 
 function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
@@ -92,7 +92,7 @@ function varintLength(value: number): number {
   return length;
 }
 
-/** An item in a list's message: field 2, as in all lists. */
+/** Encodes a list item, which is field 2 in every list message. */
 export function listItem(message: Uint8Array): Buffer {
   const out = Buffer.allocUnsafe(1 + varintLength(message.length) + message.length);
   out.set(message, writeTag(out, 0, 2, message.length));
@@ -113,8 +113,8 @@ function writeTag(out: Buffer, start: number, no: number, length: number): numbe
 }
 
 /**
- * A list in its envelope without its items (`listItem`), of which only the lengths are needed; its metadata is field 1.
- * There are no bytes between items.
+ * Builds the envelope bytes before and after a list's items, given only the items' lengths. The list metadata is field
+ * 1. Items need no separator.
  */
 export function listEnvelope(
   apiVersion: string,
@@ -141,9 +141,8 @@ const EMPTY_BUFFER: Buffer = Buffer.alloc(0);
 const EMPTY_FIELDS = 4;
 
 /**
- * One watch event: a frame (its length in four bytes, big-endian) with a WatchEvent, which has no envelope, but
- * contains the object in one.
- * Source: serializer/protobuf RawSerializer, util/framer.
+ * Encodes a WatchEvent with a 4-byte big-endian length prefix. Only the embedded object has an envelope. Source:
+ * serializer/protobuf RawSerializer, util/framer.
  */
 export function watchFrame(type: string, object: Uint8Array): Buffer {
   const writer = new BinaryWriter()

@@ -1,6 +1,6 @@
 /**
- * The message of a whole object, member by member. After a write, an object shares its unchanged members with the old
- * one: a pod with a new status has the same spec. So the bytes of each member are made once.
+ * Encodes objects with a cache per top-level field. Updates share unchanged fields with the old object, so a pod's spec
+ * is not re-encoded when its status changes.
  */
 import { type EncodedFields, type FieldWrite, fieldWriter } from "./encode.js";
 import { getMessageDescriptor, type MessageField } from "./messages.js";
@@ -36,15 +36,15 @@ function writersOf(struct: string): readonly MemberWriter[] {
   return members;
 }
 
-/** The value of a field, if the next object can share it. Each write makes new metadata. */
+/** Returns a field's value if it is worth caching. Metadata is not, because every write replaces it. */
 function sharedMember(object: object, field: MessageField): object | undefined {
   const member = "json" in field && field.json !== "metadata" ? (object as EncodedFields)[field.json] : undefined;
   return typeof member === "object" && member !== null ? member : undefined;
 }
 
 /**
- * The message of a struct without an envelope. `object` is canonical JSON; fields without a protobuf form (kind,
- * apiVersion) are ignored. `isStored`: its members are never modified, so their bytes are remembered.
+ * Encodes a canonical object without an envelope, omitting kind and apiVersion. `isStored` means that the object is
+ * immutable, so its encoded fields can be cached.
  */
 export function encodeMessage(struct: string, object: object, isStored = false): Buffer {
   const spans: [member: object, field: MessageField, start: number, end: number][] = [];

@@ -1,6 +1,4 @@
-/**
- * Protobuf messages from the facts: a struct's fields sorted by number, with embedded structs as messages of their own.
- */
+/** Builds protobuf message descriptors from the generated schema. Embedded structs become nested messages. */
 import { bareName, mustStruct } from "../../../api/kinds/schema/index.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
 
@@ -28,7 +26,7 @@ export interface ProtobufMessage {
   readonly name: string;
   /** Sorted by number, the order in which Go writes them. */
   readonly fields: readonly MessageField[];
-  /** The same by number. */
+  /** The fields, indexed by field number. */
   readonly byNumber: readonly (MessageField | undefined)[];
 }
 
@@ -46,7 +44,7 @@ export function getMessageDescriptor(struct: string): ProtobufMessage | undefine
   return message;
 }
 
-/** `depth`: the number of embedded messages around these fields. */
+/** Builds a message descriptor. `depth` is the embedding depth of the fields. */
 function assemble(name: string, facts: readonly FieldFact[], depth: number): ProtobufMessage {
   const fields: MessageField[] = [];
   const embedded = new Map<number, FieldFact[]>();

@@ -13,7 +13,7 @@ const LIST_META = `${META}.v1.ListMeta`;
 /** Parses a stored object, unless it is parsed already. */
 type EntryDecoder = (entry: KeyValue, kind: Kind) => object;
 
-/** Messages of stored objects, as long as the entry exists: lists and watches of the same object share one. */
+/** Caches each stored entry's encoded message, which lists and watches share. */
 const messages = new WeakMap<KeyValue, { readonly schema: KindSchema; readonly bytes: Buffer }>();
 
 function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer {
@@ -35,9 +35,8 @@ function findStructName(apiVersion: string, kind: string): string | undefined {
 }
 
 /**
- * An object in its envelope. `object` is canonical JSON with kind and apiVersion, which select the schema when `schema`
- * is absent.
- * undefined when the object has no protobuf form.
+ * Encodes a canonical object with its envelope. The schema defaults to that of the object's kind and apiVersion.
+ * Returns undefined for types without protobuf support.
  */
 export function encodeProtobuf(
   object: { readonly kind?: string; readonly apiVersion?: string },
@@ -66,7 +65,7 @@ export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecod
 export const prepareEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): void =>
   void entryMessage(entry, kind, decodeEntry);
 
-/** A list of stored objects: the bytes around the items, and those of each item; `metadata` is the ListMeta. */
+/** Encodes a list of stored objects as separate framing and item buffers. `metadata` is the ListMeta. */
 export function encodeList(
   kind: Kind,
   metadata: object,

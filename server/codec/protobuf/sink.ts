@@ -18,7 +18,7 @@ export class ProtobufSink {
   /** The offsets of the lengths of open messages. */
   readonly #open: number[] = [];
 
-  /** Begins a new message, and removes the rest of a failed one. */
+  /** Starts a new message, discarding any partial output. */
   reset(): this {
     if (this.#data.length > MAX_RETAINED_SIZE) this.#data = Buffer.allocUnsafe(INITIAL_SIZE);
     this.#pos = 0;
@@ -114,7 +114,7 @@ export class ProtobufSink {
     return this.raw(value);
   }
 
-  /** Bytes that are encoded already. */
+  /** Appends already encoded bytes. */
   raw(value: Uint8Array): this {
     this.#reserve(value.length);
     this.#data.set(value, this.#pos);

@@ -6,7 +6,7 @@ export class YamlSyntaxError extends Error {}
 
 export class YamlCursor {
   at = 0;
-  /** Counts from 0. */
+  /** The zero-based line number. */
   line = 0;
   lineStart = 0;
   indent = -1;
@@ -23,7 +23,7 @@ export class YamlCursor {
   }
 
   fail(problem: string): never {
-    // the text is cut off at an invalid character, which is then the reason
+    // the input was truncated at an invalid character, so report the encoding error instead
     if (this.encodingError !== undefined && this.at >= this.text.length - 8)
       throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);

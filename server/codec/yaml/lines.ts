@@ -2,7 +2,7 @@
 import { isBreak, SPACE, TAB } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 
-/** The line breaks in the value: those of Unicode stay, all others become a newline. */
+/** Collects a scalar's line breaks. Unicode separators are preserved, and other breaks become newlines. */
 export class Breaks {
   private newlines = 0;
   private text = "";
@@ -27,9 +27,9 @@ export class Breaks {
 }
 
 /**
- * Skips blanks and line breaks between two words of a scalar, and returns the text for them: a single break becomes a
- * space, and of several the first is dropped. `escaped` if a backslash comes before the first one: then it becomes
- * nothing. `indent` is the column before which no tab is allowed, undefined within quotes.
+ * Consumes and folds the whitespace between two words of a scalar. A single line break becomes a space, or nothing if
+ * `escaped`. Of several breaks, the first is dropped. Tabs are forbidden before column `indent`, which is undefined
+ * inside quotes.
  */
 export function readGap(
   cursor: YamlCursor,

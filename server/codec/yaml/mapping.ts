@@ -1,4 +1,4 @@
-/** A mapping while it is read: its keys in JSON's form, in the order of Go's maps. */
+/** Builds a YAML mapping with JSON string keys, sorted as Go sorts map keys. */
 import { define } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";

@@ -8,9 +8,9 @@ type NodeKind = "plain" | "text" | "tagged" | "sequence" | "mapping" | "end" | "
 
 export class Nodes {
   readonly kinds: NodeKind[] = [];
-  /** Counts from 1. */
+  /** The one-based line number of each node. */
   readonly lines: number[] = [];
-  /** For a scalar its text, for a collection the index of its end, for an alias the index of its node. */
+  /** Each node's payload: a scalar's text, a collection's end index, or an alias's target index. */
   private readonly values: (string | number)[] = [];
   /** Tags of scalars, names of aliases. */
   private readonly names = new Map<number, string>();
@@ -40,7 +40,7 @@ export class Nodes {
     return this.values[node] as string;
   }
 
-  /** The tag of a scalar, the name of an alias. */
+  /** Returns a scalar's tag or an alias's name. */
   name(node: number): string {
     return this.names.get(node) as string;
   }

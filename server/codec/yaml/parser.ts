@@ -7,7 +7,7 @@ import type { YamlToken, YamlTokenKind } from "./token.js";
 
 const TAGS = "tag:yaml.org,2002:";
 
-/** Reads about one node, and returns the next state. */
+/** A parser state, which consumes roughly one node and returns the next state. */
 type YamlParserState = (this: YamlParser) => YamlParserState;
 
 /** The context of a node. In "beside key", a sequence may have the same indentation as its key. */
@@ -29,7 +29,7 @@ export class YamlParser {
 
   constructor(private readonly scanner: YamlScanner) {}
 
-  /** Reads about one more node. */
+  /** Advances the parser by one state. */
   step(): void {
     this.state = this.state();
   }
@@ -91,7 +91,7 @@ export class YamlParser {
     return this.documentEnd;
   }
 
-  /** A missing value. */
+  /** Adds an empty node for an omitted value. */
   private empty(line: number): YamlParserState {
     this.nodes.add("plain", line, "");
     return this.pop();
@@ -114,7 +114,7 @@ export class YamlParser {
     }
     let anchor: string | undefined;
     let tagged: YamlToken | undefined;
-    // at most one of each, in any order
+    // a node may have one anchor and one tag, in either order
     while ((token.type === "anchor" && anchor === undefined) || (token.type === "tag" && !tagged)) {
       if (token.type === "anchor") anchor = token.text;
       else tagged = token;

@@ -48,8 +48,8 @@ export class PlainScalar {
   }
 
   /**
-   * Whether the next line has too little indentation to continue the scalar, which is how nearly all scalars end. Skips
-   * the line break then.
+   * The fast path for single-line scalars. If the next line is indented too little to continue the scalar, consumes the
+   * line break and returns true.
    */
   private endsBelow(): boolean {
     const { cursor } = this;

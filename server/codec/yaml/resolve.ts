@@ -15,12 +15,12 @@ const TAG_PREFIX = "tag:yaml.org,2002:";
  */
 const HINTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
 
-/** A number in JSON's form. */
+/** Converts a number to its JSON representation. */
 function inJson(value: number): number | NumberText {
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? new NumberText(String(value)) : value;
 }
 
-/** `0b-1` and the like, which ParseInt accepts when the base is given. */
+/** Parses signed binary literals such as `0b-1`, which Go's ParseInt accepts with an explicit base. */
 function oddBinary(text: string): number | undefined {
   const [, sign, digits] = /^0b([-+])([01]{1,52})$/.exec(text) ?? [];
   return digits === undefined ? undefined : Number.parseInt(digits, 2) * (sign === "-" ? -1 : 1);

@@ -26,7 +26,7 @@ export class YamlScanner extends YamlCursor {
   /** The number of tokens that were already removed. */
   private discarded = 0;
   private next = 0;
-  /** Tokens before this number cannot turn out to begin a key any more. */
+  /** Tokens before this index can no longer start a simple key. */
   private settled = 0;
 
   peek(): YamlToken {
@@ -56,7 +56,9 @@ export class YamlScanner extends YamlCursor {
     }
   }
 
-  /** Tokens are returned only when no key can begin with them any more. Source: yaml_parser_fetch_more_tokens. */
+  /**
+   * Scans ahead until it is known whether the next token starts a simple key. Source: yaml_parser_fetch_more_tokens.
+   */
   private ensure(): void {
     while (this.settled < this.tokens.length) {
       const { key } = this.tokens[this.settled];
@@ -93,7 +95,7 @@ export class YamlScanner extends YamlCursor {
     tokens[index] = token;
   }
 
-  /** A token of one character. */
+  /** Scans a single-character indicator token. */
   private indicator(type: YamlTokenKind): void {
     this.push(type);
     this.at++;
@@ -118,7 +120,7 @@ export class YamlScanner extends YamlCursor {
     key.possible = false;
   }
 
-  /** A block collection begins where the text has more indentation than the collection around it. */
+  /** Opens a block collection if `column` is indented further than the enclosing collection. */
   private roll(column: number, type: YamlTokenKind, line: number, number?: number): void {
     if (this.flow > 0 || this.indent >= column) return;
     this.indents.push(this.indent);
@@ -164,7 +166,7 @@ export class YamlScanner extends YamlCursor {
     else this.fetchContent(c);
   }
 
-  /** The token that begins with this character. */
+  /** Scans the token that starts with character `c`. */
   private fetchContent(c: number): void {
     const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.at + 1));
     const inFlow = this.flow > 0;
@@ -185,7 +187,7 @@ export class YamlScanner extends YamlCursor {
     else this.value(c);
   }
 
-  /** A scalar that may be a key. */
+  /** Scans a scalar, which may turn out to be a key. */
   private value(first: number): void {
     this.saveKey();
     this.keyAllowed = false;
@@ -204,14 +206,14 @@ export class YamlScanner extends YamlCursor {
     this.indicator(",");
   }
 
-  /** A token before a value, or in place of one. */
+  /** Scans an anchor, a tag or an alias. */
   private nodeProperty(read: () => YamlToken): void {
     this.saveKey();
     this.keyAllowed = false;
     this.add(read());
   }
 
-  /** A token between documents. */
+  /** Scans a directive or a document marker. */
   private mark(read: () => void): void {
     this.unroll(-1);
     this.removeKey();

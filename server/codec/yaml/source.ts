@@ -49,7 +49,7 @@ function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
 const utf8Size = (c: number): number =>
   c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0xd800 || c > 0xdfff ? 3 : c < 0xdc00 ? 4 : 0;
 
-/** The reader takes this many bytes at a time, and refuses them together. */
+/** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
 const CHUNK = 512;
 
 /** The readable part of a text with an error at `at`: the chunks before it. */

@@ -21,10 +21,10 @@ export type YamlTokenKind =
   | "text"
   | "plain";
 
-/** A position where a key may begin. Only the colon after it decides. */
+/** A possible start of a mapping key, which is confirmed if a colon follows. */
 export interface SimpleKey {
   possible: boolean;
-  /** In block style at the indentation of the keys, where a colon is required. */
+  /** Whether a colon must follow, because the token is at a block mapping's indentation. */
   required: boolean;
   /** The number of its first token. */
   number: number;
@@ -39,7 +39,7 @@ export class YamlToken {
   constructor(
     /** `plain` is a scalar without quotes, `text` any other. */
     readonly type: YamlTokenKind,
-    /** Counts from 0. */
+    /** The zero-based line number. */
     readonly line: number,
     /**
      * For a scalar its content; for an anchor or an alias its name; for a tag its handle; for a directive the version.

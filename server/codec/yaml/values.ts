@@ -13,7 +13,7 @@ import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolv
 interface YamlCollection {
   /** The next node. */
   at: number;
-  /** undefined for a list. A mapping that is merged into another one writes into that one. */
+  /** The mapping being filled, or undefined for a sequence. For a merge key, this is the merge target. */
   readonly mapping: Mapping | undefined;
   readonly items: unknown[];
   readonly merged: boolean;
@@ -21,7 +21,7 @@ interface YamlCollection {
   readonly alias: number;
   /** The key whose value comes next. */
   key: YamlKey | undefined;
-  /** The line of that value. */
+  /** The line number of the pending key's value. */
   line: number;
 }
 
@@ -54,7 +54,7 @@ export class YamlValues {
     if (nodes.kinds.length === 0) this.done = true;
   }
 
-  /** Reads about one more node. */
+  /** Processes the next node. */
   step(): void {
     const top = this.open[this.open.length - 1];
     if (!top) this.node(0, -1);
@@ -172,8 +172,8 @@ export class YamlValues {
 }
 
 /**
- * The JSON of a collection whose inner collections are text already. Joining strings copies nothing, so deep values
- * take no longer.
+ * Serializes a collection whose children are already serialized. V8 concatenates strings without copying, so depth adds
+ * no cost.
  */
 function flatText(value: unknown): string {
   const isList = Array.isArray(value);

@@ -39,7 +39,7 @@ export interface ResourceRequest {
   readonly reply: FastifyReply;
 }
 
-/** The verb by the method, as authorizers and error messages have it. */
+/** Maps HTTP methods to the verbs used in authorization and error messages. */
 export const VERB_BY_METHOD: Readonly<Record<string, string>> = {
   GET: "get",
   POST: "create",
@@ -55,7 +55,7 @@ const isTableless = ({ verbs, views, connect }: Kind, subresource: string): bool
       connect?.some(({ name }) => name === subresource) === true
     : verbs?.length === 1;
 
-/** One request on a kind, with what all handlers need of it. */
+/** A resource request, with the helpers that all handlers share. */
 export class ResourceCall implements ResourceRequest {
   readonly user: UserInfo;
   readonly path: ResourcePath;
@@ -90,7 +90,7 @@ export class ResourceCall implements ResourceRequest {
     this.request.audit?.annotate("k8s.io/deprecated", "true");
   }
 
-  /** Negotiates the form of the response. Throws 406. */
+  /** Negotiates the response's media type. Throws 406. */
   negotiate(): ResponseOptions {
     const accepted = negotiate(this.request.headers.accept, {
       routed: this.routing.hasRouter,
@@ -101,7 +101,7 @@ export class ResourceCall implements ResourceRequest {
     return { accepted, now: this.server.services.now(), includeObject: () => parseIncludeObject(this.query) };
   }
 
-  /** The request, as the pipeline needs it. */
+  /** Builds the pipeline's context for this request. */
   createRequestContext(options: Pick<WriteQuery, "dryRun"> & Partial<WriteQuery>): RequestContext {
     const { audit } = this.request;
     return {

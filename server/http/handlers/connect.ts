@@ -1,4 +1,4 @@
-/** Requests on subresources that are not views of their object: `pods/exec`, `pods/binding`, `services/proxy`. */
+/** Handles action subresources, such as `pods/exec`, `pods/binding` and `services/proxy`. */
 import type { Kind } from "../../../api/kinds/kind.js";
 import { loadOnce } from "../../codec/lazy.js";
 import { badRequest, notImplemented } from "../../errors.js";

@@ -1,6 +1,6 @@
 /**
- * Requests on one object, or on a view of it such as `status`. Source: apiserver pkg/endpoints/handlers get.go,
- * create.go, update.go, delete.go.
+ * Handles requests for a single object or a subresource such as `status`. Source: apiserver pkg/endpoints/handlers
+ * get.go, create.go, update.go, delete.go.
  */
 import { create } from "../../pipeline/create.js";
 import { remove } from "../../pipeline/delete.js";
@@ -13,7 +13,7 @@ import { decodeBody, decodeDeleteOptions } from "../body.js";
 import { parseDeleteQuery, parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 
-/** A `watch` parameter means nothing here: one object is watched by a field selector on the collection. */
+/** Handles GET. The `watch` parameter is ignored, because a single object is watched through its collection. */
 export async function getObject(call: ResourceCall): Promise<void> {
   const { target, server } = call;
   const rendering = call.negotiate();

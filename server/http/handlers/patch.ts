@@ -6,7 +6,7 @@ import { parseWriteQuery } from "../query.js";
 import type { ResourceCall } from "./call.js";
 
 /**
- * PATCH on an object, a view of it, or its scale; `responseKind` is the kind of the response. Source:
+ * Handles PATCH of an object or a subresource. `responseKind` is the kind of the response. Source:
  * handlers.PatchResource.
  */
 export async function patchObject(call: ResourceCall, responseKind = call.kind): Promise<void> {

@@ -6,9 +6,8 @@ import type { ResourcePath } from "../request-info.js";
 import type { ResourceCall } from "./call.js";
 
 /**
- * How requests find their handler, and what the client is told if there is none. kube-apiserver has a router with a
- * route for each verb of a built-in kind (`builtin.ts`), and one handler for all custom kinds, which goes by the verb
- * (`custom.ts`).
+ * Routing rules and errors, which differ between built-in and custom resources. kube-apiserver has one route per verb
+ * for built-in kinds (`builtin.ts`), but a single handler for all custom kinds (`custom.ts`).
  */
 export interface KindRouting {
   /** Whether a router has compared the media types of the request before the handler does. */

@@ -30,7 +30,7 @@ async function updateScale(call: ResourceCall): Promise<void> {
 }
 
 async function patchScale(call: ResourceCall): Promise<void> {
-  // 406 comes before 415 here
+  // negotiate first, so that 406 takes precedence over 415
   call.negotiate();
   return patchObject(call, call.routing.scale);
 }

@@ -24,7 +24,7 @@ interface CustomOperation
 }
 
 /**
- * Operations on a custom resource, as its definition publishes them: fewer than it serves. Source: apiextensions
+ * Returns a custom resource's published operations, which are a subset of those served. Source: apiextensions
  * pkg/controller/openapi/builder generateBuilder.
  */
 export function customRoutes(kind: Kind, text: ParamText): OpenApiOperation[] {

@@ -45,7 +45,7 @@ interface DocumentOptions {
   readonly release?: Release;
 }
 
-/** The inputs for definitions, besides the schema facts. */
+/** The inputs for OpenAPI definitions, in addition to the generated schema. */
 interface DocumentSources {
   readonly text: Descriptions;
   readonly release: Release;
@@ -71,10 +71,7 @@ function buildDocument(
   return scope.version === 2 ? documentV2(routes, schemas) : documentV3(routes, schemas, custom);
 }
 
-/**
- * The v3 document of a group version. It keeps no references to other data, because it may be used longer than the
- * documents that it was made with.
- */
+/** Builds a group version's v3 document. It retains no other data, because it may outlive its document set. */
 function versionDocument(gv: GroupVersion, sources: DocumentSources): OpenApiDocument {
   // documents of custom resources list all versions of DeleteOptions in the scheme, other documents only those of their
   // own group version

@@ -52,7 +52,7 @@ function filterByPrefix(
 const isSame = ({ [KINDS]: _, ...a }: OpenApiDocument, { [KINDS]: __, ...b }: OpenApiDocument): boolean =>
   isDeepStrictEqual(a, b);
 
-/** New names for definitions whose names are taken by different ones: `NAME_v2` and so on. */
+/** Renames conflicting definitions to `NAME_v2` and so on. */
 function chooseNames(known: OpenApiSection, added: OpenApiSection): ReadonlyMap<string, string> {
   const names = new Map<string, string>();
   for (const [name, definition] of Object.entries(added)) {
@@ -77,7 +77,7 @@ function add(known: OpenApiSection, added: OpenApiSection, names: ReadonlyMap<st
   return all;
 }
 
-/** `prefix`: selects the paths of the other document. Existing paths win. */
+/** Merges in the other document's paths that start with `prefix`. Existing paths take precedence. */
 export function mergeDocuments(own: OpenApiDocument, other: OpenApiDocument, prefix: string): OpenApiDocument {
   const found = filterByPrefix(other, prefix);
   const {

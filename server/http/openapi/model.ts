@@ -50,8 +50,8 @@ const byNameAndLocation = (a: Param, b: Param): number => byText(a.name, b.name)
 const keyOf = (p: Param): string => `${p.in} ${p.name}`;
 
 /**
- * The path items of routes, sorted by path; parameters that all routes of a path have move to the path. `operation`
- * gets the route's other parameters. Source: kube-openapi builder findCommonParameters.
+ * Groups routes into sorted path items, hoisting shared parameters to the path. `operation` receives each route's
+ * remaining parameters. Source: kube-openapi builder findCommonParameters.
  */
 export function buildPaths(
   routes: readonly OpenApiOperation[],
@@ -81,8 +81,8 @@ export function buildPaths(
 }
 
 /**
- * The letters, digits and underscores of a text; a letter after any other character becomes a capital. Source:
- * apiserver pkg/endpoints/openapi ToValidOperationID.
+ * Converts a string to a camel-case identifier of letters, digits and underscores. Source: apiserver
+ * pkg/endpoints/openapi ToValidOperationID.
  */
 function identifier(text: string, capitalise: boolean): string {
   let out = "";

@@ -23,11 +23,11 @@ function documentRoute(
   };
 }
 
-/** `/apis/apps/v1/`: what a group version serves. Source: discovery.NewAPIVersionHandler. */
+/** The discovery route of a group version, such as `/apis/apps/v1/`. Source: discovery.NewAPIVersionHandler. */
 export const versionRoute = (root: string): OpenApiOperation =>
   documentRoute(`${root}/`, "APIResources", "get available resources", { ref: `${META}.APIResourceList` }, MEDIA_TYPES);
 
-/** `/apis/apps/`. Source: discovery.NewAPIGroupHandler. */
+/** The discovery route of a group, such as `/apis/apps/`. Source: discovery.NewAPIGroupHandler. */
 export const groupRoute = (group: string): OpenApiOperation =>
   documentRoute(`/apis/${group}/`, "APIGroup", "get information of a group", { ref: `${META}.APIGroup` }, MEDIA_TYPES);
 

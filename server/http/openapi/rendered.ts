@@ -3,12 +3,12 @@ import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import type { OpenApiDocument } from "./model.js";
 
-/** One document in all forms that are served. */
+/** An OpenAPI document in each served encoding. */
 export interface RenderedDocument {
   readonly json: Buffer;
-  /** The same in gnostic's protobuf form; made at the first call. */
+  /** Returns the document in gnostic's protobuf encoding, built on first use. */
   protobuf(): Buffer;
-  /** Compresses one of the two forms, once. */
+  /** Compresses the JSON or protobuf encoding, and caches the result. */
   gzip(form: Buffer): Promise<Buffer>;
   /** SHA-512 of the JSON in upper-case hex: the ETag without quotes, for both forms. */
   readonly hash: string;
@@ -20,7 +20,7 @@ const compress = (form: Buffer): Promise<Buffer> => promisify(gzip)(form, { leve
 // parsed again instead of kept: the trees are many times larger than their text
 const parseDocument = (json: Buffer): OpenApiDocument => JSON.parse(json.toString("utf8")) as OpenApiDocument;
 
-/** A document that is kept in memory. If its hash is known, it is made at the first read. */
+/** Renders and caches a document. If its hash is precomputed, rendering waits for the first read. */
 export function render(
   write: () => string,
   lastModified: Date,
@@ -47,8 +47,8 @@ export function render(
 }
 
 /**
- * A document that is made again when a client reads it after a while. The list of documents needs the hash of each, and
- * there may be hundreds of custom kinds.
+ * Renders a document without retaining it for long. The index needs only each document's hash, and there may be
+ * hundreds of CRDs.
  */
 export function renderOnDemand(
   write: () => string,

@@ -35,7 +35,10 @@ const CONNECT_METHODS: Readonly<Record<string, readonly OpenApiMethod[]>> = {
 
 const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1).toLowerCase();
 
-/** ` a ` or ` an ` before a kind, only a space before a plural. Source: installer.GetArticleForNoun. */
+/**
+ * Returns the indefinite article for a noun, padded with spaces. Plurals get only a space. Source:
+ * installer.GetArticleForNoun.
+ */
 const article = (noun: string): string =>
   noun.endsWith("s") && !noun.endsWith("ss") ? " " : /^[aeiou]/i.test(noun) ? " an " : " a ";
 
@@ -61,7 +64,7 @@ interface RouteContext {
   readonly kind: Kind;
   readonly definitions: Definitions;
   readonly text: ParamText;
-  /** `/apis/apps/v1` */
+  /** The group version's path, such as `/apis/apps/v1`. */
   readonly root: string;
   readonly out: OpenApiOperation[];
 }

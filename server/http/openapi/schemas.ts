@@ -64,14 +64,14 @@ const SCALARS: Readonly<Record<string, OpenApiDocument>> = {
 const COMMON_KINDS = new Set([`${META}.DeleteOptions`, `${META}.WatchEvent`]);
 
 /**
- * The document of a definition: v2 contains all groups, a v3 document one group version (undefined for documents of a
- * whole group or of none).
+ * The scope of a document. v2 covers all groups. A v3 document covers one group version, which is undefined for
+ * group-level and root documents.
  */
 export type OpenApiScope =
   | { readonly version: 2 }
   | { readonly version: 3; readonly group?: string; readonly groupVersion?: string };
 
-/** Makes definitions from the schema facts, and all definitions that they refer to. */
+/** Builds OpenAPI definitions and their dependencies from the generated schema. */
 export class Schemas {
   private readonly found = new Map<string, OpenApiDocument>();
   private readonly prefix: string;
@@ -95,7 +95,7 @@ export class Schemas {
     return payload === "string" ? { type: "string" } : this.ref(payload.ref);
   }
 
-  /** Adds a definition that is not in the facts (a custom resource's). */
+  /** Adds a custom resource's definition. */
   put(name: string, definition: OpenApiDocument): OpenApiDocument {
     this.found.set(name, definition);
     return { $ref: this.prefix + name };
@@ -120,7 +120,7 @@ export class Schemas {
     const struct = structFact(name);
     if (!struct) throw new Error(`no schema facts of ${name}`);
     const doc: OpenApiDocument = {};
-    // before the properties, because types may be recursive
+    // register the definition before building its properties, because types may be recursive
     this.found.set(name, doc);
     if (description) doc.description = description;
     doc.type = "object";

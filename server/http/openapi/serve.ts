@@ -85,7 +85,8 @@ export async function serveIndex(
 const urlOf = (name: string, document: RenderedDocument): string => `/openapi/v3/${name}?hash=${document.hash}`;
 
 /**
- * `/openapi/v3/<name>`. Source: kube-openapi handler3 HandleGroupVersion behind kube-aggregator's handleGroupVersion.
+ * Serves `/openapi/v3/<name>`. Source: kube-openapi handler3 HandleGroupVersion behind kube-aggregator's
+ * handleGroupVersion.
  */
 export function serveV3(
   documents: OpenApiDocuments,

@@ -28,9 +28,9 @@ function shortHash(text: string): string {
 }
 
 /**
- * Parameters that many operations have are defined once, and referred to. Not shared: those that name a kind (`name`,
- * bodies of kinds), and `dryRun` and `fieldValidation`, by which older versions of kubectl find out what a server
- * supports. Source: kube-openapi pkg/builder collectSharedParameters.
+ * Deduplicates common parameters into references. Kind-specific parameters stay inline. So do `dryRun` and
+ * `fieldValidation`, which older kubectl versions use for feature detection. Source: kube-openapi pkg/builder
+ * collectSharedParameters.
  */
 class SharedParameters {
   private readonly names = new Map<string, string>();
@@ -58,8 +58,8 @@ class SharedParameters {
 }
 
 /**
- * The keys are sorted, because upstream's aggregator reads the documents of other servers, kube-apiserver's included,
- * into maps; only its own kinds keep their order.
+ * Sorts the GVK's keys, because upstream's aggregator decodes documents into maps. Only the aggregator's kinds keep
+ * struct order.
  */
 const gvkOf = ({ group, version, kind }: NonNullable<OpenApiOperation["gvk"]>): OpenApiDocument =>
   group === "apiregistration.k8s.io" ? { group, version, kind } : { group, kind, version };

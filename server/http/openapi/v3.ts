@@ -54,8 +54,8 @@ function operation(route: OpenApiOperation, own: readonly Param[], schemas: Sche
 }
 
 /**
- * The OpenAPI 3.0 document of one group version's routes; that of custom resources has another title and no security.
- * Source: kube-openapi pkg/builder3.
+ * Builds a group version's OpenAPI 3.0 document. Documents for custom resources have a different title and no security
+ * section. Source: kube-openapi pkg/builder3.
  */
 export function documentV3(routes: readonly OpenApiOperation[], schemas: Schemas, custom = false): OpenApiDocument {
   const paths = buildPaths(routes, (route, own) => operation(route, own, schemas), parameter);

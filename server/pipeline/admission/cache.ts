@@ -2,8 +2,8 @@ import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
 import type { Store } from "../../../storage/store.js";
 
 /**
- * Caches a value that is computed from all objects of some kinds. The store reports changes in the turn of the commit,
- * so the next request gets a new value. The watch starts with the first call.
+ * Caches a computed value until an object of these kinds changes. Invalidation is synchronous with the commit. The
+ * watch starts on first use.
  */
 export function cacheUntilChange<T>(store: Store, kinds: readonly Kind[], compute: () => T): () => T {
   let cached: { readonly value: T } | undefined;

@@ -67,7 +67,8 @@ const CLIENT_SIGNER = "kubernetes.io/kube-apiserver-client";
 const MASTERS = "system:masters";
 
 /**
- * A certificate cannot make its user an administrator. Source: plugin/pkg/admission/certificates/subjectrestriction.
+ * Prevents CSRs from requesting a client certificate for system:masters. Source:
+ * plugin/pkg/admission/certificates/subjectrestriction.
  */
 export const certificateSubjectRestriction: AdmissionPlugin = {
   name: "CertificateSubjectRestriction",

@@ -51,9 +51,8 @@ const builtInPlugins = (settings: AdmissionSettings): readonly AdmissionPlugin[]
 ];
 
 /**
- * All plugins in upstream's order (pkg/kubeapiserver/options AllOrderedPlugins). First the mutating parts of all run,
- * then, after the strategy and validation, the validating parts of all. `configured` are the users' policies and
- * webhooks.
+ * Returns all plugins in upstream's order (pkg/kubeapiserver/options AllOrderedPlugins). The mutating phase runs before
+ * the strategy and validation, and the validating phase after. `configured` are the user-defined policies and webhooks.
  */
 export const allOrderedPlugins = (
   configured: readonly AdmissionPlugin[],
@@ -103,7 +102,7 @@ export type AdmissionStep = "admit" | "validate";
 
 /** Creates the chain for a list of plugins. */
 export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metrics?: ChainMetrics): Admission {
-  // most plugins have only one of the two parts, and handle few operations
+  // most plugins implement only one phase and a few operations
   const byOperation = (step: AdmissionStep): Readonly<Record<AdmissionOperation, readonly AdmissionPlugin[]>> => {
     const pluginsFor = (operation: AdmissionOperation): AdmissionPlugin[] =>
       plugins.filter((plugin) => plugin[step] && (plugin.operations?.includes(operation) ?? true));

@@ -91,7 +91,7 @@ export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPlug
 export const isPluginEnabled = (name: string, { enable = [], disable = [] }: AdmissionPluginFlags): boolean =>
   enable.includes(name) || (DEFAULT_ON.includes(name) && !disable.includes(name));
 
-/** The enabled plugins. Those that are a part of upstream's server, and not one of its plugins, cannot be disabled. */
+/** Returns the enabled plugins. Checks that upstream builds into the server cannot be disabled. */
 export const selectPlugins = (
   plugins: readonly AdmissionPlugin[],
   flags: AdmissionPluginFlags = {},

@@ -2,7 +2,7 @@ import { storedText } from "../../codec/encode.js";
 import { canonicalize } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
-/** As text, because changes are found by comparing the JSON. */
+/** Serializes the object, so that changes can be detected by comparing strings. */
 const snapshot = ({ kind, type = kind, object }: AdmissionAttributes): string | undefined =>
   object && storedText(canonicalize(type, object));
 
@@ -21,7 +21,7 @@ export class ReinvocationState {
     this.#invoked.add(id);
   }
 
-  /** The object has changed: those that were called before may be called again. */
+  /** Marks the previously called webhooks or policies for reinvocation, because the object has changed. */
   requireReinvocation(): void {
     for (const id of this.#invoked) this.#toReinvoke.add(id);
     this.#invoked.clear();
@@ -36,7 +36,7 @@ export class ReinvocationState {
     if (this.#invoked.size > 0) this.#lastOutput = snapshot(attributes);
   }
 
-  /** Called at the beginning of the second round: plugins before may have changed the object. */
+  /** Requests reinvocation if other plugins have changed the object since the first round. */
   checkOutputChanged(attributes: AdmissionAttributes): void {
     if (this.#invoked.size > 0 && this.#lastOutput !== snapshot(attributes)) this.requireReinvocation();
   }

@@ -1,5 +1,6 @@
 /**
- * The variables of expressions for a request. Sources: apiserver pkg/admission/plugin/cel/{activation,condition}.go.
+ * Provides a request's variables to CEL expressions. Sources: apiserver
+ * pkg/admission/plugin/cel/{activation,condition}.go.
  */
 
 import { celValue } from "../../../api/cel/evaluate/json.js";
@@ -21,7 +22,7 @@ function objectValue(object: ApiObject | undefined): CelValue {
   return celValue(object, managers?.some(({ fieldsV1 }) => fieldsV1 instanceof RawText) ? undefined : managers);
 }
 
-/** A request in one version, for all expressions. Each value is made once, when an expression uses it. */
+/** The CEL values of a request in one API version. They are computed lazily and shared by all expressions. */
 export class RequestValues {
   #object: CelValue | undefined;
   #old: CelValue | undefined;

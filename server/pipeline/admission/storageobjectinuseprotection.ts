@@ -1,6 +1,6 @@
 import type { AdmissionPlugin } from "./types.js";
 
-/** By `group/resource`. */
+/** The protection finalizers, keyed by `group/resource`. */
 const FINALIZER: Readonly<Record<string, string>> = {
   "/persistentvolumes": "kubernetes.io/pv-protection",
   "/persistentvolumeclaims": "kubernetes.io/pvc-protection",

@@ -15,7 +15,7 @@ export interface AdmissionAttributes<T extends ApiObject = ApiObject> {
   /** The type of `object` and `old`, if it is not `kind`. */
   readonly type?: ObjectType;
   readonly namespace: string;
-  /** "" when it will be generated. */
+  /** Empty if the name will be generated. */
   readonly name: string;
   readonly object: T | undefined;
   /** For the validation of a new object: `object` with the empty lists and maps that storage drops. */
@@ -45,7 +45,7 @@ export interface AdmissionPlugin {
   validate?(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;
 }
 
-/** The mutating parts run a second time when a plugin requests it. Source: admission.ReinvocationContext. */
+/** Lets a plugin request a second round of mutating admission. Source: admission.ReinvocationContext. */
 export interface ReinvocationContext {
   readonly isReinvoke: boolean;
   /** Requests the second round. */
@@ -56,12 +56,13 @@ export interface ReinvocationContext {
   pluginState<T>(plugin: string, make: () => T): T;
 }
 
-/** The chain: all mutating parts in order, later all validating parts in order. */
+/** The admission chain, with its mutating and validating phases. */
 export interface Admission {
   /** Whether webhooks may get the object. Without them, fields that only they would see need not be computed. */
   hasWebhooks(): boolean;
   /**
-   * Returns whether a webhook or policy has changed the object: then it may have fields that its schema does not know.
+   * Runs mutating admission. Returns true if a webhook or policy changed the object, which may then contain unknown
+   * fields.
    */
   admit(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): boolean;
   validate(attributes: AdmissionAttributes, ctx: RequestContext, services: DecisionServices): void;

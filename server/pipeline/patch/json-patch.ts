@@ -45,7 +45,7 @@ export function checkNumbers(patch: unknown, prefix: string, into: string): void
     throw badRequest(`${prefix}json: cannot unmarshal number ${number} into Go ${into} of type float64`);
 }
 
-/** The patch as a value: bytes are parsed, other values are parsed already. */
+/** Parses the patch if it is raw bytes, and otherwise returns it unchanged. */
 export function patchValue(patch: unknown, prefix: string): unknown {
   if (!(patch instanceof Uint8Array)) return patch;
   try {
@@ -85,10 +85,7 @@ function checkShape(patch: unknown, ignore: boolean): void {
   }
 }
 
-/**
- * Errors of strict decoding of the patch itself, for `fieldValidation=Warn` and `Strict`; the codec finds duplicate
- * fields, because that needs the bytes.
- */
+/** Returns the strict decoding errors of a JSON patch. Duplicate fields are found separately, from the raw bytes. */
 export function jsonPatchStrictErrors(patch: unknown): string[] {
   const out: string[] = [];
   if (!Array.isArray(patch)) return out;
@@ -244,8 +241,8 @@ class JsonPatcher {
   }
 
   /**
-   * The object or list around a pointer's last token, undefined if there is none. Text before the first slash is
-   * ignored, as upstream.
+   * Resolves a JSON pointer to its parent container and last token, or undefined. As upstream, text before the first
+   * slash is ignored.
    */
   private locate(path: string, write: boolean): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
@@ -287,7 +284,7 @@ function fail(message: string): never {
   throw new JsonPatchError(message);
 }
 
-/** Adds the current step before the text of an error. */
+/** Prefixes any error message with `what`. */
 function withErrorContext<T>(what: string, run: () => T): T {
   try {
     return run();

@@ -1,6 +1,6 @@
 /**
- * How strategic merge patch orders merged lists: items the patch names keep the patch's order, items only the server
- * has keep theirs, and the two are interleaved along the live list. Source: apimachinery strategicpatch
+ * Orders lists after a strategic merge. Patched items follow the patch's order, and server-only items keep the live
+ * order. The two groups are interleaved by their live positions. Source: apimachinery strategicpatch
  * normalizeElementOrder, mergeSortedSlice.
  */
 
@@ -17,9 +17,7 @@ const noMergeKey = (item: PatchDocument, key: string) =>
 const badMap = (actual: unknown) =>
   bareError(`expected a map[string]interface {}, but received a ${goTypeOf(actual) ?? "%!s(<nil>)"}`);
 
-/**
- * The one type of all items of the lists; throws on mixed types, lists of lists (422) and when there is no item at all.
- */
+/** Returns the common type of the lists' items. Throws for mixed types, nested lists (422) or no items. */
 export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): ItemKind {
   let found: string | undefined;
   for (const list of lists) {
@@ -71,7 +69,7 @@ export function mergeScalars(original: readonly PatchItem[], patch: readonly Pat
   return all.slice(0, last + 1);
 }
 
-/** `$deleteFromPrimitiveList`. */
+/** Applies the `$deleteFromPrimitiveList` directive. */
 export function deleteScalars(original: readonly PatchItem[], removed: readonly PatchItem[]): PatchItem[] {
   const out = new Set(removed);
   return original.filter((item) => !out.has(item));
@@ -79,7 +77,7 @@ export function deleteScalars(original: readonly PatchItem[], removed: readonly 
 
 const keyOf = (item: PatchItem, mergeKey: string): unknown => (isObject(item) ? item[mergeKey] : undefined);
 
-/** Splits a merged list into the items `by` names and the rest. */
+/** Splits a merged list into the items that appear in `by` and the rest. */
 export function partition(
   merged: readonly PatchItem[],
   by: readonly PatchItem[],
@@ -150,7 +148,7 @@ function insertionSort(positioned: { readonly at: number }[]): void {
   }
 }
 
-/** What tells the items of a list apart: the merge key for maps, the value for others. */
+/** Identifies list items by merge key for maps, and by value for scalars. */
 interface ItemIdentity {
   readonly mergeKey: string;
   readonly kind: ItemKind;
@@ -194,7 +192,7 @@ function equalByKey(left: PatchItem, right: PatchItem, mergeKey: string): boolea
   return left[mergeKey] === right[mergeKey];
 }
 
-/** The patch's items must come in `$setElementOrder`'s order and all be in it (deletions apart); throws otherwise. */
+/** Throws unless the patch's items, except deletions, appear in `$setElementOrder` in the same order. */
 export function validateOrder(patch: readonly PatchItem[], order: readonly PatchItem[], mergeKey: string): void {
   if (order.length === 0 || patch.length === 0) return;
   let kept: readonly PatchItem[] = patch;

@@ -27,10 +27,9 @@ const ELEMENT_ORDER = "$setElementOrder";
 type PatchSchema = TypeRef | undefined;
 
 /**
- * Applies a strategic merge patch to an object of a built-in kind, and returns the patched object; the given one is not
- * written to and shares what did not change. Fields the struct does not have are taken over (strict decoding of the
- * result finds them). Throws 400 for malformed directives, 422 for lists of lists, and bare 500s elsewhere, with
- * upstream's messages. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping of its
+ * Applies a strategic merge patch to a built-in object without modifying it. Unchanged parts are shared. Unknown fields
+ * are kept for strict decoding to report. Throws upstream's errors: 400 for malformed directives, 422 for nested lists,
+ * and otherwise 500. Source: apimachinery strategicpatch StrategicMergeMapPatch with the handlers' mapping of its
  * errors (interpretStrategicMergePatchError).
  */
 export function applyStrategicMergePatch<T>(schema: BuiltInSchema, doc: T, patch: unknown): T {
@@ -107,7 +106,7 @@ function retainKeys(original: PatchDocument, patch: PatchDocument): PatchDocumen
   return Object.fromEntries(Object.entries(original).filter(([key]) => kept.has(key)));
 }
 
-/** `$setElementOrder/ports` → `ports`. */
+/** Extracts the list name from a directive key such as `$setElementOrder/ports`. */
 function listName(key: string, prefix: string, what: string): string {
   const slash = key.indexOf("/");
   if (slash < 0 || key.slice(0, slash) !== prefix) throw badRequest(`invalid patch format of ${what}`);
@@ -115,7 +114,7 @@ function listName(key: string, prefix: string, what: string): string {
 }
 
 /**
- * Honours `$setElementOrder/x` together with the patch's own list `x`; both are removed from the patch. Source:
+ * Applies each `$setElementOrder/x` directive together with list `x`, and removes both from the patch. Source:
  * mergePatchIntoOriginal.
  */
 function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
@@ -144,7 +143,7 @@ function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSch
   }
 }
 
-/** A patch value turned into a plain one: maps that carry `$patch` vanish (undefined). */
+/** Removes maps that contain a `$patch` directive. Returns undefined if the value itself is one. */
 function removeDirectives(v: unknown): unknown {
   if (Array.isArray(v)) return v.map(removeDirectives).filter((item) => item !== undefined);
   if (!isObject(v)) return v;
@@ -203,10 +202,7 @@ function mergeList(
   return normalizeOrder(ours, theirs, patchItems, live, { mergeKey: meta.mergeKey, kind });
 }
 
-/**
- * Carries out the items that are directives (`$patch: delete` and `replace`); returns what is left of the list and of
- * the patch.
- */
+/** Applies `$patch: delete` and `$patch: replace` items. Returns the remaining list and patch items. */
 function specialItems(
   original: PatchDocument[],
   patch: PatchDocument[],

@@ -48,7 +48,7 @@ function resolveParamResource(
   return { group, resource: found?.resource ?? "*", known: found !== undefined };
 }
 
-/** As Go prints a user.DefaultInfo. */
+/** Formats a user like Go's user.DefaultInfo. */
 function formatUser({ name, uid = "", groups, extra = {} }: UserInfo): string {
   const entries = Object.keys(extra)
     .sort()

@@ -1,5 +1,5 @@
 /**
- * Reviews that tell a client the user of a token, or its own user. Sources: pkg/registry/authentication/tokenreview,
+ * Implements TokenReview and SelfSubjectReview. Sources: pkg/registry/authentication/tokenreview,
  * pkg/registry/authentication/selfsubjectreview.
  */
 import type { TokenReview, TokenReviewSpec } from "../../../api/kinds/schema/api/authentication.v1.js";

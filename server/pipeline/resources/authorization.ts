@@ -16,7 +16,7 @@ import type { ResourceHook } from "./types.js";
 
 const GROUP = "authorization.k8s.io";
 
-/** The three reviews about a single access differ only in the user. */
+/** Implements the three SubjectAccessReview kinds, which differ only in whose access is checked. */
 const review = (
   userOf: (spec: v1.SubjectAccessReviewSpec, requester: UserInfo) => UserInfo,
 ): ResourceHook<v1.SubjectAccessReview> => ({

@@ -12,7 +12,7 @@ const status = (name: string, healthy: boolean, message: string): ComponentStatu
   conditions: [{ type: "Healthy", status: healthy ? "True" : "False", message }],
 });
 
-/** The store is always healthy; `controllers`: whether controllers run with the API server. */
+/** Reports component health. etcd is always healthy, and the other components are healthy if `controllers` is true. */
 export const componentStatuses = (controllers: boolean): ResourceHook => ({
   computed: () =>
     [

@@ -4,8 +4,8 @@ import { checkPreconditions } from "./preconditions.js";
 import type { ResourceHook } from "./types.js";
 
 /**
- * The first DELETE marks a definition; it is removed after its objects. Source: apiextensions-apiserver
- * pkg/registry/customresourcedefinition/etcd.go.
+ * Deleting a CRD only marks it as terminating. It is removed once its custom objects are gone. Source:
+ * apiextensions-apiserver pkg/registry/customresourcedefinition/etcd.go.
  */
 export const customResourceDefinitions: ResourceHook<CustomResourceDefinition> = {
   beginDelete(current, options, _ctx, services) {

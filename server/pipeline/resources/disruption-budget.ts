@@ -34,7 +34,7 @@ const tooManyRequests = (message: string, retryAfterSeconds?: number): ApiError 
 export const createBudgetBusyError = (name: string): ApiError =>
   tooManyRequests(`The disruption budget ${name} is still being processed by the server.`, 10);
 
-/** The one budget that selects the pod; more than one cannot be honoured together. */
+/** Finds the PodDisruptionBudget that selects a pod. Multiple matches are an error. */
 export function findDisruptionBudget(services: Services, pod: Pod): PodDisruptionBudget | undefined {
   const budgets = lookupObjects(services, POD_DISRUPTION_BUDGETS, pod.metadata.namespace).filter((budget) =>
     matchesLabelSelector(budget.spec?.selector, pod.metadata.labels),

@@ -118,7 +118,7 @@ function canEvictUnhealthy(pod: Pod, budget: PodDisruptionBudget): boolean {
   return desiredHealthy > 0 && currentHealthy >= desiredHealthy;
 }
 
-/** dryRun may be asked for in the URL or in the body's options; not in two different ways. Source: propagateDryRun. */
+/** Combines dryRun from the URL and the body, rejecting conflicting values. Source: propagateDryRun. */
 function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
   if (ctx.dryRun && inBody.length > 0 && (inBody.length > 1 || inBody[0] !== "All"))
     throw bareError(`Non-matching dry-run options in request and content: [All] and [${inBody.join(" ")}]`);
@@ -127,7 +127,10 @@ function mergeDryRun(ctx: RequestContext, inBody: readonly string[]): boolean {
 
 const isTerminalOrDeleting = (pod: Pod): boolean =>
   ["Succeeded", "Failed"].includes(pod.status?.phase ?? "") || pod.metadata.deletionTimestamp !== undefined;
-/** Pods that do not run do not count. Source: canIgnorePDB. */
+/**
+ * Whether a pod can be evicted without a budget check, because it is pending, finished or terminating. Source:
+ * canIgnorePDB.
+ */
 const canIgnoreBudget = (pod: Pod): boolean => isTerminalOrDeleting(pod) || pod.status?.phase === "Pending";
 
 const withVersionPrecondition = (options: EvictionOptions, pod: Pod): EvictionOptions => ({

@@ -20,7 +20,7 @@ interface ResourceOptions {
   /** Whether controllers run with the API server; default: yes. */
   readonly controllers?: boolean;
   readonly tokens?: TokenIssuer;
-  /** Without it there are no metrics. */
+  /** The data source for metrics.k8s.io, which is not served without one. */
   readonly usage?: UsageSource;
 }
 

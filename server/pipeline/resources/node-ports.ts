@@ -21,9 +21,8 @@ export function staticBand([first, last]: PortRange): number {
 const DRY_RUN_PORT = 32768;
 
 /**
- * The ports that one Service allocates in one write. `taken` are the stored ports of all Services, its own included: a
- * released port is free only after the write. A dry run allocates nothing, does not check the range, and returns
- * invented numbers.
+ * Allocates a Service's node ports in one write. `taken` includes the Service's existing ports, which are released only
+ * after the write. A dry run returns placeholder ports without checking the range.
  */
 export class PortOperation {
   private readonly taken: Set<number>;
@@ -50,7 +49,7 @@ export class PortOperation {
     return undefined;
   }
 
-  /** Allocates any port: a random one above the reserved band, otherwise one in it; undefined when all are taken. */
+  /** Allocates a random port, preferring ports above the static band. Returns undefined if none is free. */
   next(): number | undefined {
     if (this.dryRun) return this.allocateDryRun();
     const [first, last] = this.range;

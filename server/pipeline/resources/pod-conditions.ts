@@ -1,7 +1,7 @@
 import type { PodCondition } from "../../../api/kinds/schema/api/core.v1.js";
 
 /**
- * The conditions with this one replaced or added; its transition time changes only with its status. Source:
+ * Returns the conditions with one added or replaced. The transition time changes only if the status does. Source:
  * podutil.UpdatePodCondition.
  */
 export function withPodCondition(

@@ -17,8 +17,8 @@ const BINDING = { group: "", resource: "pods/binding" };
 export const pods: ResourceHook<Pod> = { connect: { binding: bind, eviction: evict } };
 
 /**
- * POST to `bindings`, which is older than the subresource `binding`: the body contains the name, and system fields of
- * its metadata are cleared, as on every create. Source: LegacyBindingREST.
+ * Handles the legacy `bindings` resource, which takes the pod's name from the body. System metadata is cleared, as on
+ * every create. Source: LegacyBindingREST.
  */
 export const bindings: ResourceHook<Binding> = {
   async create(input, { kind, namespace }, ctx, services) {

@@ -55,7 +55,7 @@ function adminResult(status: ResourceClaimStatus | undefined): string | undefine
   return at < 0 ? undefined : `status.allocation.devices.results[${at}].adminAccess`;
 }
 
-/** The text of the refusal, undefined when allowed. */
+/** Returns the denial message, or undefined if the request is authorized. */
 function denialReason(attributes: ResourceAttributes, services: DecisionServices): string | undefined {
   const { allowed, reason } = services.authorizer.authorize(attributes);
   return allowed ? undefined : forbiddenStatusError(attributes, reason).status.message;
@@ -82,7 +82,7 @@ function authorizeBinding(
 const deviceKey = ({ driver, pool, device, shareID = "" }: AllocatedDeviceStatus): string =>
   JSON.stringify([driver, pool, device, shareID]);
 
-/** Drivers whose devices' statuses came, went or changed. */
+/** Returns the drivers with added, removed or changed device statuses. */
 function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus): string[] {
   const before = new Map((old.devices ?? []).map((device) => [deviceKey(device), device]));
   const drivers = new Set<string>();
@@ -104,7 +104,7 @@ function allocatedNode(allocation: AllocationResult | undefined): string {
   return field?.key === "metadata.name" && field.operator === "In" && field.values?.length === 1 ? field.values[0] : "";
 }
 
-/** Whether the account runs on that node, as its token says. */
+/** Whether the service account's token is bound to this node. */
 function runsOn(user: UserInfo, node: string): boolean {
   const names = user.extra?.[NODE_NAME] ?? [];
   return (

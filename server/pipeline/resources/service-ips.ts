@@ -10,10 +10,10 @@ import { cidrText, parseCIDRSloppy, parseIPSloppy } from "../../../api/machinery
 export interface AddressRange {
   readonly cidr: string;
   readonly ready: boolean;
-  /** Without the network's own address and its broadcast address. */
+  /** The usable range excludes the network and broadcast addresses. */
   readonly first: number;
   readonly last: number;
-  /** Addresses before this one are reserved for Services that name their address. */
+  /** The start of the dynamic band. Lower addresses are reserved for explicitly requested cluster IPs. */
   readonly dynamic: number;
 }
 
@@ -38,7 +38,10 @@ const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.fl
 export const serviceAddress = (cidr: string, n: number): string =>
   addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
-/** min(max(16, size/16), 256), but none in a range of at most 16 addresses. Source: calculateRangeOffset. */
+/**
+ * Returns the static band's size: 1/16 of the range, clamped to 16-256. Ranges of up to 16 addresses have none. Source:
+ * calculateRangeOffset.
+ */
 const staticBand = (size: number): number => (size <= 16 ? 0 : Math.min(256, Math.max(16, Math.floor(size / 16))));
 
 /**
@@ -80,10 +83,7 @@ export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRang
 export const rangeContains = (range: AddressRange, address: number): boolean =>
   address >= range.first && address <= range.last;
 
-/**
- * A free address in one range: a random one in its dynamic part, otherwise one in its static part; undefined when it is
- * full.
- */
+/** Picks a random free address, preferring the dynamic band. Returns undefined if the range is full. */
 function pickFreeAddressInRange(
   { first, last, dynamic }: AddressRange,
   taken: (address: string) => boolean,

@@ -1,6 +1,4 @@
-/**
- * POST serviceaccounts/NAME/token: a token for an account. Source: pkg/registry/core/serviceaccount/storage/token.go.
- */
+/** Handles TokenRequests at serviceaccounts/NAME/token. Source: pkg/registry/core/serviceaccount/storage/token.go. */
 import { tokenRequest } from "../../../api/kinds/authentication/tokenrequest/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { TypedResource } from "../../../api/kinds/resources.js";

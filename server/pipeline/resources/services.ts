@@ -96,8 +96,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
 }
 
 /**
- * Nothing is routed to an external name, so reads show no policy. An invalid one stays, for validation to report.
- * Source: storage.defaultOnReadInternalTrafficPolicy.
+ * Hides internalTrafficPolicy on ExternalName Services, where it has no effect. Invalid values are kept for validation
+ * to report. Source: storage.defaultOnReadInternalTrafficPolicy.
  */
 function hideTrafficPolicy({ spec }: Service): void {
   if (spec?.type === "ExternalName" && ["Cluster", "Local"].includes(spec.internalTrafficPolicy ?? ""))

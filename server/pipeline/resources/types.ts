@@ -12,7 +12,7 @@ import type {
   VerbResponse,
 } from "../types.js";
 
-/** The selection of a read of a computed kind. */
+/** The query for a virtual resource, whose objects are computed per request. */
 export interface ComputedQuery {
   readonly services: Services;
   /** "" for all namespaces, and for cluster-scoped kinds. */
@@ -23,21 +23,18 @@ export interface ComputedQuery {
 }
 
 /**
- * Special behaviour of some resources, whose registries upstream do more than the generic store
- * (pkg/registry/core/<resource>/storage): a Service allocates addresses, a Namespace is deleted in two steps. Hooks
- * with `DecisionServices` are part of the decision, between admission and the strategy: synchronous, with the latest
- * state. They throw ApiErrors.
+ * Resource-specific behaviour beyond the generic store, such as Service IP allocation (upstream:
+ * pkg/registry/core/<resource>/storage). Hooks that take `DecisionServices` run synchronously on the latest state,
+ * between admission and the strategy. Hooks throw ApiError.
  */
 export interface ResourceHook<T extends ApiObject = ApiObject> {
-  /**
-   * Further authorization of a create, because roles and bindings grant permissions. Runs before a name is generated.
-   */
+  /** Runs extra authorization for a create, such as RBAC escalation checks, before a name is generated. */
   authorizeCreate?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
-  /** The same for an update; `old` is shared. */
+  /** Runs extra authorization for an update. `old` must not be modified. */
   authorizeUpdate?(object: T, old: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): void;
   /**
-   * For kinds that are not stored (with the verb create only): the response to a POST. The object is defaulted and
-   * admitted, and may be edited.
+   * Computes the response for a create-only kind that is never stored. The object is defaulted and admitted, and may be
+   * modified.
    */
   review?(object: T, target: RequestTarget, ctx: RequestContext, services: DecisionServices): T;
   /** The current objects of a computed kind: all, or only the selected ones. */
@@ -56,7 +53,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
   beginCreate?(object: T, ctx: RequestContext, services: DecisionServices): void;
   /** Runs before a changed object is prepared and validated; `subresource` is "" for the object itself. May edit it. */
   beginUpdate?(object: T, old: T, subresource: string, ctx: RequestContext, services: DecisionServices): void;
-  /** Further errors of the strategy's validation, which come first; `old` is set on updates. */
+  /** Returns extra validation errors, which are listed before the strategy's. `old` is set on updates. */
   validate?(
     object: T,
     old: T | undefined,
@@ -65,13 +62,13 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
     services: DecisionServices,
   ): FieldError[];
   /**
-   * Further writes in the same commit, before the object's own. `next` is absent on deletions. Not called for dry
-   * runs and unchanged objects.
+   * Adds related writes to the same commit, ahead of the object's write. `next` is undefined for deletions. Dry runs
+   * and no-op writes skip this hook.
    */
   writeRelated?(old: T | undefined, next: T | undefined, services: DecisionServices): void;
   /**
-   * Replaces the generic deletion: returns the object to store instead (the current object to leave it unchanged), or
-   * undefined for the generic deletion. `options`: as admission plugins get them.
+   * Overrides deletion by returning an object to store instead. Return the current object for no change, or undefined
+   * to delete normally. `options` are those passed to admission.
    */
   beginDelete?(
     current: T,
@@ -89,7 +86,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
    * empty too).
    */
   canDelete?(object: T): boolean;
-  /** The functions for a POST to subresources that are not views, by name. */
+  /** POST handlers for action subresources, keyed by name. */
   readonly connect?: Readonly<
     Record<
       string,

@@ -1,6 +1,6 @@
 /**
- * The server's side of a SPDY/3.1 connection, as in moby/spdystream: there is no flow control by windows; a client that
- * sends too much is not read for a while.
+ * The server side of SPDY/3.1. Like moby/spdystream, it has no window-based flow control, and pauses the socket for
+ * backpressure.
  */
 import type { Duplex } from "node:stream";
 import { Backpressure } from "../backpressure.js";

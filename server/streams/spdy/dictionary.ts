@@ -11,7 +11,7 @@ const REST =
   "May Jun Jul Aug Sept Oct Nov Dec 00:00:00 Mon, Tue, Wed, Thu, Fri, Sat, Sun, GMTchunked,text/html,image/png,image/jpg,image/gif,application/xml," +
   "application/xhtml+xml,text/plain,text/javascript,publicprivatemax-age=gzip,deflate,sdchcharset=utf-8charset=iso-8859-1,utf-,*,enq=0.";
 
-/** A text with its length before it, as in a block of headers. */
+/** Encodes a length-prefixed string, as used in header blocks. */
 export function encodeWithLength(text: string): Buffer {
   const bytes = Buffer.from(text, "latin1");
   const length = Buffer.alloc(4);

@@ -7,7 +7,7 @@ export type SpdyFrame =
   | { readonly type: "reset"; readonly id: number; readonly status: number }
   | { readonly type: "ping"; readonly id: number }
   | { readonly type: "goaway"; readonly last: number; readonly status: number }
-  /** Settings, further headers and window updates: the peers never wait for a window, so mockube sends no updates. */
+  /** SETTINGS, HEADERS and WINDOW_UPDATE frames are ignored, because peers do not use flow control. */
   | { readonly type: "other" };
 
 export const RESET = { protocolError: 1, refused: 3, cancel: 5 } as const;

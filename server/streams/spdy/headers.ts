@@ -15,8 +15,8 @@ const MAX_HEADERS = 100;
 const WINDOW = 32 * 1024;
 
 /**
- * Reads the headers of one frame after the other. After a flush a block ends at a byte boundary, and the next one needs
- * only the text before it. So each is decompressed synchronously on its own, with that text as its dictionary.
+ * Decompresses header blocks in frame order. Each flushed block ends on a byte boundary, so it can be inflated
+ * synchronously with the previous output as its dictionary.
  */
 export class HeaderReader {
   private window: Buffer | undefined;
@@ -37,7 +37,7 @@ export class HeaderReader {
     return parse(text);
   }
 
-  /** Reads the header of the whole stream. Source: RFC 1950. */
+  /** Reads the zlib stream header. Source: RFC 1950. */
   private begin(block: Buffer): Buffer {
     if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0)
       throw new SpdyError("headers: no zlib stream");

@@ -11,7 +11,7 @@ export interface SpdyTransport {
   forget(stream: SpdyStream, isReset: boolean): void;
 }
 
-/** The maximum size of unread data, above which the client's connection is not read. */
+/** The amount of buffered input at which the client's connection is paused. */
 const HIGH_WATER_MARK = 256 * 1024;
 const EMPTY = new Uint8Array();
 

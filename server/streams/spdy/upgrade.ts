@@ -11,7 +11,7 @@ const KEEP_ALIVE_MS = 15_000;
 
 type NegotiatedSpdyProtocol = { readonly protocol: string } | { readonly code: 400 | 403; readonly text: string };
 
-/** The client's first protocol that is also in `ours`, or why there is none. */
+/** Picks the client's first supported protocol, or returns an error. */
 function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly string[]): NegotiatedSpdyProtocol {
   const bad = (reason: string): NegotiatedSpdyProtocol => ({ code: 400, text: `unable to upgrade: ${reason}` });
   const named = headers[VERSIONS.toLowerCase()];
@@ -30,7 +30,7 @@ function negotiateSpdyProtocol(headers: IncomingHttpHeaders, ours: readonly stri
   return headers.upgrade?.toLowerCase().includes("spdy/3.1") ? { protocol } : bad("missing upgrade headers in request");
 }
 
-/** Takes over the connection. undefined: client and server have no common protocol, and the client got an error. */
+/** Upgrades the connection to SPDY. If no protocol matches, sends an error and returns undefined. */
 export function openSpdy(
   { reply, request }: StreamCall,
   { socket, head }: UpgradeConnection,

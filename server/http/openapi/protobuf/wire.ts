@@ -43,9 +43,7 @@ export class OpenApiWriter {
     this.length += bytes.copy(this.buffer, this.length);
   }
 
-  /**
-   * A message that `write` writes with this writer. Its size comes first, so the message moves to make room for that.
-   */
+  /** Writes a nested message using `write`, then shifts it to insert the length prefix. */
   nested(field: number, write: () => void): void {
     this.varint(field * 8 + 2);
     const start = this.length;

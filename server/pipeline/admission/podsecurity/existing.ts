@@ -19,7 +19,7 @@ export function evaluatePodsInNamespace(
   services: DecisionServices,
 ): string[] {
   const startTime = performance.now();
-  // at most half of the time that the client still waits
+  // use at most half of the request's remaining time
   const limit = Math.min(MAX_MS, deadline ? (deadline.until - startTime) / 2 : MAX_MS);
   const podsByReason = new Map<string, string[]>();
   let checked = 0;
@@ -62,7 +62,7 @@ export function evaluatePodsInNamespace(
   ];
 }
 
-/** `a`, `a (and 1 other pod)`, `a (and 2 other pods)`, with the first name. */
+/** Summarizes pod names, as in `a` or `a (and 2 other pods)`. */
 function summarizePodNames(names: readonly string[]): string {
   const first = names.reduce((least, name) => (name < least ? name : least));
   const others = names.length - 1;

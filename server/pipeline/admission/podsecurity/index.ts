@@ -5,7 +5,10 @@ import { validateNamespace } from "./namespaces.js";
 import { getTemplateExtractor, validatePod, validatePodController } from "./pods.js";
 import { compilePodSecurityRules } from "./rules.js";
 
-/** Labels of a namespace decide which pods it allows. Pods are refused, their templates only cause warnings. */
+/**
+ * Enforces the Pod Security Standards selected by namespace labels. Violating pods are rejected, while pod templates
+ * only get warnings.
+ */
 export function podSecurity(settings: PodSecuritySettings = {}): AdmissionPlugin {
   const rules = compilePodSecurityRules(settings);
   return {

@@ -119,7 +119,7 @@ function evaluatePod(
   { policy, errors }: NamespacePolicy,
   ctx: RequestContext,
 ): void {
-  // a template is not refused: its pods are
+  // enforce only on pods, not on pod templates
   const isEnforced = pod === a.object;
   const { spec = { containers: [] }, metadata = {} } = pod;
   if (rules.runtimeClasses.has(spec.runtimeClassName)) {

@@ -5,7 +5,7 @@ import {
 } from "../../../../api/kinds/podsecurity/settings.js";
 import type { ModeStandards } from "../../../../api/kinds/podsecurity/standards.js";
 
-/** The cluster's settings in the form that the plugin needs. */
+/** The compiled PodSecurity defaults and exemptions. */
 export interface PodSecurityRules {
   readonly defaults: ModeStandards;
   readonly namespaces: ReadonlySet<string | undefined>;

@@ -24,7 +24,7 @@ const NAME = "MutatingAdmissionPolicy";
 
 type MutatingPolicy = AdmissionPolicy<MutatingAdmissionPolicySpec, Mutator>;
 
-/** Policies that can change the object. They run one after the other; each gets the changes of those before it. */
+/** Runs MutatingAdmissionPolicies in sequence, each on the result of the previous one. */
 export function mutatingPolicies(store: Store): AdmissionPlugin {
   const policies = createPolicySource(
     store,
@@ -187,7 +187,7 @@ class PolicyDispatch {
   }
 }
 
-/** A 403 with the error of the first policy, and those of all others as causes. */
+/** Builds a 403 from the first policy error, with the remaining errors as causes. */
 function policyErrorsToStatus(
   attributes: AdmissionAttributes,
   errors: readonly { readonly message: string; readonly reason: string }[],

@@ -28,7 +28,7 @@ type ValidatingPolicy = AdmissionPolicy<ValidatingAdmissionPolicySpec, PolicyVal
 const FAILURE = "validation.policy.admission.k8s.io/validation_failure";
 const MAX_ANNOTATION = 10 * 1024;
 
-/** Policies that can refuse a request. All of them run, and the first refusal is returned. */
+/** Runs all ValidatingAdmissionPolicies, and reports the first denial. */
 export function validatingPolicies(store: Store): AdmissionPlugin {
   const policies = createPolicySource(
     store,

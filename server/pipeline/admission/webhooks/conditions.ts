@@ -6,10 +6,7 @@ import type { WebhookAccessor } from "./accessors.js";
 import type { VersionedAttributes } from "./call.js";
 import type { WebhookRequest } from "./matching.js";
 
-/**
- * Whether the match conditions of a webhook allow the call. If an error prevents the decision, the failurePolicy
- * decides.
- */
+/** Evaluates a webhook's matchConditions. Evaluation errors are subject to its failurePolicy. */
 export function matchesConditions(
   { conditions, isOptional }: WebhookAccessor,
   request: WebhookRequest,

@@ -69,8 +69,8 @@ export function checkType(type: ObjectType, { kind, apiVersion, ...rest }: ApiOb
 }
 
 /**
- * The object after the patch, with its defaults; undefined without a patch. The failurePolicy does not apply to an
- * invalid result. `hasExactTimes`: it counts as changed in any case (see VersionedAccessor).
+ * Applies a webhook's patch and defaults the result. Returns undefined without a patch. An invalid result fails
+ * regardless of failurePolicy. With `hasExactTimes`, even a no-op counts as a change (see VersionedAccessor).
  */
 export function applyWebhookPatch(
   webhook: string,

@@ -46,7 +46,7 @@ export function toVersionedAttributes(
 const CAUSE = "an outdated mutating admission controller";
 
 /**
- * The object while webhooks change it: it stays in the version that the last of them wanted. Source:
+ * Holds the object during mutating admission, in the version that the most recent webhook requested. Source:
  * mutating.versionedAttributeAccessor and admission.ConvertVersionedAttributes.
  */
 export class VersionedAccessor {

@@ -108,7 +108,7 @@ interface ApplyState {
   managed: ManagedFields;
 }
 
-/** The live object in its struct's form, and its managers; an object without managers gets one that owns all fields. */
+/** Normalizes the live object and decodes its managers. If it has none, one manager is created to own all fields. */
 function start(context: ApplyContext, type: MergeType, kind: string): ApplyState {
   const toGoView = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
   const live = toGoView(context.live ?? createEmptyObject(context.apiVersion, kind));

@@ -16,9 +16,8 @@ const NO_CHANGE: Comparison = { removed: EMPTY, modified: EMPTY, added: EMPTY };
 export const isSame = (c: Comparison): boolean => isEmpty(c.removed) && isEmpty(c.modified) && isEmpty(c.added);
 
 /**
- * Compares two objects of a type. Identical references are skipped, so only parts that are not shared cost time. `skip`
- * returns true for paths below the root that are ignored (metadata.managedFields). Items without a name are ignored
- * too, because validation reports them.
+ * Diffs two objects, skipping subtrees that are identical by reference. `skip` selects paths to ignore, such as
+ * metadata.managedFields. List items without a key are ignored, because validation reports them.
  */
 export function compare(
   type: MergeType,
@@ -65,7 +64,7 @@ class FieldComparison {
     else if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
       leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
     else {
-      // the value changed its form: each form is compared with an absent value
+      // the value changed between scalar, list and map, so treat it as a removal plus an addition
       this.form(type, pick(type, lhs), lhs, rhs, leaf);
       leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
     }
@@ -106,7 +105,7 @@ class FieldComparison {
     return true;
   }
 
-  /** Adds a new map of scalars as a whole. Returns false when it is empty. */
+  /** Marks all keys of a new scalar map as added. Returns false if the map is empty. */
   private fresh(rhs: PatchDocument): boolean {
     const names = new Set<string>();
     for (const name in rhs) if (rhs[name] !== undefined) names.add(fieldElement(name));
@@ -151,7 +150,7 @@ class FieldComparison {
   }
 
   private list(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], inLeaf: boolean): void {
-    // most lists did not change, and comparing them is faster than naming their items
+    // most lists are unchanged, and comparing them is faster than computing item keys
     if (lhs.length === rhs.length && sameItems(list.of, lhs, rhs)) return;
     const left = index(list, lhs);
     const right = index(list, rhs);
@@ -159,7 +158,7 @@ class FieldComparison {
     for (const [pe, r] of right) if (!left.has(pe)) this.item(list, pe, NONE, r, inLeaf);
   }
 
-  /** Compares the items with one name in both lists; duplicates are compared and owned as one. */
+  /** Compares the items that share one key. Duplicates are compared and owned as a unit. */
   private item(list: ListType, pe: string, l: readonly unknown[], r: readonly unknown[], inLeaf: boolean): void {
     this.path.push(pe);
     if (l.length <= 1 && r.length <= 1) {
@@ -179,7 +178,7 @@ class FieldComparison {
 
 const NONE: readonly unknown[] = [];
 
-/** Whether a map has free keys and scalar values. */
+/** Whether a map has arbitrary keys and scalar values. */
 const isFlat = ({ atomic, fields, of, always }: MapType): boolean =>
   !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
 
@@ -199,7 +198,7 @@ function isEmptyMap(map: MapType, v: PatchDocument | undefined): boolean {
   return true;
 }
 
-/** Items by name, in order of first appearance; items without a name are left out. */
+/** Groups list items by key, in order of first appearance. Items without a key are skipped. */
 function index(list: ListType, items: readonly unknown[]): Map<string, unknown[]> {
   const out = new Map<string, unknown[]>();
   for (const item of items) {

@@ -82,7 +82,7 @@ export function has(set: FieldSet, path: FieldSetPath): boolean {
   return path.length > 0 && at.members.has(path[path.length - 1]);
 }
 
-/** The part below one path element; EMPTY when there is none. */
+/** Returns the subtree under a path element, or EMPTY. */
 export const below = (set: FieldSet, pe: string): FieldSet => set.children.get(pe) ?? EMPTY;
 
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
@@ -188,9 +188,7 @@ function subtract(a: FieldSet, b: FieldSet, recursive: boolean): FieldSet {
   return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
 }
 
-/**
- * The set with all declared fields on the way to its members as members; free map keys and list items are not added.
- */
+/** Adds each member's ancestor struct fields to the set. Map keys and list items are not added. */
 export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): FieldSet {
   const members = new Set(set.members);
   const children = new Map<string, FieldSet>();
@@ -209,8 +207,8 @@ export function ensureNamedFields(set: FieldSet, type: MergeType | undefined): F
 }
 
 /**
- * Calls back for every member: those of a level before the deeper ones, each level in `compareElements` order. The path
- * array is reused, so copy it to keep it.
+ * Visits each path, with a node's members before its children, in `compareElements` order. The path array is reused
+ * between calls.
  */
 export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: string[] = []): void {
   for (const pe of sortElements([...set.members])) {

@@ -4,19 +4,17 @@ import { jsonText, NumberText, RawText } from "../../../../api/machinery/exact.j
 import { equal, type FieldSet, union } from "./field-set.js";
 
 /**
- * The fields that the creator of an object owns depend on the object's keys, but not on most values. So similar objects
- * (the pods of one ReplicaSet, Events, a repeated manifest) share one field set, cached by the shape of the object,
- * which is faster to compute.
+ * Caches the field sets of new objects by shape. Ownership depends on keys rather than on most values, so similar
+ * objects, such as a ReplicaSet's pods, share one set.
  */
 const cache = new Map<string, { readonly schema: KindSchema; readonly fields: FieldSet }>();
 const MAX_CACHE_SIZE = 64;
-/** Longer texts are not cached. */
+/** The maximum length of a cache key. */
 const MAX_TEXT = 8192;
 
 /**
- * The parts of a value that its field set can depend on, as text. Lists are included completely, because any field may
- * identify their items. Elsewhere only the keys matter, and for scalars their type and whether they are zero. Undefined
- * for values that are too large.
+ * Builds a cache key from a value's keys, scalar types and zero values. Lists are included in full, because any field
+ * may be a list key. Returns undefined for large values.
  */
 function shapeKey(value: unknown): string | undefined {
   switch (typeof value) {
@@ -45,7 +43,10 @@ function shapeKey(value: unknown): string | undefined {
   return `${text}}`;
 }
 
-/** The field set of a new object: cached, or made by `compute`, which must depend on nothing else. */
+/**
+ * Returns a new object's field set, calling `compute` on a cache miss. `compute` must depend only on the object's shape
+ * and schema.
+ */
 export function cachedFieldSet(
   schema: KindSchema,
   subresource: string,

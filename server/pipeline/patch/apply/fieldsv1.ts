@@ -20,11 +20,14 @@ function goJson(v: unknown): string {
   return typeof v === "string" ? text.replace(ESCAPED, escapeOne) : text;
 }
 
-/** `f:replicas`. */
+/** Builds a field path element, such as `f:replicas`. */
 export const fieldElement = (name: string): string => `f:${name}`;
-/** `v:"example.com/a"`. */
+/** Builds a set item's path element, such as `v:"example.com/a"`. */
 export const valueElement = (v: unknown): string => `v:${goJson(v)}`;
-/** `k:{"containerPort":80,"protocol":"TCP"}`; the fields must be sorted by name. */
+/**
+ * Builds a keyed item's path element, such as `k:{"containerPort":80,"protocol":"TCP"}`. The fields must be sorted by
+ * name.
+ */
 export const keyElement = (fields: readonly (readonly [string, unknown])[]): string =>
   fields.length === 1
     ? `k:{${goJson(fields[0][0])}:${goJson(fields[0][1])}}`
@@ -132,7 +135,7 @@ export function encodeFields(set: FieldSet): FieldsV1 {
   return out;
 }
 
-/** Whether a set has more paths than those that similar objects share. */
+/** Whether a set is too large to be worth interning. */
 const isLarge = (set: FieldSet): boolean => {
   let paths = 0;
   const count = ({ members, children }: FieldSet): boolean => {
@@ -145,7 +148,7 @@ const isLarge = (set: FieldSet): boolean => {
 };
 const MAX_PATHS = 1000;
 
-/** Recently encoded sets by their text: similar objects (the pods of one ReplicaSet) share one. */
+/** Interns recently encoded sets by their JSON, so that similar objects share them. */
 const recent = new Map<string, FieldsV1>();
 const MAX_RECENT = 128;
 

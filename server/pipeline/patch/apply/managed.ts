@@ -20,12 +20,12 @@ export interface Manager {
   readonly source?: ManagedFieldsEntry;
 }
 
-/** By identifier. An applier is one manager for all versions; updaters have one entry for each version. */
+/** Managers by identifier. An applier has one entry across all API versions, while an updater has one per version. */
 export type ManagedFields = Map<string, Manager>;
 
 /**
- * The identity of a manager: the entry's JSON without time and fields, and for appliers without the version. Its order
- * decides ties.
+ * Builds a manager's identifier from its entry, omitting the time, the fields and an applier's version. Identifiers
+ * break ties when sorting.
  */
 export function managerIdentifier(
   manager: string,

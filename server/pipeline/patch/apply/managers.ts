@@ -38,9 +38,8 @@ export interface WriteContext {
    */
   readonly resetFields?: readonly (readonly string[])[];
   /**
-   * Converts an object to another version, for managers that wrote this version; undefined if the version does not
-   * exist any more, which drops the managers. Without this function, the other versions are those that `isForm` knows,
-   * with the same fields.
+   * Converts an object to another manager's API version. Returns undefined for a removed version, whose managers are
+   * dropped. If omitted, versions accepted by `isForm` are assumed to have identical fields.
    */
   convert?(object: ApiObject, apiVersion: string): VersionedObject | undefined;
   isForm?(apiVersion: string): boolean;
@@ -87,10 +86,10 @@ export function createFieldFilter(context: WriteContext): FieldFilter {
   return { reset };
 }
 
-/** `2024-05-01T10:00:00.123Z` → `2024-05-01T10:00:00Z`: metav1.Time has whole seconds. */
+/** Truncates an RFC 3339 time to seconds, the precision of metav1.Time. */
 export const wholeSeconds = (iso: string): string => (iso.includes(".") ? iso.replace(/\.\d+/, "") : iso);
 
-/** Comparisons in the versions of other managers, made at the first use. */
+/** Lazily computes the diff in each other manager's API version. */
 export function otherVersions(
   context: WriteContext,
   live: ApiObject,
@@ -156,8 +155,8 @@ function decodeOrEmpty(entries: readonly ManagedFieldsEntry[] | null | undefined
 }
 
 /**
- * The managers before the write: the client's own managedFields if it sent valid ones to the main resource, otherwise
- * the stored ones; none after a reset.
+ * Returns the managers before a write. Valid managedFields sent to the main resource override the stored ones, and a
+ * reset clears them.
  */
 function startingManagers(context: UpdateContext): ManagedFields {
   const stored = context.live?.metadata?.managedFields;
@@ -243,9 +242,9 @@ export function trackUpdate(
 }
 
 /**
- * The object to be stored with updated managedFields, for creates, updates and all patches except apply; without
- * managedFields if the fields cannot be determined, as upstream. Call it before mutating admission and the strategy, so
- * that their changes have no owner. Arguments are not modified.
+ * Returns the object with managedFields updated for a non-apply write. As upstream, managedFields are dropped if they
+ * cannot be computed. Call this before mutating admission and the strategy, so that their changes stay unowned.
+ * Arguments are not modified.
  */
 export function updateManagedFields<T extends ApiObject>(context: UpdateContext & { readonly next: T }): T {
   const { next } = context;

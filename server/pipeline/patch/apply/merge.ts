@@ -20,8 +20,8 @@ export class MergeError extends Error {
 }
 
 /**
- * The object with the configuration merged in; shares what did not change. Nothing is removed. Keyed lists and sets
- * keep the object's order unless the configuration names items in another one. Throws MergeError.
+ * Merges a configuration into an object without removing anything. Keyed lists and sets keep their order unless the
+ * configuration reorders them. Unchanged parts are shared. Throws MergeError.
  */
 export function merge(type: MergeType, lhs: unknown, rhs: unknown): unknown {
   const merging = new MergeWalker();
@@ -53,7 +53,7 @@ class MergeWalker {
     if (rhs === undefined) return this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
     if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
       return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
-    // the value changed its form: only the new form counts for the result
+    // the value changed between scalar, list and map, so only the new value is kept
     this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
     return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
   }
@@ -123,8 +123,8 @@ class MergeWalker {
   }
 
   /**
-   * Merges two keyed lists or sets. Items of the object stay where they are; items both sides name follow the
-   * configuration's order, and new items come after the item they follow there.
+   * Merges two keyed lists or sets. Live-only items keep their position, and shared items follow the configuration's
+   * order. New items go after their predecessor in the configuration.
    */
   private mergeItems(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], path: string): unknown[] {
     const before = this.errors.length;
@@ -154,7 +154,7 @@ class MergeWalker {
           continue;
         }
         if (right.items.has(lpe) && next < shared.length && shared[next] !== lpe) {
-          // shared, but its turn comes later in the configuration's order
+          // the item is in both lists, and is emitted later in the configuration's order
           i++;
           continue;
         }

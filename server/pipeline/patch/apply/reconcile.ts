@@ -15,10 +15,7 @@ export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
   return union(recursiveDifference(set, paths), paths);
 }
 
-/**
- * Collects paths that are owned partly, but can now only be owned as a whole. `leaf`: the path itself is owned, nothing
- * below it.
- */
+/** Collects partially owned paths that have become atomic. `leaf` means that the path is owned without any children. */
 function walk(
   type: MergeType,
   set: FieldSet | undefined,

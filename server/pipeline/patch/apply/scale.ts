@@ -30,8 +30,7 @@ export function toScaleManagedFields(
 }
 
 /**
- * The resource's entries after a write through scale: managers that lost the replicas there lose them here, and new
- * ones are added with `apiVersion`.
+ * Maps a Scale's ownership of replicas back to the parent's managedFields. New managers are added with `apiVersion`.
  */
 export function fromScaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,

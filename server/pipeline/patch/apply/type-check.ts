@@ -1,4 +1,4 @@
-/** Checks whether stored objects fit their types, before their fields are named. */
+/** Type-checks stored objects before their field sets are computed. */
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
@@ -9,7 +9,10 @@ import { checkScalar, type TypeValidationError, validate } from "./walks.js";
 
 const mayMismatchCache = new WeakMap<MergeType, boolean>();
 
-/** Go structs always fit, except for lists whose items may lack their keys: `secrets: [{}]` of a ServiceAccount. */
+/**
+ * Whether a Go struct can fail type checking, which requires list items with optional keys, such as a ServiceAccount's
+ * `secrets: [{}]`.
+ */
 function mayMismatch(type: MergeType): boolean {
   const cached = mayMismatchCache.get(type);
   if (cached !== undefined) return cached;
@@ -30,7 +33,7 @@ function mayMismatch(type: MergeType): boolean {
   return found;
 }
 
-/** Whether a Go struct has a list item without a name. Only lists where this is possible are checked. */
+/** Whether a Go struct contains a list item that lacks its key fields. */
 function hasItemWithoutKey(type: MergeType, v: unknown): boolean {
   if (typeof v !== "object" || v === null || !mayMismatch(type)) return false;
   if (Array.isArray(v)) {
@@ -80,8 +83,8 @@ function matchesType(type: MergeType, v: unknown): boolean {
 }
 
 /**
- * The parts of an object that do not fit its type; duplicates are allowed. The metadata of custom objects is a Go
- * struct, so it always fits.
+ * Returns an object's type errors, allowing duplicate list items. A custom object's metadata is a Go struct, so it is
+ * always valid.
  */
 export function findTypeMismatches(type: MergeType, object: ApiObject): TypeValidationError[] {
   if (!type.go) {

@@ -1,7 +1,6 @@
 /**
- * The types of structured merge, compiled once from the schema facts: which lists are keyed, sets or atomic, which maps
- * are atomic, and how Go fills and omits the fields of its structs. Source: kube-openapi schemaconv over the served
- * OpenAPI.
+ * Compiles structured-merge-diff types from the generated schema. They describe list and map merge strategies, and
+ * which fields Go omits or zero-fills. Source: kube-openapi schemaconv over the served OpenAPI.
  */
 import { structFact } from "../../../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../../../api/kinds/schema/types.js";
@@ -9,14 +8,14 @@ import { timeOrNull } from "../../../../api/kinds/time.js";
 
 export type MergeScalar = "string" | "numeric" | "boolean" | "untyped";
 
-/** The allowed forms of a value. Most types have one of the three; free-form values have all, and the value decides. */
+/** A type that allows a scalar, a list or a map. Free-form types allow all three. */
 export interface MergeType {
   /** The name of the definition, if there is one, for errors. */
   readonly name?: string;
   readonly scalar?: MergeScalar;
   readonly list?: ListType;
   readonly map?: MapType;
-  /** Whether it is a Go struct, whose fields have views. */
+  /** Whether this is a Go struct, whose fields are normalized by `view`. */
   readonly go?: true;
 }
 
@@ -45,8 +44,8 @@ export interface StructField {
   readonly type: MergeType;
   readonly default?: unknown;
   /**
-   * The value in the Go struct's JSON: undefined when it is omitted, the zero value when it is absent but always
-   * written. Absent for types that are not Go structs, whose values stay unchanged.
+   * Normalizes a field's value as Go would serialize it. Returns undefined if it is omitted, or the zero value if it is
+   * always written. Set only for Go structs.
    */
   readonly view?: (v: unknown) => unknown;
 }
@@ -92,8 +91,8 @@ const SPECIALS: Readonly<Record<GoSpecial, MergeType>> = {
 const structs = new Map<string, MergeType>();
 
 /**
- * The type of a struct by its definition name. Facts are immutable, so all clusters share the compiled types. Throws on
- * unknown names.
+ * Returns the merge type of a named struct. Compiled types are immutable and shared by all clusters. Throws for an
+ * unknown name.
  */
 export function typeOfStruct(struct: string): MergeType {
   const cached = structs.get(struct);
@@ -208,7 +207,7 @@ function viewOf(f: FieldFact): (v: unknown) => unknown {
 const plain = new WeakMap<MergeType, MergeType>();
 
 /**
- * The type of a struct for values that are not Go structs, such as applied configurations: only written fields count.
+ * Returns the type without Go's zero-value normalization, for applied configurations, where only explicit fields count.
  */
 export function withoutViews(type: MergeType): MergeType {
   if (!type.map && !type.list) return type;

@@ -104,7 +104,7 @@ export function updateOwnershipAfterWrite(
 
 interface ApplyStep {
   /**
-   * The type without views. `live` must be in its Go struct's form, and `config` as the client sent it. Both must be
+   * The type without Go normalization. `live` must already be normalized, and `config` must be as sent. Both must be
    * valid.
    */
   readonly type: MergeType;
@@ -155,7 +155,7 @@ export function applyConfiguration(step: ApplyStep): unknown {
 }
 
 /**
- * Removes what the manager has applied before and now leaves out, except fields with another owner, and items with
+ * Removes fields that the manager previously applied but now omits. It keeps fields with another owner, and items with
  * fields that the last configuration did not set.
  */
 function prune(

@@ -1,4 +1,4 @@
-/** Helpers for walks over typed values: the form of a value, the names of list items, and equality. */
+/** Helpers for classifying, identifying and comparing typed values. */
 
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
 import { define, RawText } from "../../../../api/machinery/exact.js";
@@ -10,7 +10,7 @@ import type { ListType, MapType, MergeType, StructField } from "./types.js";
 export type ValueForm = "map" | "scalar" | "list";
 export type PatchDocument = Record<string, unknown>;
 
-/** The form of a value under a type; undefined for null, absent values and forms that the type does not allow. */
+/** Classifies a value as scalar, list or map. Returns undefined if it is null, absent or not allowed by the type. */
 export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
   if (v === undefined || v === null) return undefined;
   if (Array.isArray(v)) return type.list ? "list" : undefined;
@@ -20,17 +20,17 @@ export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
 }
 
 /**
- * The form in which a value is handled: its own, or if it has none the first that the type allows. Source:
- * typed/helpers.go handleAtom.
+ * Classifies a value as scalar, list or map, falling back to the first that its type allows. Source: typed/helpers.go
+ * handleAtom.
  */
 export const pick = (type: MergeType, v: unknown): ValueForm =>
   formOf(type, v) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
 
-/** Whether a type allows several forms, so that two of its values may have different ones. */
+/** Whether a type allows more than one of scalar, list and map. */
 export const isOpen = (type: MergeType): boolean =>
   (type.map ? 1 : 0) + (type.scalar ? 1 : 0) + (type.list ? 1 : 0) > 1;
 
-/** A list item that cannot be identified; the client gets the text. */
+/** Thrown for a list item without a usable key. The message is sent to the client. */
 class ItemError extends Error {}
 
 /** The path element of an item in a keyed list or set. Source: typed/helpers.go listItemToPathElement. */
@@ -103,8 +103,8 @@ export function sameValue(type: MergeType | undefined, a: unknown, b: unknown): 
 }
 
 /**
- * An object in its Go struct's form: with the fields that are always written, without empty ones that Go omits.
- * Unchanged parts are shared.
+ * Normalizes an object as its Go struct would serialize, adding required fields and dropping omitempty ones. Unchanged
+ * parts are shared.
  */
 export function goView(type: MergeType | undefined, v: unknown): unknown {
   if (typeof v !== "object" || v === null || !type || v instanceof RawText) return v;

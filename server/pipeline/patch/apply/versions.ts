@@ -24,7 +24,7 @@ export class VersionConversionError extends Error {}
  */
 export type VersionConverter = (object: ApiObject, apiVersion: string, what: string) => VersionedObject | undefined;
 
-/** Adds the current step to the text of an error. */
+/** Prefixes any error message with `what`. */
 export function withErrorContext<T>(what: string, run: () => T): T {
   if (what === "") return run();
   try {
@@ -34,7 +34,7 @@ export function withErrorContext<T>(what: string, run: () => T): T {
   }
 }
 
-/** `convert` with a check of the result: only for custom objects, because built-in ones always fit. */
+/** Wraps a converter to type-check its results. Only custom objects can fail the check. */
 export const checkedConverter =
   (convert: (object: ApiObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
   (object, apiVersion, what) =>
@@ -72,8 +72,8 @@ function addBack(state: PruneState, apiVersion: string, owned: FieldSet, to: Ver
 }
 
 /**
- * Removes fields that the manager applied before and omits now, when managers have written several versions. Fields
- * with other owners stay, each checked in the owner's version, and so do fields inside that were never applied.
+ * Prunes no longer applied fields when managers use different API versions. Ownership is checked in each manager's
+ * version. Nested fields that were never applied are kept.
  */
 export function pruneAcrossVersions(
   merged: ApiObject,
@@ -88,7 +88,7 @@ export function pruneAcrossVersions(
   const owned = new Map<string, FieldSet>();
   for (const { apiVersion: version, set } of managed.values())
     owned.set(version, union(owned.get(version) ?? set, set));
-  // that version first, because conversion may need the fields that are restored there
+  // start with the last applied version, because conversion may need the fields restored there
   const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
   const applied = ensureNamedFields(last.set, start.type);
   const { pruned } = withErrorContext("failed add back owned items", () =>

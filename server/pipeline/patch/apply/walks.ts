@@ -1,4 +1,4 @@
-/** Further walks over typed values: their field sets, their validation, and the removal of parts. */
+/** Computes field sets, validates typed values and removes fields from them. */
 
 import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
