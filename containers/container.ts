@@ -46,8 +46,8 @@ export interface FolderSource {
   readonly mode?: number;
   readonly group?: number;
   /**
-   * Set if the folder is part of a larger disk: returns that disk's initial files. The folder then keeps the mode that
-   * it was created with.
+   * Returns the disk's initial files, if the folder is part of a larger disk. Such a folder keeps the mode that it was
+   * created with.
    */
   first?(): readonly InitialFile[];
 }
@@ -92,7 +92,7 @@ export interface Limits {
   readonly cpuShares?: number;
   /** Microseconds of CPU time per period of 100 ms. */
   readonly cpuQuota?: number;
-  /** Bytes. */
+  /** The memory limit in bytes. */
   readonly memory?: number;
   /** Processes with a higher value are killed first when the node runs out of memory. */
   readonly oomScoreAdj?: number;
@@ -125,7 +125,7 @@ export interface ContainerConfig {
   /** Takes precedence over the image's variables. */
   readonly env: ReadonlyMap<string, string>;
   readonly workingDir?: string;
-  /** Default: the image's user. */
+  /** The user to run as. Defaults to the image's user. */
   readonly uid?: number;
   readonly gid?: number;
   readonly groups?: readonly number[];
@@ -210,7 +210,7 @@ export interface RunningContainer {
   readonly isOomKilled: boolean;
   /** Whether its command has skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
-  /** Its programs have created or written files outside its volumes. */
+  /** Whether the container has created or written files outside its volumes. */
   readonly hasWritten?: boolean;
   /** Resolves once all its processes are blocked or have exited. */
   whenIdle(): Promise<void>;
@@ -232,9 +232,9 @@ export interface RunningContainer {
   attach(streams: ProcessStreams): Execution;
   /** Marks the log as read, so that it is not replayed to the first client that attaches. */
   markLogRead(): void;
-  /** The first bytes of a file; undefined when it cannot be read. */
+  /** Reads the first bytes of a file. Returns undefined if the file cannot be read. */
   read(path: string, length: number): Uint8Array | undefined;
-  /** How many bytes it has written outside its volumes. */
+  /** Returns how many bytes the container has written outside its volumes. */
   used(): number;
 }
 
@@ -294,8 +294,8 @@ export interface Containers {
    */
   forgetProcesses(): void;
   /**
-   * Connects to a port of a pod. `from`: the client's address; when absent, the connection comes from within the pod.
-   * Throws SystemError ECONNREFUSED or EHOSTUNREACH.
+   * Connects to a pod's port from the address `from`, or by default from within the pod. Throws SystemError
+   * ECONNREFUSED or EHOSTUNREACH.
    */
   connect(address: string, port: number, from?: string): Promise<Connected>;
   /**

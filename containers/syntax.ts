@@ -17,7 +17,7 @@ function parse(text: string, isBash: boolean): CommandList | undefined {
   }
 }
 
-/** Undefined if the script has a syntax error, or is too long. */
+/** Parses a script. Returns undefined if it has a syntax error or is too long. */
 export function parseScript(text: string, isBash: boolean): CommandList | undefined {
   if (text.length > MAX_SCRIPT_LENGTH) return undefined;
   if (last?.text !== text || last.isBash !== isBash) last = { text, isBash, script: parse(text, isBash) };

@@ -258,7 +258,7 @@ class DiskSpace {
 
 const NO_SPACE = new DiskSpace(() => 0);
 
-/** The size in bytes; files that cannot be read count as empty. */
+/** Returns the total size of a path in bytes. Unreadable files count as empty. */
 function sizeOf(path: string, count = { left: MAX_COUNTED_FILES }): number {
   const stats = lstatIfExists(path);
   if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;

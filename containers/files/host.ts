@@ -15,7 +15,7 @@ export interface HostFileSystem {
   readonly isWindows: boolean;
   /** The rules below a folder; undefined if they cannot be determined now. */
   nameRules(folder: string): HostNameRules | undefined;
-  /** Undefined if nothing is there. */
+  /** Returns a path's metadata, or undefined if the path does not exist. */
   lstat(path: string): Stats | undefined;
 }
 

@@ -77,7 +77,7 @@ function mounting<T>(path: string, run: () => T): T {
 
 const depth = (path: string): number => path.split("/").length;
 
-/** `within`: the mount points of other volumes in it. */
+/** Creates the volume for a mount source. `within` lists the mount points nested inside the volume. */
 function volumeOf(
   source: VolumeSource,
   disks: Disks,

@@ -4,9 +4,9 @@ import type { ProcessFiles } from "./files.js";
 export interface FileAccess {
   /** The absolute path. */
   readonly path: string;
-  /** It is on the container's root file system. */
+  /** Whether the path is on the container's root file system. */
   readonly isInImage: boolean;
-  /** The volume that it is in. */
+  /** The mount that contains the path. */
   readonly mount: Mount | undefined;
 }
 

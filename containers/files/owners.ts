@@ -67,7 +67,7 @@ export class Owners {
     this.append(line(path), (all) => all.delete(path));
   }
 
-  /** Replaces what was recorded for the new name. */
+  /** Moves a path's records to a new path, replacing any record there. */
   move(from: string, to: string): void {
     const isKnown = [...this.all().keys()].some((path) => path === from || path === to || path.startsWith(`${from}/`));
     if (isKnown) this.append(line(from, to), (all) => rename(all, from, to));

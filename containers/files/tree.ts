@@ -17,7 +17,7 @@ export interface TreeMount {
   readonly volume: ContainerVolume;
   readonly readOnly?: boolean;
   readonly propagation?: MountPropagation | undefined;
-  /** It was mounted on the node before the container started. */
+  /** Set if the mount existed on the node before the container started. */
   readonly isNodes?: true;
   /** The entry of the container's configuration that it was made from. */
   readonly config?: Mount;
@@ -119,7 +119,10 @@ export class FileTree {
     this.mounted = new Map(mounts.map((mount) => [mount.path, mount]));
   }
 
-  /** Throws ENOENT, ENOTDIR, EACCES, ELOOP or ENAMETOOLONG. `follow`: whether a link at the end is followed. */
+  /**
+   * Resolves a path, following a final symlink if `follow` is set. Throws ENOENT, ENOTDIR, EACCES, ELOOP or
+   * ENAMETOOLONG.
+   */
   find(user: Viewer, from: string, path: string, follow = true): MountedNode {
     const { place } = this.walk(user, from, path, follow);
     if (!place) throw new SystemError("ENOENT");
@@ -196,7 +199,7 @@ export class FileTree {
     ];
   }
 
-  /** Throws like `find`; the last name may be missing. */
+  /** Resolves a path whose last component may be missing. Throws the same errors as `find`. */
   walk(user: Viewer, from: string, path: string, follow: boolean): PathEnd {
     const end = this.tryWalk(user, from, path, follow);
     if (typeof end === "string") throw new SystemError(end);

@@ -62,7 +62,7 @@ const CRON = folder({
   var: folder({ spool: folder({ cron: folder({ crontabs: link("/etc/crontabs") }) }) }),
 });
 
-/** `tag`: a tag of the alpine image. */
+/** Builds the base file system for a tag of the alpine image. */
 export function alpineSystem(
   tag = "",
   { users = [], groups = [] }: Accounts = {},

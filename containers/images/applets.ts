@@ -12,7 +12,7 @@ nmeter nologin ntpd openvt partprobe passwd patch ping6 pipe_progress pivot_root
 readahead readprofile reboot reformime remove-shell renice resize rtcwake seedrng sendmail setconsole setfattr setfont setkeycodes setlogcons setpriv \
 setserial sha3sum showkey shred slattach smemcap ssl_client sulogin sum swapoff swapon switch_root syslogd taskset traceroute traceroute6 ts tsort \
 ttysize tunctl udhcpc udhcpc6 uevent unix2dos unlzma unshare unxz unzip uudecode uuencode vconfig vlock volname w watchdog who whois xzcat zcip`;
-/** Alpine builds busybox without them. */
+/** The applets that Alpine's busybox build omits. */
 const REST = `\
 ar base32 bootchartd chat chpst cttyhack devmem dhcprelay dnsd dpkg dpkg-deb envdir envuidgid fakeidentd fgconsole flash_eraseall flash_lock \
 flash_unlock flashcp freeramdisk fsck.minix fsfreeze ftpd ftpget ftpput hexedit hush i2cdetect i2cdump i2cget i2cset i2ctransfer ifplugd inetd lpd lpq \

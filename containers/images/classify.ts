@@ -110,7 +110,7 @@ function classifyScript(image: Image, text: string, isBash: boolean, mountPaths:
   return isReached && isSkipped(image, last, mountPaths) ? "none" : "acts";
 }
 
-/** `words`: the container's whole command line. */
+/** Decides from a container's full command line when its program must start. */
 export function classifyCommand(
   image: Image,
   words: readonly string[],

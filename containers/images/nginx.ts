@@ -64,7 +64,7 @@ interface NginxSetup {
   readonly upstreams: Upstreams;
 }
 
-/** Throws NginxConfigError. */
+/** Loads and validates the configuration. Throws NginxConfigError. */
 async function readSetup(process: Process, path: string): Promise<NginxSetup> {
   const { files } = process;
   const config = readConfig(files, path);

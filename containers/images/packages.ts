@@ -63,7 +63,7 @@ export function packages(present: readonly string[] = []): FolderEntry {
   return folder({ usr: folder({ bin: folder(Object.fromEntries(own)), lib: folder({ mockube: folder(kept) }) }) });
 }
 
-/** False if mockube does not have the package. */
+/** Installs a package's commands. Returns false if mockube does not have the package. */
 function install({ files }: Process, name: string): boolean {
   const wanted = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(wanted)) return true;

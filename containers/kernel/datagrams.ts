@@ -28,7 +28,7 @@ export class DatagramWires {
 
   constructor(private readonly options: WiresOptions) {}
 
-  /** Throws SystemError EADDRINUSE. */
+  /** Binds a UDP port. Throws SystemError EADDRINUSE if the port is in use. */
   bind(address: string, wanted: number, onMessage: DatagramListener): Datagrams {
     const own = { address, port: wanted || this.freePort(address) };
     const key = keyOf(own);

@@ -43,7 +43,7 @@ export interface Terminal {
   redraw: (() => void) | undefined;
   /** The process group that gets the signals of ^C and ^\. */
   foreground: number;
-  /** Other process groups that get those signals: the programs that a shell waits for. */
+  /** The process groups that a shell is waiting for, which also receive keyboard signals. */
   readonly groups: Set<number>;
   /** Suspends the foreground job on ^Z. If unset, ^Z only sends its signal. */
   stop: (() => void) | undefined;

@@ -49,7 +49,7 @@ export const INCOMPLETE = `${PACKAGE_FOLDER}/incomplete`;
 /** Whether a real container may have a program that this one lacks. */
 export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
-  // such as /usr/lib/postgresql/17/bin/pg_dump
+  // matches paths such as /usr/lib/postgresql/17/bin/pg_dump
   const [, folder, last] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
   const isElsewhere =
     folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${last}`));

@@ -49,7 +49,7 @@ export interface Boot {
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
-  /** Its children inherit this. Without it, a skipped command fails, and is not reported. */
+  /** Reports a skipped command, and is inherited by child processes. If unset, skipped commands fail unreported. */
   readonly skip?: Task["skip"] | undefined;
   readonly supervisor?: Supervisor | undefined;
 }

@@ -66,8 +66,8 @@ const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
 
 /**
- * `isSimulated`: the server accepts connections on any port. `isPlaceholder`: it replaces an unsimulated program, so
- * its response is meaningless.
+ * A client connection. `isSimulated` is set if the server accepts any port. `isPlaceholder` is set if the server stands
+ * in for an unsimulated program, so its response is meaningless.
  */
 export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPlaceholder?: boolean };
 

@@ -67,7 +67,7 @@ const DEVICES: Readonly<Record<string, () => Descriptor>> = {
   "/dev/random": () => endless((bytes) => crypto.getRandomValues(bytes)),
 };
 const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
-/** Linux's limit. */
+/** The maximum number of symlinks to follow, as on Linux. */
 const MAX_LINKS = 40;
 
 /** The descriptor that a path such as `/dev/stdout` refers to. */

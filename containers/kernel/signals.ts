@@ -49,7 +49,7 @@ export const describeSignal = (signal: Signal): string | undefined => TEXTS[sign
 /** Signals whose default action does not terminate the process. */
 export const HARMLESS: ReadonlySet<Signal> = new Set(["CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "WINCH"]);
 
-/** Reads `TERM`, `SIGTERM`, `15`. */
+/** Parses a signal name or number, such as `TERM`, `SIGTERM` or `15`. */
 export function signalOf(text: string): Signal | undefined {
   const name = text.toUpperCase().replace(/^SIG/, "");
   if (Object.hasOwn(SIGNALS, name)) return name as Signal;

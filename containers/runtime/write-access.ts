@@ -20,7 +20,10 @@ function decide({ layer, uid: own = 0, writes = [] }: Image, { uid, isRootReadOn
 /** Caches the last result for each image, as the pods of one workload have the same settings. */
 const last = new WeakMap<Image, { readonly key: string; readonly may: boolean }>();
 
-/** Also false if it cannot be predicted, as with a claim mounted there. The server must then be started to find out. */
+/**
+ * Predicts whether the server can write the paths it needs. Returns false if only starting the server can tell, as when
+ * a PVC is mounted there.
+ */
 export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
   const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;
   const known = last.get(image);

@@ -2,7 +2,7 @@
 
 const UNITS = ["", "K", "M", "G", "T", "P", "E"];
 
-/** `512`, `4.0K`, with busybox's rounding. */
+/** Formats a size with busybox's rounding, such as `512` or `4.0K`. */
 export function human(bytes: number): string {
   let [value, tenths, unit] = [Math.floor(bytes), 0, 0];
   while (value >= 1024) {
@@ -14,7 +14,7 @@ export function human(bytes: number): string {
   return unit === 0 ? String(value) : `${value}.${tenths}${UNITS[unit]}`;
 }
 
-/** `512`, `4K`: busybox's format without a fraction. */
+/** Formats a size without a fraction, as busybox does: `512`, `4K`. */
 export const humanWhole = (bytes: number): string =>
   human(bytes).replace(/(\d+)\.(\d)/, (_, whole: string, tenths: string) =>
     String(Number(whole) + (Number(tenths) >= 5 ? 1 : 0)),

@@ -86,7 +86,10 @@ export class ContainerKnowledge {
     return isInImage && this.isUnknownImage && !this.changed.has(path) && !RUNTIME_FILE.test(path);
   }
 
-  /** `hasSkipped`: a program was skipped before, which could have created any file. */
+  /**
+   * Returns whether the real container may have a program. `hasSkipped` means that an earlier skipped program could
+   * have created any file.
+   */
   mayHaveProgram(files: ProcessFiles, env: ReadonlyMap<string, string>, name: string, hasSkipped = false): boolean {
     const { isComplete, hasUnsimulated, layer } = this.image;
     // the runtime adds it to containers with GPUs, and to no others

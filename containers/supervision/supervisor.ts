@@ -28,7 +28,7 @@ export interface SupervisorOptions {
   readonly main?: Supervisor | undefined;
   /** The command is expected to run until it is stopped. */
   readonly isServer?: boolean;
-  /** It is abandoned at the first missing program. */
+  /** Whether to abandon the command at the first missing program. */
   readonly stopsAtProgram?: boolean;
   /** Only missing programs are gaps. */
   readonly isStrict?: boolean;
@@ -81,7 +81,7 @@ export class Supervisor {
     return ![NULL, undefined, streams.get(1), streams.get(2)].includes(descriptors.get(1));
   }
 
-  /** `isNeeded`: something uses the missing result, as when it reads the output. */
+  /** Records a gap. `isNeeded` means that the script uses the missing result, for example by reading its output. */
   addGap(gap: Gap, isNeeded = false): void {
     if (!this.isActive || (this.options.isStrict && gap.kind !== "program")) return;
     this.counts.gaps++;

@@ -110,7 +110,7 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
   }
 };
 
-/** `SERVE_PORT_8080=text`, `SERVE_TLS_PORT_8443=text` */
+/** Matches variables such as `SERVE_PORT_8080` and `SERVE_TLS_PORT_8443`. */
 const PORT = /^SERVE_(?:TCP_|(TLS_))?PORT_(\d+)$/;
 
 const UDP_PORT = /^SERVE_UDP_PORT_(\d+)$/;

@@ -3,10 +3,10 @@ import { parseDuration } from "../../../api/kinds/time.js";
 import type { Stat } from "../../files/files.js";
 import { modeText } from "../../shell/modes.js";
 
-/** fs.FileMode.Perm().String() */
+/** Formats permissions like Go's `fs.FileMode.Perm().String()`. */
 export const permOf = ({ mode }: Stat): string => modeText({ kind: "file", mode: mode & 0o777 });
 
-/** fs.FileMode.String() */
+/** Formats a mode like Go's `fs.FileMode.String()`. */
 export function modeOf(stat: Stat): string {
   const { kind, mode } = stat;
   const special = `${kind === "directory" ? "d" : kind === "link" ? "L" : ""}${mode & 0o4000 ? "u" : ""}${mode & 0o2000 ? "g" : ""}${mode & 0o1000 ? "t" : ""}`;

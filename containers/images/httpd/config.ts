@@ -59,7 +59,7 @@ const ACCEPTED = /^(?:<|listen$|documentroot$|ssl(?:engine|certificate)|loadmodu
 export const ignoredDirectives = (files: ProcessFiles): string[] =>
   readDirectives(files).flatMap(({ name }) => (ACCEPTED.test(name) ? [] : name));
 
-/** Throws HttpdConfigError or SystemError. */
+/** Reads the listeners from `httpd.conf`. Throws HttpdConfigError or SystemError. */
 export function listenersOf(files: ProcessFiles): readonly Listener[] {
   const all = readDirectives(files);
   const ports = new Set(all.filter(({ name }) => name === "listen").map(({ value }) => portOf(value)));

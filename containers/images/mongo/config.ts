@@ -6,7 +6,7 @@ export const DEFAULT_PORT = 27_017;
 
 export interface MongoMember extends MongoDocument {
   readonly _id: number;
-  /** `mongo-0.mongo:27017` */
+  /** The member's host and port, such as `mongo-0.mongo:27017`. */
   readonly host: string;
   readonly arbiterOnly: boolean;
   readonly priority: number;

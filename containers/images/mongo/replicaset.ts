@@ -94,7 +94,7 @@ export class ReplicaSetView {
     this.isolatedSince = undefined;
   }
 
-  /** `to`: the name by which the sender knows this member. */
+  /** Handles a heartbeat. `to` is the name by which the sender knows this member. */
   onHeartbeat(heartbeat: MongoHeartbeat, to: string, now: number): void {
     if (isNewer(heartbeat.config, this.config)) this.adopt(heartbeat.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;

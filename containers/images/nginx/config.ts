@@ -6,7 +6,7 @@ export interface NginxDirective {
   readonly name: string;
   readonly args: readonly string[];
   readonly block?: readonly NginxDirective[];
-  /** `/etc/nginx/nginx.conf:12` */
+  /** The directive's file and line, such as `/etc/nginx/nginx.conf:12`. */
   readonly at: string;
 }
 

@@ -12,7 +12,7 @@ export interface NginxRequest {
   readonly isSecure: boolean;
   readonly request: WebRequest;
   readonly process: Process;
-  /** `nginx/1.27.5` */
+  /** The value of the Server header, such as `nginx/1.27.5`. */
   readonly server: string;
 }
 

@@ -11,7 +11,7 @@ export interface NginxLocation {
 }
 
 export interface NginxSite {
-  /** `/etc/nginx/conf.d/default.conf:1` */
+  /** The block's file and line, such as `/etc/nginx/conf.d/default.conf:1`. */
   readonly at: string;
   readonly ports: readonly number[];
   readonly securePorts: readonly number[];

@@ -106,7 +106,7 @@ function isBelow(files: ProcessFiles, path: string, folder: string): boolean {
   );
 }
 
-/** `over`: the existing file at the target. */
+/** Copies a directory recursively. `over` describes the existing target, if any. */
 async function copyFolder(
   process: Process,
   from: string,

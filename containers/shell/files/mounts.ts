@@ -12,7 +12,7 @@ import { CommandError, readOptions } from "../options.js";
 const SIZE = 4 * 1024 ** 3;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 
-/** `size=64m` in the options of a tmpfs. */
+/** Parses the size in tmpfs mount options, such as `size=64m`. */
 function sizeIn(options: string): number {
   const [, number, unit = ""] = /(?:^|,)size=(\d+)([kmg]?)/i.exec(options) ?? [];
   return number === undefined ? SIZE : Number(number) * UNITS[unit.toLowerCase()];

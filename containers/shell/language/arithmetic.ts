@@ -93,7 +93,7 @@ function power(base: bigint, exponent: bigint): bigint {
   return result;
 }
 
-/** `10`, `0x1f`, `017`, `2#101`; undefined when it is not a number. */
+/** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
 function literal(text: string): bigint | undefined {
   // a fast path: most expressions begin with a name, not a digit
   if (text.charCodeAt(0) > 57) return undefined;
@@ -306,5 +306,5 @@ function evaluated(text: string, context: ArithmeticContext, lookups: number): b
   }
 }
 
-/** Throws ShellError. */
+/** Evaluates an arithmetic expression. Throws ShellError. */
 export const calculate = (text: string, context: ArithmeticContext): bigint => numberIn(text, context, 0);

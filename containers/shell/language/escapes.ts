@@ -55,6 +55,6 @@ export function unescaped(
   return { text: whole(result), isStopped };
 }
 
-/** `\cA` in `$'…'`. */
+/** Decodes a control-character escape, such as `\cA` in `$'…'`. */
 const control = (all: string): string =>
   all.length < 3 ? all : String.fromCharCode(all.charCodeAt(2) & 31) + unescaped(all.slice(3), "quotes").text;

@@ -44,7 +44,7 @@ export function* joinedOf(shell: Shell, word: ShellWord, isAssigned = false): St
   return text.result;
 }
 
-/** A word as a pattern, or as a part of one. */
+/** Expands a word for use in a glob pattern. */
 export function* patternTextOf(shell: Shell, word: ShellWord): Steps<string> {
   const text = new Joined(true);
   yield* collect(shell, withHome(shell, word.parts, false), text, false);

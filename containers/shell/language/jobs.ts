@@ -20,7 +20,7 @@ const MAX_ENDED = 1000;
 /** The background jobs of a shell. */
 export class Jobs {
   private all: ShellJob[] = [];
-  /** `$!` */
+  /** The PID of the latest background job (`$!`). */
   last: number | undefined;
 
   add(children: readonly Child[], text: string, gate?: TerminalGate): ShellJob {

@@ -16,7 +16,7 @@ import { evaluateTest } from "./tests.js";
 import { trace } from "./trace.js";
 import type { Chain, CommandList, Pipeline, ShellCommand } from "./tree.js";
 
-/** `isLast`: nothing follows in this process, so the shell can exec the last command. */
+/** Runs a command list. If `isLast` is set, nothing follows in this process, so the shell can exec the last command. */
 export function* runList(shell: Shell, list: CommandList, isLast = false): Steps<number> {
   shell.status = list.length === 0 ? 0 : shell.status;
   for (const [i, chain] of list.entries()) {
@@ -127,7 +127,10 @@ function* runWithLastpipe(shell: Shell, commands: readonly ShellCommand[]): Step
   return yield* statusOf(shell, children, [last]);
 }
 
-/** `own`: the status of the last command, when the shell itself has run it. */
+/**
+ * Waits for a pipeline and returns its status. `own` holds the last command's status if the shell ran that command
+ * itself.
+ */
 function* statusOf(shell: Shell, children: readonly Child[], own: readonly number[] = []): Steps<number> {
   const all = [...(yield* wait(shell.process.until(Promise.all(children.map((child) => child.exited))))), ...own];
   shell.pipeline = all;

@@ -78,7 +78,7 @@ export class Shell {
   readonly jobs = new Jobs();
   readonly traps: Traps;
   positional: readonly string[] = [];
-  /** `$0` */
+  /** The script or shell name (`$0`). */
   name: string;
   /** The shell runs a file or has a name, so errors include the line number. */
   isNamed = false;
@@ -92,7 +92,7 @@ export class Shell {
   /** The file that `.` runs, which bash names in errors. */
   fileName: string | undefined;
   isInFile = false;
-  /** `$?` */
+  /** The exit status of the last command (`$?`). */
   status = 0;
   /** The status of the last `$(…)`, which becomes that of a command with only assignments. */
   substitutionStatus = 0;

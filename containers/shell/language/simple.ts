@@ -101,7 +101,7 @@ function* assignedText(shell: Shell, { name, value, isAdded }: Assignment): Step
   return isAdded ? (shell.get(name) ?? "") + text : text;
 }
 
-/** Throws ShellError. */
+/** Performs a variable assignment. Throws ShellError. */
 function* assign(shell: Shell, assignment: Assignment): Steps<void> {
   const { name, index, items, isAdded } = assignment;
   const { variables } = shell;

@@ -12,7 +12,7 @@ const SOCKET = /^\/dev\/(tcp|udp)\/([^/]+)\/(\d+)$/;
 
 export const isSocket = ({ isBash }: Shell, path: string): boolean => isBash && SOCKET.test(path);
 
-/** Throws ShellError. */
+/** Opens a `/dev/tcp` or `/dev/udp` path as a connection. Throws ShellError. */
 export async function openSocket(shell: Shell, path: string): Promise<Descriptor> {
   const [, protocol, host, port] = SOCKET.exec(path) ?? [];
   try {

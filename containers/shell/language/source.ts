@@ -26,7 +26,7 @@ async function runLine(shell: Shell, list: CommandList, isLast: boolean): Promis
   }
 }
 
-/** `isLast`: the shell ends after this text. */
+/** Parses and runs a script. `isLast` means that the shell exits afterwards. */
 export async function runText(shell: Shell, text: string, isLast = false, line = 1): Promise<number> {
   const parser = parserOf(shell, text, line);
   let status = 0;

@@ -41,7 +41,7 @@ export function abandon(shell: Shell): void {
 const MIN_WAIT_MS = 100;
 /** The maximum number of iterations with an unknown result, for a bounded loop that waits. */
 const MAX_RETRIES = 3;
-/** The same limit for a loop that never waits. */
+/** The maximum number of iterations with an unknown result, for a loop that never waits. */
 const MAX_BUSY_ROUNDS = 100;
 
 const textOf = (list: CommandList): string => list.map(({ text }) => text).join("\n");

@@ -32,7 +32,7 @@ export class Traps {
   }
   private catches = false;
 
-  /** Throws Interrupted. */
+  /** Throws Interrupted if the user has pressed ^C. */
   check(): void {
     if (!this.isInterrupted) return;
     this.isInterrupted = false;
@@ -51,7 +51,7 @@ export class Traps {
     return [...this.actions];
   }
 
-  /** `action`: undefined for the signal's default. */
+  /** Sets a trap, or restores the default if `action` is undefined. */
   set(event: TrapEvent, action: string | undefined): void {
     if (action === undefined) this.actions.delete(event);
     else this.actions.set(event, action);

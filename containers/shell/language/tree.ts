@@ -7,14 +7,14 @@ export type WordPart =
   /** Between double quotes. */
   | { readonly kind: "quotes"; readonly parts: readonly WordPart[] }
   | Parameter
-  /** `$(…)` */
+  /** A command substitution, `$(…)`. */
   | { readonly kind: "output"; readonly body: CommandList }
-  /** `$((…))` */
+  /** An arithmetic expansion, `$((…))`. */
   | { readonly kind: "number"; readonly expression: ShellWord }
-  /** `<(…)` and `>(…)` */
+  /** A process substitution, `<(…)` or `>(…)`. */
   | { readonly kind: "stream"; readonly isRead: boolean; readonly body: CommandList };
 
-/** `${name[index]operator…}` */
+/** A parameter expansion, `${name[index]operator…}`. */
 export interface Parameter {
   readonly kind: "parameter";
   readonly name: string;
@@ -39,13 +39,13 @@ export interface Assignment {
   readonly index?: ShellWord;
   readonly isAdded: boolean;
   readonly value: ShellWord;
-  /** `name=(…)` */
+  /** The elements of an array assignment, `name=(…)`. */
   readonly items?: readonly ShellWord[];
 }
 
 export interface Redirection {
   readonly operator: string;
-  /** When absent, the operator's default. */
+  /** The file descriptor to redirect. The default depends on the operator. */
   readonly number?: number;
   /** `{name}>file`: the shell chooses a number and stores it in this variable. */
   readonly variable?: string;

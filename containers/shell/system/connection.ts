@@ -65,7 +65,7 @@ export async function openConnection(process: Process, address: string, port: nu
   }
 }
 
-/** Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. */
+/** Opens a TCP connection. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT. */
 export async function dial(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     return await openConnection(process, address, port);

@@ -13,7 +13,7 @@ const ISO: Readonly<Record<string, string>> = {
   ns: "%Y-%m-%dT%H:%M:%S,%N%:z",
 };
 
-/** MMDDhhmm[[CC]YY][.ss] */
+/** Matches the operand that sets the date, `MMDDhhmm[[CC]YY][.ss]`. */
 const SET_OPERAND = /^(?:\d\d){4,6}(?:\.\d\d)?$/;
 
 export const date = printing((process) => {

@@ -13,7 +13,7 @@ interface Sorted {
   readonly faults: readonly string[];
 }
 
-/** `quote`: adds quotes so that a shell can read the words again. */
+/** Separates options from operands. `quote` quotes each word so that a shell can parse it again. */
 function sorted(words: readonly string[], letters: string, long: OptionNames, quote: (text: string) => string): Sorted {
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
   const short = rulesOf(names);

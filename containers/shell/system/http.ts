@@ -13,7 +13,7 @@ export interface HttpRequest {
   readonly body?: Uint8Array;
   /** The HTTP version; 1.1 when absent. */
   readonly version?: string;
-  /** For `https:`. */
+  /** The TLS settings for an `https:` URL. */
   readonly trust?: TlsTrust;
 }
 

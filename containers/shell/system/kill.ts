@@ -22,7 +22,7 @@ export function splitSignal(words: readonly string[]): { readonly name: string; 
   return { name: isNamed ? second : isGiven ? first.slice(1) : "TERM", rest: rest[0] === "--" ? rest.slice(1) : rest };
 }
 
-/** Throws UsageError. */
+/** Parses the signal option and the remaining arguments. Throws UsageError. */
 function signalIn(words: readonly string[]): SignalArguments {
   const { name, rest } = splitSignal(words);
   const signal = signalOf(name);

@@ -10,7 +10,7 @@ import { commandOf } from "./ps.js";
 
 const ARCH = "x86_64";
 export const PROCESSORS = 4;
-/** Bytes. */
+/** The machine's total memory in bytes. */
 const MEMORY = 8 * 1024 ** 3;
 const USED = MEMORY / 4;
 

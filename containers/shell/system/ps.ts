@@ -9,7 +9,7 @@ const two = (n: number): string => String(n).padStart(2, "0");
 /** mockube's programs use almost no processor time. */
 const NO_TIME = "0:00";
 
-/** `3:04`, `5h07`, `2d03`, as busybox writes it. */
+/** Formats a duration as busybox does: `3:04`, `5h07` or `2d03`. */
 function elapsed(ms: number): string {
   const seconds = Math.floor(ms / 1000);
   if (seconds < 3600) return `${Math.floor(seconds / 60)}:${two(seconds % 60)}`;

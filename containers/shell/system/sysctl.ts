@@ -7,7 +7,7 @@ import { readOptions } from "../options.js";
 const FOLDER = "/proc/sys";
 const FILE = "/etc/sysctl.conf";
 
-/** `net.ipv4.ip_forward` or `net/ipv4/ip_forward` */
+/** Returns the file for a parameter, written as `net.ipv4.ip_forward` or `net/ipv4/ip_forward`. */
 const pathOf = (name: string): string => `${FOLDER}/${name.replaceAll(".", "/")}`;
 
 function namesBelow({ files }: Process, path: string): string[] {

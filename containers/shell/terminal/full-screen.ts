@@ -16,7 +16,7 @@ export interface ScreenFrame {
 export interface FullScreen {
   /** The exit code, when the program is over. */
   readonly status: number | undefined;
-  /** `text`: what the user has pasted, for the key `paste`. */
+  /** Handles a key press. For the `paste` key, `text` is the pasted text. */
   press(key: string, text?: string): void;
   render(size: WindowSize): ScreenFrame;
   /** Receives a redraw function, for changes that are not caused by a key. */

@@ -2,7 +2,7 @@
 import { splitHost } from "../config.js";
 
 export interface MongoshOptions {
-  /** `mongo-0.mongo:27017` */
+  /** The servers to connect to, such as `mongo-0.mongo:27017`. */
   readonly hosts: readonly string[];
   /** The shell looks for the primary. */
   readonly isSet: boolean;

@@ -213,7 +213,7 @@ export class ScriptRunner {
 const REAL_GLOBALS =
   /^(?:sh|help|it|cls|load|use|show|config|connect|process|require|version|passwordPrompt|parseInt|parseFloat|Mongo|Math|Array|Boolean|Map|Set|RegExp|Promise|UUID|BinData|Timestamp|NumberDecimal|Decimal128|Long|Int32|Double)$/;
 
-/** `db.users.fnd`, for messages. */
+/** Formats an expression such as `db.users.fnd` for an error message. */
 function nameOf(node: ScriptNode): string {
   if (node.kind === "name") return node.name;
   if (node.kind === "member") return `${nameOf(node.of)}.${node.name.kind === "value" ? String(node.name.value) : "?"}`;

@@ -11,7 +11,7 @@ export interface Member {
   readonly user: string;
   readonly group: string;
   readonly size: number;
-  /** Milliseconds. */
+  /** The modification time in milliseconds. */
   readonly modified: number;
   /** The target of a symlink or hard link. */
   readonly target: string;

@@ -201,6 +201,6 @@ class FindParser {
   }
 }
 
-/** Throws UsageError. */
+/** Compiles a `find` expression into a predicate. Throws UsageError. */
 export const readExpression = (process: Process, words: readonly string[], walk: FindWalk): FindPredicate =>
   new FindParser(process, [...words], walk).whole();

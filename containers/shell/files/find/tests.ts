@@ -19,7 +19,7 @@ export interface FindEntry {
 
 type FindTest = (file: FindEntry) => boolean;
 
-/** `+5`, `-5` and `5`: more than, less than, equal. */
+/** Parses a numeric comparison: `+5` (more than), `-5` (less than) or `5` (equal). */
 function compared(text: string, option: string): (value: number) => boolean {
   const [, sign, digits] = /^([-+]?)(\d+)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}' for ${option}`);

@@ -15,7 +15,7 @@ interface Printed {
   readonly status: number;
 }
 
-/** `printError` prints error messages. */
+/** Runs `printf`, reporting errors through `printError`. */
 export async function printf(
   process: Process,
   args: readonly string[],
@@ -107,7 +107,7 @@ export function printed(format: string, args: readonly string[], dialect: Dialec
   return { bytes: encode(text), errors, status: status || (errors.length > 0 ? 1 : 0) };
 }
 
-/** Widths count bytes. */
+/** Pads a string to a width measured in bytes. */
 function padded(text: string, flags: string, width = 0): string {
   const gap = " ".repeat(Math.max(0, Math.min(MAX_WIDTH, Math.abs(width)) - encode(text).length));
   return flags.includes("-") || width < 0 ? text + gap : gap + text;

@@ -56,7 +56,7 @@ const wordsOf = (args: readonly string[]): { readonly letters: string; readonly 
   return { letters: args.slice(1, first < 0 ? undefined : first).join(""), words };
 };
 
-/** `export -f`. Source: bash's variables.c, BASHFUNC_PREFIX. */
+/** Exports functions to child shells, for `export -f`. Source: bash's variables.c, BASHFUNC_PREFIX. */
 async function exportFunctions(shell: Shell, names: readonly string[]): Promise<number> {
   let status = 0;
   for (const name of names) {
@@ -131,7 +131,7 @@ const ATTRIBUTES: Readonly<Record<string, (variable: Variable, isOn: boolean) =>
 /** Options that `declare` handles separately. `t` has no effect on variables. */
 const OTHERS = "fFgInprtx";
 
-/** `declare -f` and `-F`: functions. */
+/** Prints functions, for `declare -f` and `declare -F`. */
 async function showFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
   const { functions, process } = shell;
   const shown = names.length > 0 ? names : [...functions.keys()].sort();

@@ -159,7 +159,7 @@ export class Editor {
     }
   }
 
-  /** Returns the text for the terminal. */
+  /** Handles a key press, and returns the terminal output. */
   private async press(typing: LineEditState, name: string): Promise<string> {
     const { line, keys, entry } = typing;
     if (name === "up" || name === "^P") return this.recall(typing, entry - 1);

@@ -41,7 +41,10 @@ const match = (pattern: RegExp, text: string, at: number): RegExpExecArray | nul
   return pattern.exec(text);
 };
 
-/** `first`: the number of the first line. Undefined if there is nothing to expand. */
+/**
+ * Applies history expansion, or returns undefined if there is nothing to expand. `first` is the number of the oldest
+ * history entry.
+ */
 export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {
   const [quick, old, fresh] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
   if (quick !== undefined) {

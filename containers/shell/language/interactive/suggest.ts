@@ -106,7 +106,7 @@ async function declared(
   };
 }
 
-/** `start` is the prefix to complete. */
+/** Returns the completion candidates for the prefix `start`. */
 export async function suggest(
   shell: Shell,
   typed: TypedWords,

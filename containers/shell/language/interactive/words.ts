@@ -1,7 +1,7 @@
 /** Splits the command at the cursor into words, for completion. */
 
 export interface TypedWords {
-  /** Without quotes; the last one, perhaps empty, is at the cursor. */
+  /** The unquoted words. The last word is at the cursor, and may be empty. */
   readonly words: readonly string[];
   /** The open quote at the cursor, if there is one. */
   readonly quote: "'" | '"' | "";
@@ -11,7 +11,7 @@ export interface TypedWords {
 
 const ASSIGNMENT = /^[A-Za-z_]\w*\+?=/;
 
-/** `text`: the line up to the cursor. */
+/** Splits the text before the cursor into words. */
 export function typedWords(text: string): TypedWords {
   let words: string[] = [];
   let word: string | undefined;

@@ -139,7 +139,7 @@ class AnswerReader {
 
 const FLAGS = { qr: 0x8000, aa: 0x0400, tc: 0x0200, rd: 0x0100, ra: 0x0080, ad: 0x0020, cd: 0x0010 };
 
-/** Throws DnsError. */
+/** Decodes a DNS response. Throws DnsError if it is malformed. */
 export function decodeAnswer(bytes: Uint8Array): LookupAnswer {
   const reader = new AnswerReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const [id, bits, questions, ...counts] = Array.from({ length: 6 }, () => reader.number(2));
