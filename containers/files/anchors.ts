@@ -5,30 +5,30 @@
 export interface Anchor<T> {
   /** Undefined if the folder was removed. */
   path: string | undefined;
-  readonly of: T;
+  readonly value: T;
 }
 
 export class Anchors<T> {
-  private readonly known = new Map<string, Anchor<T>>();
+  private readonly byPath = new Map<string, Anchor<T>>();
 
-  at(path: string, make: () => T): Anchor<T> {
-    const anchor = this.known.get(path) ?? { path, of: make() };
-    this.known.set(path, anchor);
+  getOrCreate(path: string, make: () => T): Anchor<T> {
+    const anchor = this.byPath.get(path) ?? { path, value: make() };
+    this.byPath.set(path, anchor);
     return anchor;
   }
 
   markRemoved(path: string): void {
-    const anchor = this.known.get(path);
+    const anchor = this.byPath.get(path);
     if (anchor) anchor.path = undefined;
-    this.known.delete(path);
+    this.byPath.delete(path);
   }
 
   move(from: string, to: string): void {
-    for (const [path, anchor] of [...this.known]) {
+    for (const [path, anchor] of [...this.byPath]) {
       if (path !== from && !path.startsWith(`${from}/`)) continue;
-      this.known.delete(path);
+      this.byPath.delete(path);
       anchor.path = to + path.slice(from.length);
-      this.known.set(anchor.path, anchor);
+      this.byPath.set(anchor.path, anchor);
     }
   }
 }

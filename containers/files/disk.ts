@@ -114,14 +114,14 @@ class DiskRoot {
   }
 
   /** Exposes a folder or file as a volume. `size`: the volume's capacity, if it differs from the disk's. */
-  volume(path: string, facts: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
+  volume(path: string, deviceInfo: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
     const anchor = this.anchor(path);
-    if (size) anchor.of.limit = size;
-    return new DiskVolume(this, anchor, anchor.of, facts);
+    if (size) anchor.value.limit = size;
+    return new DiskVolume(this, anchor, anchor.value, deviceInfo);
   }
 
   anchor(path: string): Anchor<DiskSpace> {
-    const anchor = this.anchors.at(path, () => new DiskSpace(() => this.sizeOf(anchor.path)));
+    const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.sizeOf(anchor.path)));
     return anchor;
   }
 
@@ -214,9 +214,9 @@ class DiskVolume implements ContainerVolume {
     private readonly disk: DiskRoot,
     private readonly anchor: Anchor<DiskSpace>,
     private readonly diskSpace: DiskSpace,
-    facts: Pick<ContainerVolume, "device" | "type">,
+    deviceInfo: Pick<ContainerVolume, "device" | "type">,
   ) {
-    ({ device: this.device, type: this.type } = facts);
+    ({ device: this.device, type: this.type } = deviceInfo);
   }
 
   get root(): FileNode | FolderNode {
@@ -240,19 +240,19 @@ class DiskVolume implements ContainerVolume {
 /** A volume's usage and capacity. */
 class DiskSpace {
   limit: SizeLimit = () => undefined;
-  private counted: number | undefined;
+  private usedBytes: number | undefined;
 
   constructor(private readonly count: () => number) {}
 
   space(): { readonly size: number; readonly used: number } {
-    this.counted ??= this.count();
-    return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.counted };
+    this.usedBytes ??= this.count();
+    return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.usedBytes };
   }
 
-  take(bytes: number): void {
+  reserve(bytes: number): void {
     const { size, used } = this.space();
     if (bytes > 0 && used + bytes > size) throw new SystemError("ENOSPC");
-    this.counted = used + bytes;
+    this.usedBytes = used + bytes;
   }
 }
 
@@ -263,11 +263,11 @@ function sizeOf(path: string, count = { left: MAX_COUNTED_FILES }): number {
   const stats = lstatIfExists(path);
   if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
   let bytes = 0;
-  for (const name of readable(path)) if (count.left-- > 0) bytes += sizeOf(join(path, name), count);
+  for (const name of listIfReadable(path)) if (count.left-- > 0) bytes += sizeOf(join(path, name), count);
   return bytes;
 }
 
-function readable(path: string): readonly string[] {
+function listIfReadable(path: string): readonly string[] {
   try {
     return readdirSync(path);
   } catch {
@@ -337,14 +337,14 @@ class DiskFile extends DiskNode implements FileNode {
       write(position, bytes) {
         const end = size();
         const from = position === "end" ? end : position;
-        diskSpace.take(Math.max(0, from + bytes.length - end));
+        diskSpace.reserve(Math.max(0, from + bytes.length - end));
         isChanged = true;
         for (let written = 0; written < bytes.length; )
           written += callHost(() => writeSync(file, bytes, written, bytes.length - written, from + written));
         return from + bytes.length;
       },
       truncate(length) {
-        diskSpace.take(length - size());
+        diskSpace.reserve(length - size());
         isChanged = true;
         callHost(() => ftruncateSync(file, length));
       },
@@ -369,7 +369,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   readonly kind = "directory";
 
   child(name: string): FileTreeNode | undefined {
-    const { stats, ...place } = this.below(name);
+    const { stats, ...place } = this.childEntry(name);
     if (stats?.isFile()) return new DiskFile(this.disk, place, this.diskSpace, stats);
     if (stats?.isDirectory()) return new DiskFolder(this.disk, place, this.diskSpace, stats);
     return stats?.isSymbolicLink() ? new DiskLink(this.disk, place, this.diskSpace, stats) : undefined;
@@ -380,21 +380,21 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    const place = this.make(name, "file", mode, owner, (at) =>
+    const place = this.createEntry(name, "file", mode, owner, (at) =>
       closeSync(openSync(at, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
     );
     return new DiskFile(this.disk, place, this.diskSpace);
   }
 
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
-    const place = this.make(name, "directory", mode, owner, (at) => mkdirSync(at, 0o700));
+    const place = this.createEntry(name, "directory", mode, owner, (at) => mkdirSync(at, 0o700));
     return new DiskFolder(this.disk, place, this.diskSpace);
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
     // even with the privilege to create links, Windows would rewrite the target as one of its own paths
     if (this.disk.names.host.isWindows) throw new SystemError("EPERM", "volumes have no symbolic links on Windows");
-    this.make(name, "link", 0o777, owner, (at) => symlinkSync(target, at));
+    this.createEntry(name, "link", 0o777, owner, (at) => symlinkSync(target, at));
   }
 
   join(name: string, file: FileNode): void {
@@ -407,7 +407,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   drop(name: string): void {
-    const { path, at, stats } = this.below(name);
+    const { path, at, stats } = this.childEntry(name);
     if (!stats) throw new SystemError("ENOENT");
     callHost(() => (stats.isDirectory() ? rmdirSync(at) : this.disk.unlink(at)));
     this.disk.names.removed(at);
@@ -415,7 +415,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   move(name: string, to: FolderNode, newName: string): void {
-    const [source, target] = [this.below(name), (to as DiskFolder).place(newName)];
+    const [source, target] = [this.childEntry(name), (to as DiskFolder).place(newName)];
     if (!source.stats) throw new SystemError("ENOENT");
     // renaming between hard links of the same file is a no-op
     if (source.at === target.at || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino)) return;
@@ -423,7 +423,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     // the host would replace a file that has the new name as an alias
     if (!target.stats && callHost(() => names.host.lstat(target.at))) throw new SystemError("EEXIST");
     callHost(() => (names.host.isWindows ? renameOnWindows(source.at, target) : renameSync(source.at, target.at)));
-    if (source.stats.isDirectory()) names.forget();
+    if (source.stats.isDirectory()) names.clearListings();
     names.removed(source.at);
     names.added(target.at);
     this.markRemoved(target.path, target.stats);
@@ -433,20 +433,26 @@ class DiskFolder extends DiskNode implements FolderNode {
 
   /** The location of a file that is about to be created. */
   private place(name: string): DiskPath & HostEntry {
-    const place = this.below(name);
+    const place = this.childEntry(name);
     if (place.path.length > MAX_DEPTH && place.path.split("/").length > MAX_DEPTH)
       throw new SystemError("ENAMETOOLONG");
     if (!fitsHost(place)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
     return place;
   }
 
-  private below(name: string): DiskPath & HostEntry {
+  private childEntry(name: string): DiskPath & HostEntry {
     if (!isLinuxName(name)) throw new SystemError("EINVAL");
     const entry = callHost(() => this.disk.names.entry(this.at, name));
     return { path: this.path === "" ? name : `${this.path}/${name}`, ...entry };
   }
 
-  private make(name: string, kind: Stat["kind"], mode: number, owner: FileOwner, run: (at: string) => void): DiskPath {
+  private createEntry(
+    name: string,
+    kind: Stat["kind"],
+    mode: number,
+    owner: FileOwner,
+    run: (at: string) => void,
+  ): DiskPath {
     const place = this.place(name);
     callHost(() => run(place.at));
     this.disk.names.added(place.at);
@@ -459,7 +465,7 @@ class DiskFolder extends DiskNode implements FolderNode {
   }
 
   private markRemoved(path: string, stats: Stats | undefined): void {
-    if (stats?.isFile() && stats.nlink === 1) this.diskSpace.take(-stats.size);
+    if (stats?.isFile() && stats.nlink === 1) this.diskSpace.reserve(-stats.size);
     this.disk.markRemoved(path, stats);
     this.disk.touch(this);
   }
@@ -489,7 +495,7 @@ export class Disks {
   private readonly groups = new Set<string>();
   private readonly names = new Map<string, HostNames>();
   private readonly known = new Map<string, WeakRef<DiskRoot>>();
-  private readonly forgotten = new FinalizationRegistry<string>((name) => {
+  private readonly finalizer = new FinalizationRegistry<string>((name) => {
     if (!this.known.get(name)?.deref()) this.known.delete(name);
   });
 
@@ -528,7 +534,7 @@ export class Disks {
   /** How many bytes are in a folder. */
   used(folder: string): number {
     const { disk, path } = this.of(folder);
-    return disk.anchor(path).of.space().used;
+    return disk.anchor(path).value.space().used;
   }
 
   private namesIn(group: string): HostNames {
@@ -553,12 +559,12 @@ export class Disks {
     const known = this.known.get(key)?.deref();
     if (known && this.isSameFolder(known.identity, stats)) return known;
     const names = this.namesIn(group);
-    names.forget();
+    names.clearListings();
     const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this, names);
     // the folder was removed and made again
     if (isNew || known) disk.owners.clear();
     this.known.set(key, new WeakRef(disk));
-    this.forgotten.register(disk, key);
+    this.finalizer.register(disk, key);
     return disk;
   }
 

@@ -6,7 +6,7 @@ import type { FileNode, FileTreeNode, FolderNode, LinkNode, OpenNode } from "./n
 
 export type FolderContents = Readonly<Record<string, FileTreeNode>>;
 
-const owned = (mode: number, uid: number) => ({
+const baseStat = (mode: number, uid: number) => ({
   mode,
   uid,
   gid: uid,
@@ -15,10 +15,10 @@ const owned = (mode: number, uid: number) => ({
   inode: newInode(),
   links: 1,
 });
-const refuse = (): never => {
+const throwNotPermitted = (): never => {
   throw new SystemError("EPERM");
 };
-const fixed = { setMode: refuse, setOwner: refuse, setTime: refuse };
+const immutableMetadata = { setMode: throwNotPermitted, setOwner: throwNotPermitted, setTime: throwNotPermitted };
 
 interface GeneratedFileOptions {
   readonly mode?: number;
@@ -31,10 +31,10 @@ export function generatedFile(
   text: () => string,
   { mode = 0o444, uid = 0, change }: GeneratedFileOptions = {},
 ): FileNode {
-  const stat = (): Stat => ({ kind: "file", ...owned(mode, uid) });
+  const stat = (): Stat => ({ kind: "file", ...baseStat(mode, uid) });
   return {
     kind: "file",
-    ...fixed,
+    ...immutableMetadata,
     stat,
     open(toWrite) {
       if (toWrite && !change) throw new SystemError("EROFS");
@@ -43,8 +43,8 @@ export function generatedFile(
       return {
         stat,
         read: (position, length) => bytes.subarray(position, position + length),
-        write: refuse,
-        truncate: refuse,
+        write: throwNotPermitted,
+        truncate: throwNotPermitted,
         close() {},
       };
     },
@@ -54,7 +54,7 @@ export function generatedFile(
 /** A file open for writing. Each write replaces the whole text. */
 const openForWriting = (stat: () => Stat, change: (text: string) => void): OpenNode => ({
   stat,
-  read: refuse,
+  read: throwNotPermitted,
   write(position, bytes) {
     change(Buffer.from(bytes).toString());
     return (position === "end" ? 0 : position) + bytes.length;
@@ -65,30 +65,30 @@ const openForWriting = (stat: () => Stat, change: (text: string) => void): OpenN
 
 export const generatedLink = (target: string, pointed?: LinkNode["pointed"]): LinkNode => ({
   kind: "link",
-  ...fixed,
+  ...immutableMetadata,
   target,
   ...(pointed ? { pointed } : {}),
-  stat: () => ({ kind: "link", ...owned(0o777, 0) }),
+  stat: () => ({ kind: "link", ...baseStat(0o777, 0) }),
 });
 
 export function generatedFolder(entries: () => FolderContents, uid = 0): FolderNode {
-  const nowhere = (): never => {
+  const throwNotFound = (): never => {
     throw new SystemError("ENOENT");
   };
   return {
     kind: "directory",
-    ...fixed,
-    stat: () => ({ kind: "directory", ...owned(0o555, uid) }),
+    ...immutableMetadata,
+    stat: () => ({ kind: "directory", ...baseStat(0o555, uid) }),
     child(name) {
       const all = entries();
       return Object.hasOwn(all, name) ? all[name] : undefined;
     },
     names: () => Object.keys(entries()),
-    makeFile: nowhere,
-    makeFolder: nowhere,
-    makeLink: nowhere,
-    join: nowhere,
-    drop: refuse,
-    move: refuse,
+    makeFile: throwNotFound,
+    makeFolder: throwNotFound,
+    makeLink: throwNotFound,
+    join: throwNotFound,
+    drop: throwNotPermitted,
+    move: throwNotPermitted,
   };
 }

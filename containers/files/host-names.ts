@@ -21,7 +21,7 @@ const LISTING_MS = 1000;
 export const fitsHost = ({ at }: HostEntry): boolean => Buffer.byteLength(basename(at)) <= MAX_NAME_BYTES;
 
 export class HostNames {
-  private known: HostNameRules | undefined;
+  private cachedRules: HostNameRules | undefined;
   /** Cached directory listings. Only a listing distinguishes a file's real name from an alias. */
   private readonly listings = new Map<string, Set<string>>();
   private expires = 0;
@@ -74,13 +74,13 @@ export class HostNames {
   }
 
   /** Clears the cached listings. Call it after a folder was moved or replaced. */
-  forget(): void {
+  clearListings(): void {
     this.listings.clear();
   }
 
   private get rules(): HostNameRules {
-    this.known ??= this.host.nameRules(this.root);
-    return this.known ?? STRICTEST;
+    this.cachedRules ??= this.host.nameRules(this.root);
+    return this.cachedRules ?? STRICTEST;
   }
 
   private isAllowed(name: string): boolean {
@@ -110,7 +110,7 @@ export class HostNames {
   private isListed(at: string): boolean {
     if (!this.rules.hasAliases) return true;
     if (performance.now() > this.expires) {
-      this.forget();
+      this.clearListings();
       this.expires = performance.now() + LISTING_MS;
     }
     return this.listings.get(dirname(at))?.has(basename(at)) ?? this.isListedNow(at);

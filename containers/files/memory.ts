@@ -55,8 +55,8 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   /** The image's bytes until the first write. */
   private bytes: Uint8Array;
   private size: number;
-  private isOwn = false;
-  private opened = 0;
+  private isCopiedUp = false;
+  private openCount = 0;
 
   constructor(
     space: Space,
@@ -71,7 +71,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   }
 
   stat(): Stat {
-    const program = this.isOwn ? undefined : this.entry?.program;
+    const program = this.isCopiedUp ? undefined : this.entry?.program;
     return { kind: "file", ...this.metadata(), size: this.size, ...(program ? { program } : {}) };
   }
 
@@ -95,33 +95,33 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   }
 
   open(): OpenNode {
-    this.opened++;
+    this.openCount++;
     return this;
   }
 
   close(): void {
-    this.opened--;
+    this.openCount--;
     this.free();
   }
 
   /** Releases the file's space once it is unlinked and no process has it open. */
   free(): void {
-    if (!this.isOwn || this.links > 0 || this.opened > 0) return;
-    this.space.quota.take(-this.size);
+    if (!this.isCopiedUp || this.links > 0 || this.openCount > 0) return;
+    this.space.quota.reserve(-this.size);
     this.size = 0;
   }
 
   /** Copies an image file on its first write, and grows it to at least `size`. */
   private ensureWritable(size: number): void {
-    this.space.quota.take(size - (this.isOwn ? this.size : 0));
+    this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;
-    if (!this.isOwn || size > this.bytes.length || isMuchLess) {
+    if (!this.isCopiedUp || size > this.bytes.length || isMuchLess) {
       const grown = new Uint8Array(
         size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size,
       );
       grown.set(this.bytes.subarray(0, Math.min(this.size, size)));
       this.bytes = grown;
-      this.isOwn = true;
+      this.isCopiedUp = true;
     } else if (size < this.size) this.bytes.fill(0, size, this.size);
     this.size = size;
   }
@@ -266,12 +266,12 @@ class MemoryFolder extends MemoryNode implements FolderNode {
 
   private remove(name: string): void {
     if (this.isInLayer(name)) this.upperLayer.set(name, undefined);
-    else if (this.upperLayer.delete(name)) this.space.quota.take(0, -1);
+    else if (this.upperLayer.delete(name)) this.space.quota.reserve(0, -1);
     this.touch();
   }
 
   private put<T extends MemoryEntry>(name: string, node: T): T {
-    if (!this.isInLayer(name) && !this.upperLayer.has(name)) this.space.quota.take(0, 1);
+    if (!this.isInLayer(name) && !this.upperLayer.has(name)) this.space.quota.reserve(0, 1);
     this.upperLayer.set(name, node);
     this.touch();
     return node;

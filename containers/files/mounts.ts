@@ -44,7 +44,7 @@ export function mountsOf(
     const volume = (): ContainerVolume => volumeOf(source, disks, now, layerOf, within);
     return {
       path: paths[i],
-      volume: mounting(paths[i], () => (subPath ? resolveSubPath(volume(), subPath) : volume())),
+      volume: withMountError(paths[i], () => (subPath ? resolveSubPath(volume(), subPath) : volume())),
       readOnly: readOnly || source.kind === "files" || source.kind === "image",
       propagation,
       config: mounts[i],
@@ -53,7 +53,7 @@ export function mountsOf(
   const done: TreeMount[] = [];
   // outer mounts come first
   for (const mount of [...system, ...wanted].sort((a, b) => depth(a.path) - depth(b.path))) {
-    const path = mounting(mount.path, () => {
+    const path = withMountError(mount.path, () => {
       const { kind } = mount.volume.root;
       const place = ensurePath(new FileTree(root, done), mount.path, 0o755, kind);
       if (place.path === "/") throw new SystemError("EINVAL");
@@ -67,7 +67,7 @@ export function mountsOf(
   return done;
 }
 
-function mounting<T>(path: string, run: () => T): T {
+function withMountError<T>(path: string, run: () => T): T {
   try {
     return run();
   } catch (error) {

@@ -34,7 +34,7 @@ const join = (path: string, other: string): string => line(path, other, "join");
  * below, `["a/b","c","join"]` adds a hard link.
  */
 export class Owners {
-  private known: OwnerRecords | undefined;
+  private cachedRecords: OwnerRecords | undefined;
   private length = 0;
   /** The journal is compacted when it reaches this length. */
   private compactAt = 65_536;
@@ -53,13 +53,13 @@ export class Owners {
   set(path: string, rights: Ownership): void {
     const old = this.of(path);
     if (old?.uid === rights.uid && old.gid === rights.gid && old.mode === rights.mode) return;
-    this.append(set(path, rights), (all) => put(all, path, rights));
+    this.append(set(path, rights), (all) => setRecord(all, path, rights));
   }
 
   /** A file has a new hard link: later changes apply to both names. */
   addHardLink(path: string, other: string, rights: Ownership): void {
     this.set(path, rights);
-    this.append(join(path, other), (all) => share(all, path, other));
+    this.append(join(path, other), (all) => linkRecord(all, path, other));
   }
 
   forget(path: string): void {
@@ -75,7 +75,7 @@ export class Owners {
 
   clear(): void {
     if (this.all().size > 0) this.journal.replace("");
-    this.known = new Map();
+    this.cachedRecords = new Map();
   }
 
   private append(text: string, change: (all: OwnerRecords) => unknown): void {
@@ -83,22 +83,22 @@ export class Owners {
     change(this.all());
     this.length += text.length;
     if (this.length < this.compactAt) return;
-    const left = written(this.all());
+    const left = serializeRecords(this.all());
     this.journal.replace(left);
     this.length = left.length;
     this.compactAt = 2 * left.length + 65_536;
   }
 
   private all(): OwnerRecords {
-    if (this.known) return this.known;
+    if (this.cachedRecords) return this.cachedRecords;
     const text = this.journal.read();
     this.length = text.length;
-    this.known = replay(text);
-    return this.known;
+    this.cachedRecords = replay(text);
+    return this.cachedRecords;
   }
 }
 
-function written(all: OwnerRecords): string {
+function serializeRecords(all: OwnerRecords): string {
   const first = new Map<OwnerRecord, string>();
   return [...all]
     .map(([path, entry]) => {
@@ -110,13 +110,13 @@ function written(all: OwnerRecords): string {
     .join("");
 }
 
-function put(all: OwnerRecords, path: string, rights: Ownership): void {
+function setRecord(all: OwnerRecords, path: string, rights: Ownership): void {
   const entry = all.get(path);
   if (entry) entry.rights = rights;
   else all.set(path, { rights });
 }
 
-function share(all: OwnerRecords, path: string, other: string): void {
+function linkRecord(all: OwnerRecords, path: string, other: string): void {
   const entry = all.get(path);
   if (!entry) return;
   entry.isShared = true;
@@ -137,8 +137,8 @@ function replay(text: string): OwnerRecords {
   for (const entry of text.split("\n")) {
     const [path, second, gid, mode] = parseLine(entry);
     if (typeof path !== "string") continue;
-    if (typeof second === "string") (gid === "join" ? share : rename)(all, path, second);
-    else if (isNumber(second) && isNumber(gid) && isNumber(mode)) put(all, path, { uid: second, gid, mode });
+    if (typeof second === "string") (gid === "join" ? linkRecord : rename)(all, path, second);
+    else if (isNumber(second) && isNumber(gid) && isNumber(mode)) setRecord(all, path, { uid: second, gid, mode });
     else if (second === undefined) all.delete(path);
   }
   return all;

@@ -12,7 +12,7 @@ const TICKS_PER_SECOND = 100;
 const KIB = 1024;
 const CPUS = 4;
 
-export interface ProcFacts {
+export interface ProcContext {
   readonly machine: ContainerMachine;
   mounts(): readonly MountInfo[];
   now(): number;
@@ -33,7 +33,7 @@ const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`)
 const table = (all: Readonly<Record<string, string | number>>): string =>
   lines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
 const nameOf = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
-const ended = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
+const nulTerminated = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
 
 const mountLines = (mounts: readonly MountInfo[]): string =>
   lines(
@@ -44,9 +44,9 @@ const mountLines = (mounts: readonly MountInfo[]): string =>
   );
 const octal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
-function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcFacts): string {
+function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcContext): string {
   const { pid, parent, user } = info;
-  const four = (id: number): string => Array(4).fill(id).join("\t");
+  const idColumns = (id: number): string => Array(4).fill(id).join("\t");
   const max = machine.capabilities.toString(16).padStart(16, "0");
   const capabilities = user.uid === 0 ? max : "0000000000000000";
   return table({
@@ -58,8 +58,8 @@ function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcFacts
     Pid: pid,
     PPid: parent,
     TracerPid: 0,
-    Uid: four(user.uid),
-    Gid: four(user.gid),
+    Uid: idColumns(user.uid),
+    Gid: idColumns(user.gid),
     FDSize: 64,
     Groups: `${user.groups.join(" ")} `,
     VmSize: "    4404 kB",
@@ -82,7 +82,7 @@ function statOf(info: ProcessInfo, bootedAt: number): string {
   return `${pid} (${nameOf(info)}) S ${[parent, group, group, 0, -1, 4_194_560, ...Array(8).fill(0), 20, 0, 1, 0, start, ...rest].join(" ")}\n`;
 }
 
-function streamsOf({ machine }: ProcFacts, pid: number): FolderContents {
+function streamsOf({ machine }: ProcContext, pid: number): FolderContents {
   const links: [string, ReturnType<typeof generatedLink>][] = [];
   for (let number = 0; number < 256; number++) {
     const stream = machine.descriptor(pid, number);
@@ -92,25 +92,28 @@ function streamsOf({ machine }: ProcFacts, pid: number): FolderContents {
   return Object.fromEntries(links);
 }
 
-function processFolder(facts: ProcFacts, info: ProcessInfo): FolderNode {
+function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
   const { args, env, folder, pid, user } = info;
   const { uid } = user;
-  const mounts = generatedFile(() => mountLines(facts.mounts()));
+  const mounts = generatedFile(() => mountLines(context.mounts()));
   const [first = ""] = args;
   return generatedFolder(
     () => ({
       cgroup: generatedFile(() => "0::/\n"),
-      cmdline: generatedFile(() => info.title ?? ended(args)),
+      cmdline: generatedFile(() => info.title ?? nulTerminated(args)),
       comm: generatedFile(() => `${nameOf(info)}\n`),
       cwd: generatedLink(folder),
-      environ: generatedFile(() => ended([...env].map(([name, value]) => `${name}=${value}`)), { mode: 0o400, uid }),
+      environ: generatedFile(() => nulTerminated([...env].map(([name, value]) => `${name}=${value}`)), {
+        mode: 0o400,
+        uid,
+      }),
       exe: generatedLink(first.startsWith("/") ? first : `/bin/${nameOf(info)}`),
-      fd: generatedFolder(() => streamsOf(facts, pid), uid),
+      fd: generatedFolder(() => streamsOf(context, pid), uid),
       mounts,
-      oom_score_adj: generatedFile(() => `${facts.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
-      root: facts.machine.rootOf(pid) ?? generatedLink("/"),
-      stat: generatedFile(() => statOf(info, facts.startedAt)),
-      status: generatedFile(() => statusOf(info, facts)),
+      oom_score_adj: generatedFile(() => `${context.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
+      root: context.machine.rootOf(pid) ?? generatedLink("/"),
+      stat: generatedFile(() => statOf(info, context.startedAt)),
+      status: generatedFile(() => statusOf(info, context)),
     }),
     uid,
   );
@@ -141,47 +144,49 @@ const text = (value: string | number): ReturnType<typeof generatedFile> =>
   generatedFile(() => `${value}\n`, { mode: 0o644 });
 const fixedFolder = (entries: FolderContents): FolderNode => generatedFolder(() => entries);
 
-function procEntries(facts: ProcFacts): FolderContents {
-  const { machine, cpus = CPUS, memory = 16 * 1024 ** 3 } = facts;
+function procEntries(context: ProcContext): FolderContents {
+  const { machine, cpus = CPUS, memory = 16 * 1024 ** 3 } = context;
   const processes = machine.processes();
-  const seconds = (): string => Math.max(0, (facts.now() - facts.startedAt) / 1000).toFixed(2);
+  const seconds = (): string => Math.max(0, (context.now() - context.startedAt) / 1000).toFixed(2);
   return {
-    ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(facts, info)])),
+    ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(context, info)])),
     cpuinfo: generatedFile(() => cpuText(cpus)),
     loadavg: generatedFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
     meminfo: generatedFile(() => memoryText(memory)),
     mounts: generatedLink("self/mounts"),
     self: generatedLink("", (pid) => `${pid}`),
-    sys: settingsFolder({ hostname: machine.hostname, settings: facts.settings, isPrivileged: facts.isPrivileged }),
+    sys: settingsFolder({ hostname: machine.hostname, settings: context.settings, isPrivileged: context.isPrivileged }),
     uptime: generatedFile(() => `${seconds()} ${seconds()}\n`),
     version: generatedFile(() => `Linux version ${KERNEL_RELEASE} (mockube) #1 SMP\n`),
   };
 }
 
-function sysEntries({ machine, cpus = CPUS }: ProcFacts): FolderContents {
+function sysEntries({ machine, cpus = CPUS }: ProcContext): FolderContents {
   const online = text(cpus === 1 ? "0" : `0-${cpus - 1}`);
   // Docker makes a MAC address from the IP address
   const hex = machine.network.address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
   const mac = hex.length === 4 ? ["02", "42", ...hex].join(":") : "02:42:00:00:00:01";
-  const card = (address: string, mtu: number): FolderNode =>
+  const interfaceFolder = (address: string, mtu: number): FolderNode =>
     fixedFolder({ address: text(address), mtu: text(mtu), operstate: text("up") });
   return {
-    class: fixedFolder({ net: fixedFolder({ eth0: card(mac, 1500), lo: card("00:00:00:00:00:00", 65_536) }) }),
+    class: fixedFolder({
+      net: fixedFolder({ eth0: interfaceFolder(mac, 1500), lo: interfaceFolder("00:00:00:00:00:00", 65_536) }),
+    }),
     devices: fixedFolder({ system: fixedFolder({ cpu: fixedFolder({ online }) }) }),
     fs: fixedFolder({ cgroup: fixedFolder({}) }),
   };
 }
 
-const nothing = { space: () => ({ size: 0, used: 0 }) };
-export const procVolume = (facts: ProcFacts): ContainerVolume => ({
-  root: generatedFolder(() => procEntries(facts)),
+const zeroCapacity = { space: () => ({ size: 0, used: 0 }) };
+export const procVolume = (context: ProcContext): ContainerVolume => ({
+  root: generatedFolder(() => procEntries(context)),
   device: "proc",
   type: "proc",
-  ...nothing,
+  ...zeroCapacity,
 });
-export const sysVolume = (facts: ProcFacts): ContainerVolume => ({
-  root: generatedFolder(() => sysEntries(facts)),
+export const sysVolume = (context: ProcContext): ContainerVolume => ({
+  root: generatedFolder(() => sysEntries(context)),
   device: "sysfs",
   type: "sysfs",
-  ...nothing,
+  ...zeroCapacity,
 });

@@ -17,11 +17,11 @@ export class FileQuota {
   ) {}
 
   /** Reserves space, or releases it for negative numbers. Throws ENOSPC without changing anything. */
-  take(bytes: number, entries = 0): void {
+  reserve(bytes: number, entries = 0): void {
     const { bytes: maxBytes = Number.POSITIVE_INFINITY, entries: maxEntries = Number.POSITIVE_INFINITY } = this.limits;
     if ((bytes > 0 && this.bytes + bytes > maxBytes) || (entries > 0 && this.entries + entries > maxEntries))
       throw new SystemError("ENOSPC");
-    this.parent?.take(bytes, entries);
+    this.parent?.reserve(bytes, entries);
     this.bytes += bytes;
     this.entries += entries;
     this.changes++;
@@ -36,7 +36,7 @@ export class FileQuota {
 
   /** Removes this quota's usage from its parent. */
   detach(): void {
-    this.parent?.take(-this.bytes, -this.entries);
+    this.parent?.reserve(-this.bytes, -this.entries);
     this.parent = undefined;
   }
 }

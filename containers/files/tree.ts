@@ -52,7 +52,7 @@ const NAME_MAX = 255;
 const PATH_MAX = 4095;
 
 /** The credentials of the process that resolves a path. */
-export interface Viewer extends ProcessUser {
+export interface LookupCredentials extends ProcessUser {
   readonly pid?: number;
   /** Called when a path component is missing in this folder. `rest`: the remaining components, in reverse order. */
   onMiss?(folder: FolderPlace, name: string, rest: readonly string[]): void;
@@ -61,7 +61,11 @@ export interface Viewer extends ProcessUser {
 const BITS = { read: 4, write: 2, execute: 1 } as const;
 
 /** Whether the mode of a node allows an access. Source: Linux, acl_permission_check and generic_permission. */
-export function may(user: ProcessUser, { node }: Pick<MountedNode, "node">, what: keyof typeof BITS): boolean {
+export function hasPermission(
+  user: ProcessUser,
+  { node }: Pick<MountedNode, "node">,
+  what: keyof typeof BITS,
+): boolean {
   if (user.uid === 0 && (what !== "execute" || node.kind === "directory")) return true;
   const { mode, uid, gid } = node.stat();
   if (user.uid === 0) return (mode & 0o111) !== 0;
@@ -87,9 +91,9 @@ export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
   });
 }
 
-const below = (folder: string, name: string): string => (folder === "/" ? `/${name}` : `${folder}/${name}`);
-export const targetOf = (link: LinkNode, { pid = 0 }: Viewer): string => link.pointed?.(pid) ?? link.target;
-const placeOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mount.volume.root, mount });
+const joinPath = (folder: string, name: string): string => (folder === "/" ? `/${name}` : `${folder}/${name}`);
+export const targetOf = (link: LinkNode, { pid = 0 }: LookupCredentials): string => link.pointed?.(pid) ?? link.target;
+const mountRootOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mount.volume.root, mount });
 const isFolder = (place: MountedNode): place is FolderPlace => place.node.kind === "directory";
 
 /** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
@@ -123,7 +127,7 @@ export class FileTree {
    * Resolves a path, following a final symlink if `follow` is set. Throws ENOENT, ENOTDIR, EACCES, ELOOP or
    * ENAMETOOLONG.
    */
-  find(user: Viewer, from: string, path: string, follow = true): MountedNode {
+  find(user: LookupCredentials, from: string, path: string, follow = true): MountedNode {
     const { place } = this.walk(user, from, path, follow);
     if (!place) throw new SystemError("ENOENT");
     return place;
@@ -134,7 +138,7 @@ export class FileTree {
    * error for a path that ends in `.`, `..` or the root.
    */
   name(
-    user: Viewer,
+    user: LookupCredentials,
     from: string,
     path: string,
     follow: boolean,
@@ -145,7 +149,7 @@ export class FileTree {
     return { folder, name, place };
   }
 
-  infos(): readonly MountInfo[] {
+  listMounts(): readonly MountInfo[] {
     return this.all().map(({ path, volume, readOnly = false }) => ({
       path,
       device: volume.device,
@@ -170,7 +174,7 @@ export class FileTree {
     return new FileTree(partOf(volume, node), mounts, readOnly && !isNode, isNode ? "Bidirectional" : undefined);
   }
 
-  holdsMount(path: string): boolean {
+  containsMount(path: string): boolean {
     return path === "/" || this.all().some(({ path: at }) => at === path || at.startsWith(`${path}/`));
   }
 
@@ -200,7 +204,7 @@ export class FileTree {
   }
 
   /** Resolves a path whose last component may be missing. Throws the same errors as `find`. */
-  walk(user: Viewer, from: string, path: string, follow: boolean): PathEnd {
+  walk(user: LookupCredentials, from: string, path: string, follow: boolean): PathEnd {
     const end = this.tryWalk(user, from, path, follow);
     if (typeof end === "string") throw new SystemError(end);
     return end;
@@ -210,26 +214,26 @@ export class FileTree {
    * Like `walk`, but returns errors instead of throwing them, because a PATH search misses often and exceptions are
    * slow.
    */
-  tryWalk(user: Viewer, from: string, path: string, follow: boolean): PathEnd | Errno {
+  tryWalk(user: LookupCredentials, from: string, path: string, follow: boolean): PathEnd | Errno {
     if (path === "") return "ENOENT";
     if (path.includes("\0")) return "EINVAL";
     if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
-    const way = path.startsWith("/") ? [placeOf(this.rootMount)] : this.ancestorsOf(from);
-    if (!way) return "ENOENT";
+    const ancestors = path.startsWith("/") ? [mountRootOf(this.rootMount)] : this.ancestorsOf(from);
+    if (!ancestors) return "ENOENT";
     const left = splitPath(path);
-    let end: PathEnd = { name: "", place: way[way.length - 1] };
+    let end: PathEnd = { name: "", place: ancestors[ancestors.length - 1] };
     let links = 0;
     for (let name = left.pop(); name !== undefined; name = left.pop()) {
-      const here = way[way.length - 1];
+      const here = ancestors[ancestors.length - 1];
       if (!isFolder(here)) return "ENOTDIR";
-      if (!may(user, here, "execute")) return "EACCES";
+      if (!hasPermission(user, here, "execute")) return "EACCES";
       if (name === "." || name === "..") {
-        if (name === ".." && way.length > 1) way.pop();
-        end = { name, place: way[way.length - 1] };
+        if (name === ".." && ancestors.length > 1) ancestors.pop();
+        end = { name, place: ancestors[ancestors.length - 1] };
         continue;
       }
       if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
-      const place = this.step(here, name);
+      const place = this.lookUpChild(here, name);
       end = { folder: here, name, place };
       if (!place) {
         user.onMiss?.(here, name, left);
@@ -237,11 +241,11 @@ export class FileTree {
         if (left.length === 0 || (left.length === 1 && left[0] === "." && path.endsWith("/"))) return end;
         return "ENOENT";
       }
-      if (place.node.kind !== "link") way.push(place);
+      if (place.node.kind !== "link") ancestors.push(place);
       else if (left.length > 0 || follow) {
         if (++links > MAX_LINKS) return "ELOOP";
         const target = targetOf(place.node, user);
-        if (target.startsWith("/")) way.length = 1;
+        if (target.startsWith("/")) ancestors.length = 1;
         left.push(...splitPath(target));
       }
     }
@@ -250,22 +254,22 @@ export class FileTree {
 
   /** The folders from the root to a working directory, without permission checks: the process is already in it. */
   private ancestorsOf(folder: string): MountedNode[] | undefined {
-    const way = [placeOf(this.rootMount)];
+    const ancestors = [mountRootOf(this.rootMount)];
     for (const name of folder.split("/").filter((word) => word !== "")) {
-      const here = way[way.length - 1];
-      const next = isFolder(here) ? this.step(here, name) : undefined;
+      const here = ancestors[ancestors.length - 1];
+      const next = isFolder(here) ? this.lookUpChild(here, name) : undefined;
       if (!next) return undefined;
-      way.push(next);
+      ancestors.push(next);
     }
-    return way;
+    return ancestors;
   }
 
-  private step({ path, node, mount }: FolderPlace, name: string): MountedNode | undefined {
-    const at = below(path, name);
+  private lookUpChild({ path, node, mount }: FolderPlace, name: string): MountedNode | undefined {
+    const at = joinPath(path, name);
     const mounted = this.mounted.get(at);
-    if (mounted) return placeOf(mounted);
+    if (mounted) return mountRootOf(mounted);
     const received = mount.propagation && this.propagatedAt(mount, at);
-    if (received) return placeOf(received);
+    if (received) return mountRootOf(received);
     const child = node.child(name);
     return child && { path: at, node: child, mount };
   }

@@ -8,10 +8,10 @@ import {
   type DirectoryEntry,
   type FileTree,
   type FolderPlace,
+  hasPermission,
+  type LookupCredentials,
   type MountedNode,
-  may,
   targetOf,
-  type Viewer,
 } from "./tree.js";
 
 /** The maximum number of bytes read into memory at once. */
@@ -38,8 +38,8 @@ export class FileTreeView implements ProcessFiles {
   pid = 0;
   observer: FileObserver | undefined;
   /** Cached, because every path lookup needs it. */
-  private cachedViewer: Viewer | undefined;
-  private readonly opened = new Set<OpenFile>();
+  private cachedViewer: LookupCredentials | undefined;
+  private readonly openFiles = new Set<OpenFile>();
 
   constructor(
     private readonly tree: FileTree,
@@ -49,17 +49,17 @@ export class FileTreeView implements ProcessFiles {
 
   enter(path: string): void {
     const place = this.folderAt(path);
-    if (!may(this.user, place, "execute")) throw new SystemError("EACCES");
+    if (!hasPermission(this.user, place, "execute")) throw new SystemError("EACCES");
     this.folder = place.path;
   }
 
   kind(path: string): "file" | "directory" | undefined {
-    return this.found(path)?.node.kind as "file" | "directory" | undefined;
+    return this.tryFind(path)?.node.kind as "file" | "directory" | undefined;
   }
 
   may(path: string, what: "read" | "write" | "execute"): boolean {
-    const place = this.found(path);
-    return place !== undefined && may(this.user, place, what) && !(what === "write" && place.mount.readOnly);
+    const place = this.tryFind(path);
+    return place !== undefined && hasPermission(this.user, place, what) && !(what === "write" && place.mount.readOnly);
   }
 
   stat(path: string): Stat {
@@ -72,7 +72,7 @@ export class FileTreeView implements ProcessFiles {
 
   names(path: string): readonly string[] {
     const place = this.folderAt(path);
-    if (!may(this.user, place, "read")) throw new SystemError("EACCES");
+    if (!hasPermission(this.user, place, "read")) throw new SystemError("EACCES");
     this.observer?.opened(accessOf(place.path, place.mount), false);
     return [...place.node.names()].sort();
   }
@@ -88,16 +88,19 @@ export class FileTreeView implements ProcessFiles {
   }
 
   open(path: string, how: Opening): Handle {
-    if (this.opened.size >= MAX_OPEN_FILES) throw new SystemError("EMFILE");
+    if (this.openFiles.size >= MAX_OPEN_FILES) throw new SystemError("EMFILE");
     const { node, mount, isNew } = how.create ? this.findOrMake(path, how) : { ...this.find(path), isNew: false };
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
-      if ((how.read && !may(this.user, { node }, "read")) || (how.write && !may(this.user, { node }, "write")))
+      if (
+        (how.read && !hasPermission(this.user, { node }, "read")) ||
+        (how.write && !hasPermission(this.user, { node }, "write"))
+      )
         throw new SystemError("EACCES");
       if (how.write && mount.readOnly) throw new SystemError("EROFS");
     }
-    const file = new OpenFile(node.open(how.write === true), how, (closed) => this.opened.delete(closed));
-    this.opened.add(file);
+    const file = new OpenFile(node.open(how.write === true), how, (closed) => this.openFiles.delete(closed));
+    this.openFiles.add(file);
     this.observer?.opened(accessOf(posix.resolve(this.folder, path), mount), how.write === true);
     if (how.truncate && how.write && !isNew) file.truncate(0);
     return file;
@@ -161,7 +164,7 @@ export class FileTreeView implements ProcessFiles {
   remove(path: string): void {
     const { folder, name, place } = this.resolveForRemove(path, "EISDIR");
     if (place.node.kind === "directory") throw new SystemError("EISDIR");
-    if (this.tree.holdsMount(place.path)) throw new SystemError("EBUSY");
+    if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
     folder.node.drop(name);
     this.observer?.removed(place.path);
   }
@@ -169,7 +172,7 @@ export class FileTreeView implements ProcessFiles {
   removeFolder(path: string): void {
     const { folder, name, place } = this.resolveForRemove(path, "EINVAL");
     if (place.node.kind !== "directory") throw new SystemError("ENOTDIR");
-    if (this.tree.holdsMount(place.path)) throw new SystemError("EBUSY");
+    if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
     if (place.node.names().length > 0) throw new SystemError("ENOTEMPTY");
     folder.node.drop(name);
   }
@@ -184,7 +187,7 @@ export class FileTreeView implements ProcessFiles {
     if (isFolder && `${target.folder.path}/`.startsWith(`${old.place.path}/`)) throw new SystemError("EINVAL");
     if (target.place?.path === old.place.path) return;
     if (target.place) this.checkReplaces(isFolder, target.place);
-    if (this.tree.holdsMount(old.place.path)) throw new SystemError("EBUSY");
+    if (this.tree.containsMount(old.place.path)) throw new SystemError("EBUSY");
     old.folder.node.move(old.name, target.folder.node, target.name);
     this.observer?.removed(old.place.path);
   }
@@ -208,12 +211,13 @@ export class FileTreeView implements ProcessFiles {
   setTime(path: string, modified: number): void {
     const place = this.find(path);
     if (place.mount.readOnly) throw new SystemError("EROFS");
-    if (!may(this.user, place, "write") && this.user.uid !== place.node.stat().uid) throw new SystemError("EACCES");
+    if (!hasPermission(this.user, place, "write") && this.user.uid !== place.node.stat().uid)
+      throw new SystemError("EACCES");
     place.node.setTime(modified);
   }
 
   mounts(): readonly MountInfo[] {
-    return this.tree.infos();
+    return this.tree.listMounts();
   }
 
   mount(path: string, what: ContainerVolume | { readonly from: string }): void {
@@ -246,10 +250,10 @@ export class FileTreeView implements ProcessFiles {
   }
 
   close(): void {
-    for (const file of [...this.opened]) file.close();
+    for (const file of [...this.openFiles]) file.close();
   }
 
-  private get viewer(): Viewer {
+  private get viewer(): LookupCredentials {
     if (this.cachedViewer?.pid !== this.pid)
       this.cachedViewer = {
         ...this.user,
@@ -257,14 +261,14 @@ export class FileTreeView implements ProcessFiles {
         onMiss: ({ path, mount }, name, rest) =>
           this.observer?.missed(accessOf(posix.resolve(path, name, ...rest.toReversed()), mount)),
       };
-    return this.cachedViewer as Viewer;
+    return this.cachedViewer as LookupCredentials;
   }
 
   private find(path: string, follow = true): MountedNode {
     return this.tree.find(this.viewer, this.folder, path, follow);
   }
 
-  private found(path: string): MountedNode | undefined {
+  private tryFind(path: string): MountedNode | undefined {
     try {
       const end = this.tree.tryWalk(this.viewer, this.folder, path, true);
       return typeof end === "string" ? undefined : end.place;
@@ -317,7 +321,7 @@ export class FileTreeView implements ProcessFiles {
    */
   private checkFolderWritable(folder: FolderPlace, taken?: MountedNode): void {
     if (folder.mount.readOnly) throw new SystemError("EROFS");
-    if (!may(this.user, folder, "write")) throw new SystemError("EACCES");
+    if (!hasPermission(this.user, folder, "write")) throw new SystemError("EACCES");
     const { mode, uid } = folder.node.stat();
     const { uid: own } = this.user;
     if (taken && (mode & STICKY) !== 0 && own !== 0 && own !== uid && own !== taken.node.stat().uid)
@@ -327,7 +331,7 @@ export class FileTreeView implements ProcessFiles {
   private checkReplaces(isFolder: boolean, { node, path }: MountedNode): void {
     if (isFolder && node.kind !== "directory") throw new SystemError("ENOTDIR");
     if (!isFolder && node.kind === "directory") throw new SystemError("EISDIR");
-    if (this.tree.holdsMount(path)) throw new SystemError("EBUSY");
+    if (this.tree.containsMount(path)) throw new SystemError("EBUSY");
     if (node.kind === "directory" && node.names().length > 0) throw new SystemError("ENOTEMPTY");
   }
 

@@ -1,6 +1,6 @@
 /** Applets that busybox has and mockube lacks. */
 import { executable, type FolderEntry, folder } from "../files/layer.js";
-import { lacking } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/unsimulated.js";
 
 const COMMON = `\
 acpid add-shell adjtimex arping beep blkdiscard blkid blockdev brctl bunzip2 bzcat bzip2 cal chattr chpasswd chrt chvt conspy cpio crc32 cryptpw dc \
@@ -21,6 +21,6 @@ setuidgid softlimit start-stop-daemon sv svc svlogd svok tc tcpsvd telnetd tftp 
 ubiupdatevol udhcpd udpsvd users wall xz`;
 
 const applets = (names: string): FolderEntry =>
-  folder({ bin: folder(Object.fromEntries(names.split(" ").map((name) => [name, executable(lacking)]))) });
+  folder({ bin: folder(Object.fromEntries(names.split(" ").map((name) => [name, executable(unsimulatedStub)]))) });
 export const ALPINE_APPLETS = applets(COMMON);
 export const BUSYBOX_APPLETS = applets(`${COMMON} ${REST}`);

@@ -1,6 +1,6 @@
 /** Images that contain only a program that mockube does not have: no shell, no commands. */
 import { executable, file, folder, nested } from "../files/layer.js";
-import { lacking } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { coredns } from "./coredns.js";
 import type { Image, ImageCatalogue } from "./image.js";
 import { simulated } from "./simulated.js";
@@ -12,7 +12,10 @@ const files = {
   }),
 };
 
-const ETCD_TOOLS = nested("bin", folder({ etcdctl: executable(lacking), etcdutl: executable(lacking) })).entries;
+const ETCD_TOOLS = nested(
+  "bin",
+  folder({ etcdctl: executable(unsimulatedStub), etcdutl: executable(unsimulatedStub) }),
+).entries;
 
 const bare = (name: string): Image => ({
   entrypoint: [`/${name}`],

@@ -6,7 +6,7 @@ import { posix } from "node:path";
 import type { ProgramActivity } from "../container.js";
 import type { FolderEntry, LayerEntry } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
-import { lacking } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { isBuiltin } from "../shell/language/builtins/index.js";
 import { inlineScriptOf } from "../syntax.js";
 import type { Image } from "./image.js";
@@ -49,7 +49,7 @@ export function programsIn(layer: FolderEntry): ProgramNames {
       if (entry.kind === "directory") walk(entry.entries, `${path}/${name}`);
       else if (entry.kind === "link") links.push([name, base(entry.target)]);
       else if (entry.kind === "file" && entry.program) {
-        (entry.program === lacking ? missing : found).add(name);
+        (entry.program === unsimulatedStub ? missing : found).add(name);
         if (path !== PACKAGE_FOLDER) installed.add(name);
       }
     }
@@ -99,7 +99,7 @@ function isSkipped(image: Image, words: readonly string[], mountPaths: readonly 
 
 function classifyScript(image: Image, text: string, isBash: boolean, mountPaths: readonly string[]): ProgramActivity {
   const script = readScript(text, isBash);
-  if (!script || script.isBusy) return "acts";
+  if (!script || script.hasSideEffects) return "acts";
   const { commands, hasLoops, hasBranches } = script;
   if (commands.some(([name, handler = ""]) => name === "trap" && !WITHOUT_EFFECT.test(handler))) return "acts";
   const names = commands.map(([name]) => base(name));

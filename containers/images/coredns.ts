@@ -1,7 +1,7 @@
 /** Runs CoreDNS in a pod with a custom Corefile. The cluster provides the DNS server; this file binds its ports. */
 import type { PodNames, Process, Program } from "../program.js";
 import { acceptConnections } from "./listener.js";
-import { stop } from "./signals.js";
+import { trapStopSignals } from "./signals.js";
 import { simulated } from "./simulated.js";
 import { serveHttp } from "./web/http.js";
 
@@ -17,12 +17,12 @@ const readTextFile = ({ files }: Process, path: string): string =>
   files.may(path, "read") ? Buffer.from(files.read(path)).toString() : "";
 
 function listen(process: Process, { answer, accept, pages }: PodNames): () => void {
-  const own = process.machine.network.bind(PORT, (message, from) => {
-    process.background(answer(message, from).then((reply) => reply && own.send(reply, from.address, from.port)));
+  const socket = process.machine.network.bind(PORT, (message, from) => {
+    process.background(answer(message, from).then((reply) => reply && socket.send(reply, from.address, from.port)));
   });
   const ports = new Map(pages.map((page) => [page.port, pages.filter(({ port }) => port === page.port)]));
   const closing = [
-    () => own.close(),
+    () => socket.close(),
     acceptConnections(process, PORT, accept),
     ...[...ports].map(([port, here]) =>
       serveHttp(process, port, ({ path }) => {
@@ -58,7 +58,7 @@ export const coredns: Program = async (process) => {
     return 1;
   }
   const close = listen(process, names);
-  const stopped = stop(process);
+  const stopped = trapStopSignals(process);
   await process.stdout.write(".:53\nCoreDNS-1.15.0\n");
   try {
     await stopped();

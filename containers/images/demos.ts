@@ -181,7 +181,7 @@ const singleProgramImage = (name: string, program: Program, port = name): Image 
   isComplete: true,
 });
 
-const within = (system: Image["layer"], name: string, program: Program): Image => ({
+const imageOnSystem = (system: Image["layer"], name: string, program: Program): Image => ({
   command: [name],
   servers: new Set([name]),
   layer: layers(system, installed({ [name]: program })),
@@ -192,14 +192,14 @@ const serveHostname: Program = (process) =>
   serveUntilStopped(process, 9376, (_, { machine }) => createTextResponse(`${machine.hostname}\n`));
 
 export const DEMOS: ImageCatalogue = {
-  echoserver: () => within(alpineSystem(), "echoserver", echoserver),
+  echoserver: () => imageOnSystem(alpineSystem(), "echoserver", echoserver),
   "hashicorp/http-echo": () => singleProgramImage("http-echo", httpEcho),
-  "hello-app": (tag) => within(alpineSystem(), "hello-app", helloApp(versionOf(tag, ["2.0.0", "1.0.0"]))),
-  "hello-go-gke": () => within(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
-  "hpa-example": () => within(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
+  "hello-app": (tag) => imageOnSystem(alpineSystem(), "hello-app", helloApp(versionOf(tag, ["2.0.0", "1.0.0"]))),
+  "hello-go-gke": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "hello", helloGo),
+  "hpa-example": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "apache2-foreground", hpaExample),
   "kubernetes-bootcamp": (tag) =>
-    within(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
-  "node-hello": () => within(debianSystem("", {}, BUILD_TOOLS), "server.js", nodeHello),
+    imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "server.js", bootcamp(tag.replace(/^v/, "") || "1")),
+  "node-hello": () => imageOnSystem(debianSystem("", {}, BUILD_TOOLS), "server.js", nodeHello),
   serve_hostname: () => singleProgramImage("serve_hostname", serveHostname),
   "traefik/whoami": () => singleProgramImage("whoami", whoami),
 };

@@ -10,7 +10,7 @@ import { DEFAULT_PORT } from "./mongo/config.js";
 import { MongoServer } from "./mongo/server.js";
 import { mongosh } from "./mongo/shell/index.js";
 import { optionOf } from "./option.js";
-import { stop } from "./signals.js";
+import { trapStopSignals } from "./signals.js";
 import { entrypointOf, installed, layers } from "./system.js";
 import { versionOf } from "./versions.js";
 import { filesIn, finish } from "./write.js";
@@ -72,7 +72,7 @@ const STEP_DOWN_TIMEOUT_MS = 15_000;
 
 async function serve(process: Process, server: MongoServer, say: MongoLog): Promise<number> {
   const { port, version, set } = server;
-  const stopped = stop(process);
+  const stopped = trapStopSignals(process);
   const host = process.machine.hostname;
   say(
     "CONTROL",

@@ -5,7 +5,7 @@
 import { SystemError } from "../errors.js";
 import { executable, type FolderEntry, folder } from "../files/layer.js";
 import { INCOMPLETE, PACKAGE_FOLDER } from "../kernel/find.js";
-import { lacking } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 import { bindNslookup } from "../shell/system/dig.js";
@@ -51,14 +51,16 @@ export const ALL_PACKAGES = Object.keys(PACKAGES);
 /** Packages that are preinstalled in build images. */
 export const BUILD_TOOLS = ["curl", "file", "procps", "wget"];
 /** Commands whose packaged implementation differs from busybox's. */
-const OWN: Readonly<Record<string, Program>> = { nc: openNetcat, nslookup: bindNslookup };
+const PACKAGED_VARIANTS: Readonly<Record<string, Program>> = { nc: openNetcat, nslookup: bindNslookup };
 /** Packages that add nothing that a simulated container needs. */
 const NOT_NEEDED = /^(?:ca-certificates|tzdata|locales|coreutils|findutils|grep|sed|tar|gzip|apt-transport-https)$/;
 
 /** The commands of packages; those of `present` are installed from the start. */
 export function packages(present: readonly string[] = []): FolderEntry {
   const all = new Set(Object.values(PACKAGES).flat());
-  const kept = Object.fromEntries([...all].map((name) => [name, executable(OWN[name] ?? COMMANDS[name] ?? lacking)]));
+  const kept = Object.fromEntries(
+    [...all].map((name) => [name, executable(PACKAGED_VARIANTS[name] ?? COMMANDS[name] ?? unsimulatedStub)]),
+  );
   const own = present.flatMap((name) => PACKAGES[name]).map((name) => [name, kept[name]]);
   return folder({ usr: folder({ bin: folder(Object.fromEntries(own)), lib: folder({ mockube: folder(kept) }) }) });
 }

@@ -1,12 +1,12 @@
 import { executable, folder } from "../files/layer.js";
 import type { Program } from "../program.js";
 import type { Image, ImageCatalogue } from "./image.js";
-import { stop } from "./signals.js";
+import { trapStopSignals } from "./signals.js";
 import { finish } from "./write.js";
 
 /** Source: build/pause/linux/pause.c. */
 const pause: Program = async (process) => {
-  const signal = await stop(process)();
+  const signal = await trapStopSignals(process)();
   return finish(process.stderr, `Shutting down, got signal: ${signal === "INT" ? "Interrupt" : "Terminated"}\n`);
 };
 

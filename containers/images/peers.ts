@@ -137,7 +137,7 @@ interface PeerLink {
 export class PeerLinks {
   private readonly links = new Map<Duplex, PeerLink>();
   private readonly dialer: PeerDialer;
-  private isOver = false;
+  private isClosed = false;
 
   constructor(
     private readonly process: Process,
@@ -162,7 +162,7 @@ export class PeerLinks {
     connection.once("close", () => {
       links.delete(connection);
       const { name } = link;
-      if (this.isOver || name === undefined || this.to(name)) return;
+      if (this.isClosed || name === undefined || this.to(name)) return;
       handler.onDisconnect(name);
       handler.onChange();
     });
@@ -197,7 +197,7 @@ export class PeerLinks {
   }
 
   close(): void {
-    this.isOver = true;
+    this.isClosed = true;
     for (const connection of this.links.keys()) connection.destroy();
   }
 }

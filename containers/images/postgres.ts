@@ -6,13 +6,13 @@ import type { ImageCatalogue } from "./image.js";
 import { isReady, psql } from "./postgres/client.js";
 import {
   FOUND,
-  initialized,
+  initdbOutput,
   NO_PASSWORD,
   notEmpty,
   oldLayout,
   type PostgresBuild,
-  started,
-  stopped,
+  shutdownLog,
+  startupLog,
   TRUST,
 } from "./postgres/messages.js";
 import { dataFolderOf, initialize, POSTGRES_PORT, POSTGRES_SOCKETS, runServer } from "./postgres/server.js";
@@ -78,11 +78,11 @@ async function setUp(
   if (names.length > 0) return finish(stderr, notEmpty(data, names), 1);
   initialize(process, build, data);
   const at = process.now();
-  await stdout.write(initialized(data, build));
+  await stdout.write(initdbOutput(data, build));
   await stderr.write(TRUST);
   await stdout.write("waiting for server to start....");
   await stderr.write(
-    started(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
+    startupLog(at, TEMPORARY_SERVER_PID, build, [`Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${POSTGRES_PORT}"`]),
   );
   const user = settingOf(process, "POSTGRES_USER") ?? "postgres";
   const database = settingOf(process, "POSTGRES_DB") ?? user;
@@ -101,7 +101,7 @@ async function setUp(
     if (code !== 0) return code;
   }
   await stdout.write("waiting for server to shut down....");
-  await stderr.write(stopped(at, TEMPORARY_SERVER_PID, true));
+  await stderr.write(shutdownLog(at, TEMPORARY_SERVER_PID, true));
   return finish(stdout, " done\nserver stopped\n\nPostgreSQL init process complete; ready for start up.\n\n");
 }
 

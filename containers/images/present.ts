@@ -3,7 +3,7 @@
  */
 import { executable, type FolderEntry, file, folder, merged, nested } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
-import { lacking } from "../kernel/unsimulated.js";
+import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { COMMANDS } from "../shell/commands.js";
 import { programsIn } from "./classify.js";
 import type { Image } from "./image.js";
@@ -97,7 +97,7 @@ const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: fi
 export const incomplete = (image: Image): Image =>
   image.isComplete || !image.layer.entries.usr ? image : { ...image, layer: merged(image.layer, INCOMPLETE_LAYER) };
 
-const LACKING = executable(lacking);
+const LACKING = executable(unsimulatedStub);
 
 /** Adds the other programs of the real image. `name`: its name in the catalogue. */
 export function withUnsimulatedPrograms(image: Image, name: string): Image {

@@ -10,7 +10,7 @@ export interface Script {
   readonly hasBranches: boolean;
   readonly hasLoops: boolean;
   /** The script writes files, or has effects that cannot be known here. */
-  readonly isBusy: boolean;
+  readonly hasSideEffects: boolean;
 }
 
 /** Commands that run the command after them. */
@@ -21,7 +21,7 @@ class Outline implements Script {
   readonly commands: (readonly string[])[] = [];
   hasBranches = false;
   hasLoops = false;
-  isBusy = false;
+  hasSideEffects = false;
 
   list(list: CommandList): void {
     this.hasBranches ||= list.some(({ rest }) => rest.some(({ isAnd }) => !isAnd));
@@ -35,9 +35,9 @@ class Outline implements Script {
       for (const part of parts) {
         if (part.kind === "quotes") visit(part.parts);
         else if (part.kind === "number") visit(part.expression.parts);
-        else if (part.kind === "output" || part.kind === "stream") this.isBusy = true;
+        else if (part.kind === "output" || part.kind === "stream") this.hasSideEffects = true;
         else if (part.kind === "parameter") {
-          this.isBusy ||= part.operator?.endsWith("?") === true;
+          this.hasSideEffects ||= part.operator?.endsWith("?") === true;
           for (const inner of [part.index, part.word, part.second]) if (inner) visit(inner.parts);
         }
       }
@@ -46,7 +46,7 @@ class Outline implements Script {
   }
 
   private redirection({ operator, target }: Redirection): void {
-    if (!(operator.endsWith("&") || NOWHERE.test(target.plain ?? ""))) this.isBusy = true;
+    if (!(operator.endsWith("&") || NOWHERE.test(target.plain ?? ""))) this.hasSideEffects = true;
     this.word(target);
   }
 
@@ -71,7 +71,7 @@ class Outline implements Script {
       if (command.kind === "for") for (const word of command.words ?? []) this.word(word);
       if (command.kind === "while") this.list(command.test);
       this.list(command.body);
-    } else this.isBusy = true;
+    } else this.hasSideEffects = true;
   }
 }
 

@@ -3,18 +3,19 @@ import type { Process } from "../program.js";
 
 /** Handles these signals from now on. The returned function waits for the next one. */
 export function waitForSignals(process: Process, ...names: readonly Signal[]): () => Promise<Signal> {
-  const heard: Signal[] = [];
-  let tell: (() => void) | undefined;
+  const received: Signal[] = [];
+  let notify: (() => void) | undefined;
   for (const name of names)
     process.on(name, () => {
-      heard.push(name);
-      tell?.();
+      received.push(name);
+      notify?.();
     });
   return async () => {
-    while (heard.length === 0) await process.until(new Promise<void>((resolve) => (tell = resolve)));
-    return heard.shift() as Signal;
+    while (received.length === 0) await process.until(new Promise<void>((resolve) => (notify = resolve)));
+    return received.shift() as Signal;
   };
 }
 
 /** Installs handlers for the termination signals, and returns a function that waits for one. */
-export const stop = (process: Process): (() => Promise<Signal>) => waitForSignals(process, "TERM", "INT", "QUIT");
+export const trapStopSignals = (process: Process): (() => Promise<Signal>) =>
+  waitForSignals(process, "TERM", "INT", "QUIT");

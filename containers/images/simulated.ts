@@ -25,13 +25,13 @@ export const skipped = (process: Process, what = lineOf(process)): Promise<numbe
 function answer(connection: Duplex, text: string): void {
   markPlaceholder(connection);
   connection.on("error", () => connection.destroy());
-  let asked = "";
+  let request = "";
   connection.on("data", (bytes: Uint8Array) => {
     if (connection.writableEnded) return;
-    asked += Buffer.from(bytes).toString("latin1");
-    const [, method] = /^([A-Z]{1,10})(?: |$)/.exec(asked) ?? [];
-    if (method === undefined || asked.length > MAX_REQUEST_LENGTH) connection.destroy();
-    else if (asked.includes("\r\n\r\n"))
+    request += Buffer.from(bytes).toString("latin1");
+    const [, method] = /^([A-Z]{1,10})(?: |$)/.exec(request) ?? [];
+    if (method === undefined || request.length > MAX_REQUEST_LENGTH) connection.destroy();
+    else if (request.includes("\r\n\r\n"))
       connection.end(
         `HTTP/1.1 200 OK\r\nContent-Type: text/plain\r\nContent-Length: ${Buffer.byteLength(text)}\r\nConnection: close\r\n\r\n${method === "HEAD" ? "" : text}`,
       );

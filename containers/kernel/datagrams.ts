@@ -1,7 +1,7 @@
 /** UDP between the cluster's pods. */
 import { SystemError } from "../errors.js";
 import type { Datagrams } from "../program.js";
-import { isOwn, type NetworkAddress, type WiresOptions } from "./network.js";
+import { isLoopback, type NetworkAddress, type WiresOptions } from "./network.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 
@@ -71,7 +71,7 @@ export class DatagramWires {
   ): Promise<boolean> {
     const led = this.endpointFor(own, conntrack, to);
     if (led === "refused" || led === "lost") return led === "lost";
-    const isInner = isOwn(led.address);
+    const isInner = isLoopback(led.address);
     const place = isInner ? { address: own.address, port: to.port } : led;
     const isAnswer = this.sockets.get(keyOf(place))?.conntrack.has(keyOf(own));
     if (!isInner && !isAnswer && this.options.lets?.(own.address, place, "UDP") === false) return true;

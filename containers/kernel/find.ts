@@ -2,7 +2,7 @@ import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
 import { unobserved } from "../files/observer.js";
 import type { Program } from "../program.js";
-import { lacking, possiblyLacking } from "./unsimulated.js";
+import { unknownCommandStub, unsimulatedStub } from "./unsimulated.js";
 
 export interface Executable {
   readonly program: Program;
@@ -22,7 +22,7 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
   // a real binary, or a copy of one of mockube's programs
-  if (head.startsWith("\x7fELF")) return { program: lacking, args };
+  if (head.startsWith("\x7fELF")) return { program: unsimulatedStub, args };
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MAX_INTERPRETERS) throw new SystemError("ELOOP");
@@ -74,7 +74,7 @@ export function find(files: ProcessFiles, env: ReadonlyMap<string, string>, args
           ? (observer?.mayHaveProgram(name) ?? mayExist(files, name))
           : error.code === "EACCES" && observer?.isForeignProgram(name);
       if (!mayRun) throw error;
-      return { program: possiblyLacking, args };
+      return { program: unknownCommandStub, args };
     }
   });
 }

@@ -37,17 +37,17 @@ export function unlock(file: OpenedFile, key = keyOf(file)): void {
   const lock = locks.get(key);
   if (!lock?.owners.delete(file)) return;
   if (lock.owners.size === 0) locks.delete(key);
-  for (const tell of lock.waiting) tell();
+  for (const notify of lock.waiting) notify();
 }
 
 /** Returns a promise that resolves when the file's lock changes, and a function that cancels the wait. */
-export function change(file: OpenedFile): readonly [changed: Promise<void>, stop: () => void] {
+export function watchLock(file: OpenedFile): readonly [changed: Promise<void>, stop: () => void] {
   const lock = locks.get(keyOf(file));
-  let tell = (): void => {};
+  let notify = (): void => {};
   const changed = new Promise<void>((resolve) => {
-    tell = resolve;
+    notify = resolve;
   });
-  if (lock) lock.waiting.add(tell);
-  else tell();
-  return [changed, () => void lock?.waiting.delete(tell)];
+  if (lock) lock.waiting.add(notify);
+  else notify();
+  return [changed, () => void lock?.waiting.delete(notify)];
 }

@@ -13,8 +13,8 @@ export interface SocketPeer {
 /** Streams pass this option on to EventEmitter. guard.ts handles the errors of asynchronous listeners. */
 const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
 
-class WireEnd extends Duplex {
-  other!: WireEnd;
+class ConnectionEnd extends Duplex {
+  other!: ConnectionEnd;
   private blocked: (() => void) | undefined;
 
   constructor() {
@@ -49,14 +49,14 @@ class WireEnd extends Duplex {
   }
 }
 
-function connection(caller: SocketPeer): [near: Duplex, far: Duplex & SocketPeer] {
-  const [near, far] = [new WireEnd(), new WireEnd()];
+function createConnectionPair(caller: SocketPeer): [near: Duplex, far: Duplex & SocketPeer] {
+  const [near, far] = [new ConnectionEnd(), new ConnectionEnd()];
   near.other = far;
   far.other = near;
   return [near, Object.assign(far, caller)];
 }
 
-type Accept = (connection: Duplex & SocketPeer) => void;
+type Accept = (createConnectionPair: Duplex & SocketPeer) => void;
 
 type Relay = Parameters<NetworkStack["relay"]>[0];
 
@@ -73,7 +73,7 @@ export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPl
 
 /** Lets the client of an accepted connection know that a placeholder answers it. */
 export function markPlaceholder(accepted: Duplex): void {
-  if (accepted instanceof WireEnd) Object.assign(accepted.other, { isPlaceholder: true });
+  if (accepted instanceof ConnectionEnd) Object.assign(accepted.other, { isPlaceholder: true });
 }
 
 export interface NetworkAddress {
@@ -97,7 +97,7 @@ export interface WiresOptions {
    */
   wake?(address: string): Promise<boolean>;
   /** The server at an address outside of pods, such as the API server. `from`: the client's address. */
-  host?(address: string, port: number, from: string): ((connection: Duplex & SocketPeer) => void) | undefined;
+  host?(address: string, port: number, from: string): ((createConnectionPair: Duplex & SocketPeer) => void) | undefined;
   /**
    * The fallback when no simulated program listens: connects to a program outside this process. Undefined if that does
    * not listen either.
@@ -114,7 +114,7 @@ export interface WiresOptions {
 /** A port number, or "others" for every port that has no listener of its own. */
 type ListenPort = number | "others";
 
-export const isOwn = (address: string): boolean =>
+export const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || address.startsWith("127.");
 
 export class VirtualNetwork {
@@ -180,10 +180,14 @@ export class VirtualNetwork {
   async dial(to: string, port: number, from: string): Promise<Connected> {
     const place = { address: to, port };
     const led = this.options.route?.(place, from, "TCP");
-    if (!led && isOwn(to)) return this.connect(from, port);
+    if (!led && isLoopback(to)) return this.connect(from, port);
     const route = led ?? { places: [place] };
     if (route === "lost") throw new SystemError("ETIMEDOUT");
-    return this.reach(route, from, (endpoint) => this.options.lets?.(from, endpoint, "TCP", route.as) !== false);
+    return this.connectToEndpoints(
+      route,
+      from,
+      (endpoint) => this.options.lets?.(from, endpoint, "TCP", route.as) !== false,
+    );
   }
 
   private listen(address: string, port: ListenPort, accept: Accept): () => void {
@@ -202,10 +206,10 @@ export class VirtualNetwork {
    * or EHOSTUNREACH.
    */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
-    return this.reach({ places: [{ address, port }] }, from);
+    return this.connectToEndpoints({ places: [{ address, port }] }, from);
   }
 
-  private async reach(
+  private async connectToEndpoints(
     { places, as }: ServiceRoute,
     from: string,
     lets = (_: NetworkAddress): boolean => true,
@@ -219,19 +223,19 @@ export class VirtualNetwork {
         this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
       isThere = listens() !== undefined || ((await this.options.wake?.(place.address)) ?? true);
       const own =
-        listens() ?? (this.relays.has(place.address) ? await this.relayed(place, from === LOOPBACK) : undefined);
+        listens() ?? (this.relays.has(place.address) ? await this.findRelay(place, from === LOOPBACK) : undefined);
       const accept = own ?? this.hosts.get(place.address)?.get("others");
       const beyond = accept ? undefined : await this.options.beyond?.(place.address, place.port);
       if (beyond) return beyond;
       if (!accept) continue;
-      const [near, far] = connection({ remoteAddress: as ?? from, remotePort: this.nextPort() });
+      const [near, far] = createConnectionPair({ remoteAddress: as ?? from, remotePort: this.nextPort() });
       accept(far);
       return own ? near : Object.assign(near, { isSimulated: true });
     }
     throw new SystemError(isThere ? "ECONNREFUSED" : "EHOSTUNREACH");
   }
 
-  private async relayed({ address, port }: NetworkAddress, isLocal: boolean): Promise<Accept | undefined> {
+  private async findRelay({ address, port }: NetworkAddress, isLocal: boolean): Promise<Accept | undefined> {
     for (const find of this.relays.get(address) ?? []) {
       const accept = await find(port, isLocal);
       if (accept) return accept;

@@ -6,34 +6,34 @@ const EVENTS = ["readable", "end", "close", "error"];
 const noop = (): void => {};
 
 export function sourceOf(stream: Readable): ByteSource {
-  let back: Uint8Array | undefined;
+  let pushedBack: Uint8Array | undefined;
   return {
     take(done) {
       const next = (): Uint8Array | null => {
-        const bytes = back ?? (stream.read() as Uint8Array | null);
-        back = undefined;
+        const bytes = pushedBack ?? (stream.read() as Uint8Array | null);
+        pushedBack = undefined;
         return bytes;
       };
-      const isOver = (): boolean => stream.readableEnded || stream.destroyed;
+      const hasEnded = (): boolean => stream.readableEnded || stream.destroyed;
       const ready = next();
-      if (ready || isOver()) {
+      if (ready || hasEnded()) {
         done(ready ?? undefined);
         return noop;
       }
-      const look = (): void => {
+      const tryRead = (): void => {
         const bytes = next();
-        if (!bytes && !isOver()) return;
+        if (!bytes && !hasEnded()) return;
         stop();
         done(bytes ?? undefined);
       };
       const stop = (): void => {
-        for (const event of EVENTS) stream.off(event, look);
+        for (const event of EVENTS) stream.off(event, tryRead);
       };
-      for (const event of EVENTS) stream.on(event, look);
+      for (const event of EVENTS) stream.on(event, tryRead);
       return stop;
     },
     untake(bytes) {
-      back = back ? Buffer.concat([bytes, back]) : bytes;
+      pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };
 }

@@ -11,16 +11,16 @@ const noop = (): void => {};
 
 /** An open file as a stream. */
 function fileStream(handle: Handle): Descriptor {
-  let back: Uint8Array | undefined;
+  let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
     take(done) {
-      const bytes = back ?? handle.read(CHUNK);
-      back = undefined;
+      const bytes = pushedBack ?? handle.read(CHUNK);
+      pushedBack = undefined;
       done(bytes.length > 0 ? bytes : undefined);
       return noop;
     },
     untake(bytes) {
-      back = back ? Buffer.concat([bytes, back]) : bytes;
+      pushedBack = pushedBack ? Buffer.concat([bytes, pushedBack]) : bytes;
     },
   };
   const sink: ByteSink = {
@@ -49,7 +49,7 @@ function fileStream(handle: Handle): Descriptor {
 }
 
 /** A stream without an end: `/dev/zero` and `/dev/urandom`. */
-const endless = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
+const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
   ...NULL,
   source: {
     take(done) {
@@ -62,9 +62,9 @@ const endless = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
 
 const DEVICES: Readonly<Record<string, () => Descriptor>> = {
   "/dev/null": () => NULL,
-  "/dev/zero": () => endless((bytes) => bytes),
-  "/dev/urandom": () => endless((bytes) => crypto.getRandomValues(bytes)),
-  "/dev/random": () => endless((bytes) => crypto.getRandomValues(bytes)),
+  "/dev/zero": () => endlessStream((bytes) => bytes),
+  "/dev/urandom": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
+  "/dev/random": () => endlessStream((bytes) => crypto.getRandomValues(bytes)),
 };
 const STREAMS = ["/dev/stdin", "/dev/stdout", "/dev/stderr"];
 /** The maximum number of symlinks to follow, as on Linux. */

@@ -55,10 +55,10 @@ export class Task implements Process, Child {
   /** The bytes that the program has declared. */
   memory = 0;
   private exit!: (code: number) => void;
-  private isOver = false;
+  private hasExited = false;
   private isBusy = true;
   private readonly waits = new Set<() => void>();
-  private readonly actions = new Map<Signal, (() => void) | "ignore">();
+  private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
 
   constructor(
     private readonly kernel: Kernel,
@@ -67,7 +67,7 @@ export class Task implements Process, Child {
     readonly group: number,
     { program, args, env, files, descriptors, ignored = [], skip, supervisor }: TaskStart,
   ) {
-    for (const signal of ignored) this.actions.set(signal, "ignore");
+    for (const signal of ignored) this.signalActions.set(signal, "ignore");
     this.args = args;
     this.skip = skip;
     this.env = new Map(env);
@@ -101,7 +101,7 @@ export class Task implements Process, Child {
   }
 
   after(ms: number, run: () => void): () => void {
-    if (this.isOver) return () => {};
+    if (this.hasExited) return () => {};
     const cancel = (): void => {
       this.waits.delete(cancel);
       stop();
@@ -115,22 +115,22 @@ export class Task implements Process, Child {
   }
 
   turn(): Promise<void> | undefined {
-    if (this.isOver) throw new ProcessEnded();
+    if (this.hasExited) throw new ProcessEnded();
     const pause = this.kernel.turns.next();
-    return pause && markHandled(pause.then(() => this.check()));
+    return pause && markHandled(pause.then(() => this.assertRunning()));
   }
 
   allocate(bytes: number): void {
-    if (!this.isOver) {
+    if (!this.hasExited) {
       this.memory += bytes;
       this.kernel.allocate(bytes);
     }
-    if (bytes > 0) this.check();
+    if (bytes > 0) this.assertRunning();
   }
 
   until<T>(promise: Promise<T>): Promise<T> {
     // a process that has ended does not wait, but the promise can still reject
-    if (this.isOver) void markHandled(promise);
+    if (this.hasExited) void markHandled(promise);
     return this.wait((done, fail) => void promise.then(done, fail));
   }
 
@@ -139,17 +139,17 @@ export class Task implements Process, Child {
   }
 
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void {
-    if (action === "default") this.actions.delete(signal);
-    else this.actions.set(signal, action);
+    if (action === "default") this.signalActions.delete(signal);
+    else this.signalActions.set(signal, action);
   }
 
   run(start: ProcessStart): Child {
-    this.check();
+    this.assertRunning();
     return this.kernel.start(start, this);
   }
 
   async become(args: readonly string[], env: ReadonlyMap<string, string> = this.env): Promise<number> {
-    this.check();
+    this.assertRunning();
     const found = find(this.files, env, args);
     const variables = [...env];
     this.env.clear();
@@ -157,12 +157,12 @@ export class Task implements Process, Child {
     this.args = found.args;
     this.title = undefined;
     // ignored signals stay ignored, as POSIX requires
-    for (const [signal, action] of this.actions) if (action !== "ignore") this.actions.delete(signal);
+    for (const [signal, action] of this.signalActions) if (action !== "ignore") this.signalActions.delete(signal);
     return found.program(this);
   }
 
   assign(number: number, descriptor: Descriptor | undefined): void {
-    if (this.isOver) return;
+    if (this.hasExited) return;
     descriptor?.hold();
     this.descriptors.get(number)?.release();
     if (descriptor) this.descriptors.set(number, descriptor);
@@ -170,16 +170,16 @@ export class Task implements Process, Child {
   }
 
   ignored(): Signal[] {
-    return [...this.actions].flatMap(([signal, action]) => (action === "ignore" ? [signal] : []));
+    return [...this.signalActions].flatMap(([signal, action]) => (action === "ignore" ? [signal] : []));
   }
 
   handlesSignal(signal: Signal): boolean {
-    return this.actions.has(signal);
+    return this.signalActions.has(signal);
   }
 
   signal(signal: Signal): void {
-    const action = signal === "KILL" || signal === "STOP" ? undefined : this.actions.get(signal);
-    if (this.isOver || action === "ignore") return;
+    const action = signal === "KILL" || signal === "STOP" ? undefined : this.signalActions.get(signal);
+    if (this.hasExited || action === "ignore") return;
     if (action) this.call(action);
     else if (!HARMLESS.has(signal) && this.pid !== 1) {
       this.endedBy = signal;
@@ -188,8 +188,8 @@ export class Task implements Process, Child {
   }
 
   end(code: number): void {
-    if (this.isOver) return;
-    this.isOver = true;
+    if (this.hasExited) return;
+    this.hasExited = true;
     for (const stop of this.waits) stop();
     this.waits.clear();
     this.files.close();
@@ -211,7 +211,7 @@ export class Task implements Process, Child {
 
   /** Handles a normal exit. The command's supervisor can still override the result. */
   private finish(code: number): void {
-    if (this.isOver) return;
+    if (this.hasExited) return;
     this.trace?.settle(code);
     if (this.parent === 0) this.trace?.supervisor.finish(code);
     this.end(code);
@@ -224,7 +224,7 @@ export class Task implements Process, Child {
 
   /** An error that the program did not catch ends the process. */
   async fail(error: unknown): Promise<void> {
-    if (this.isOver) return;
+    if (this.hasExited) return;
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);
     const text = error instanceof Error ? error.message : describeValue(error);
     await this.stderr
@@ -237,8 +237,8 @@ export class Task implements Process, Child {
     this.finish(1);
   }
 
-  private check(): void {
-    if (this.isOver) throw new ProcessEnded();
+  private assertRunning(): void {
+    if (this.hasExited) throw new ProcessEnded();
   }
 
   private async read(number: number): Promise<Uint8Array | undefined> {
@@ -256,7 +256,7 @@ export class Task implements Process, Child {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     if (await this.wait<boolean>((done) => sink.put(bytes, done))) return;
     this.signal("PIPE");
-    this.check();
+    this.assertRunning();
     throw new SystemError("EPIPE");
   }
 
@@ -266,7 +266,7 @@ export class Task implements Process, Child {
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
   private wait<T>(ask: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void): Promise<T> {
-    if (this.isOver) return markHandled(Promise.reject(new ProcessEnded()));
+    if (this.hasExited) return markHandled(Promise.reject(new ProcessEnded()));
     const waiting = new Promise<T>((resolve, reject) => {
       let isAnswered = false;
       const stop = (): void => {
@@ -280,21 +280,21 @@ export class Task implements Process, Child {
         (value: V): void => {
           if (isAnswered) return;
           isAnswered = true;
-          if (this.waits.delete(stop)) this.isNow(true);
+          if (this.waits.delete(stop)) this.setBusy(true);
           settle(value);
         };
       const cancel = ask(once(resolve), once(reject));
       if (isAnswered) return;
       this.waits.add(stop);
-      this.isNow(false);
+      this.setBusy(false);
     });
     return waiting;
   }
 
-  private isNow(atWork: boolean): void {
-    if (this.isOver || this.isBusy === atWork) return;
-    this.isBusy = atWork;
-    if (atWork) this.kernel.markBusy();
+  private setBusy(isBusy: boolean): void {
+    if (this.hasExited || this.isBusy === isBusy) return;
+    this.isBusy = isBusy;
+    if (isBusy) this.kernel.markBusy();
     else this.kernel.markIdle();
   }
 }

@@ -62,7 +62,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   private readonly pendingReads = new Set<(bytes: Uint8Array | undefined) => void>();
   private isReading = false;
   private isPumping = false;
-  private isOver = false;
+  private hasEnded = false;
   private cancelRead = noop;
 
   constructor(private readonly options: TerminalOptions) {
@@ -95,7 +95,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
       this.size -= bytes?.length ?? 0;
       this.pump();
       done(bytes);
-    } else if (this.isOver) done(undefined);
+    } else if (this.hasEnded) done(undefined);
     else this.pendingReads.add(done);
     return () => this.pendingReads.delete(done);
   }
@@ -131,7 +131,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   private pump(): void {
     if (this.isPumping) return;
     this.isPumping = true;
-    while (!this.isReading && !this.isOver && this.size < INPUT_CAPACITY) {
+    while (!this.isReading && !this.hasEnded && this.size < INPUT_CAPACITY) {
       this.isReading = true;
       this.cancelRead = this.options.input.take((bytes) => {
         this.isReading = false;
@@ -144,12 +144,12 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private end(): void {
-    this.isOver = true;
+    this.hasEnded = true;
     for (const done of [...this.pendingReads]) done(undefined);
     this.pendingReads.clear();
   }
 
-  private give(bytes: Uint8Array | undefined): void {
+  private deliver(bytes: Uint8Array | undefined): void {
     const [taker] = this.pendingReads;
     if (taker) {
       this.pendingReads.delete(taker);
@@ -161,24 +161,24 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private receive(bytes: Uint8Array): void {
-    if (this.isRaw) this.give(bytes);
-    else for (const byte of bytes) this.type(byte);
+    if (this.isRaw) this.deliver(bytes);
+    else for (const byte of bytes) this.handleTypedByte(byte);
   }
 
-  private type(byte: number): void {
+  private handleTypedByte(byte: number): void {
     if (byte in SIGNALS) {
       this.line = [];
       this.ready = [];
       this.size = 0;
-      this.show(`^${String.fromCharCode(byte + 64)}`);
+      this.echoText(`^${String.fromCharCode(byte + 64)}`);
       if (SIGNALS[byte] === "TSTP" && this.stop) this.stop();
       else this.signal(SIGNALS[byte]);
     } else if (byte === NEWLINE || byte === RETURN) {
-      this.show("\n");
-      this.finish("\n");
+      this.echoText("\n");
+      this.submitLine("\n");
     } else if (byte === END) {
-      if (this.line.length > 0) this.finish("");
-      else this.give(undefined);
+      if (this.line.length > 0) this.submitLine("");
+      else this.deliver(undefined);
     } else if (byte === DELETE || byte === BACKSPACE) this.erase(1);
     else if (byte === KILL_LINE) this.erase(this.line.length);
     else if (byte === KILL_WORD) this.erase(/\S*\s*$/.exec(this.line.join(""))?.[0].length ?? 0);
@@ -192,20 +192,20 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
     this.partialChar = [];
     if (this.line.length >= INPUT_CAPACITY) return;
     this.line.push(text);
-    this.show(byte < 32 && byte !== 9 ? `^${String.fromCharCode(byte + 64)}` : text);
+    this.echoText(byte < 32 && byte !== 9 ? `^${String.fromCharCode(byte + 64)}` : text);
   }
 
   private erase(count: number): void {
     const gone = this.line.splice(this.line.length - Math.min(count, this.line.length));
-    this.show("\b \b".repeat(gone.length));
+    this.echoText("\b \b".repeat(gone.length));
   }
 
-  private finish(end: string): void {
-    this.give(Buffer.from(this.line.join("") + end));
+  private submitLine(end: string): void {
+    this.deliver(Buffer.from(this.line.join("") + end));
     this.line = [];
   }
 
-  private show(text: string): void {
+  private echoText(text: string): void {
     if (this.echo && text !== "") this.put(Buffer.from(text), noop);
   }
 }

@@ -6,11 +6,11 @@ const MAX_CONSECUTIVE_SLICES = 25;
 const IDLE_TURN_MS = 0.2;
 
 /** Calls `done` once the event loop is idle, or after other work has had one time slice. */
-function afterOthers(done: () => void, since = performance.now(), last = since): void {
+function afterOtherWork(done: () => void, since = performance.now(), last = since): void {
   setImmediate(() => {
     const now = performance.now();
     if (now - last < IDLE_TURN_MS || now - since >= SLICE_MS) done();
-    else afterOthers(done, since, now);
+    else afterOtherWork(done, since, now);
   });
 }
 
@@ -18,25 +18,25 @@ function afterOthers(done: () => void, since = performance.now(), last = since):
  * Time slicing for all containers of a cluster. Programs share the cluster's thread, so a long-running one must yield.
  */
 export class ProgramTurns {
-  private from = 0;
-  private streak = 0;
+  private sliceStart = 0;
+  private consecutiveSlices = 0;
   private pause: Promise<void> | undefined;
 
   /** Returns a promise to await if the time slice is used up, and otherwise undefined. */
   next(): Promise<void> | undefined {
     if (this.pause) return this.pause;
     const now = performance.now();
-    const past = now - this.from;
+    const past = now - this.sliceStart;
     if (past < SLICE_MS) return undefined;
-    this.streak = past < 3 * SLICE_MS ? this.streak + 1 : 0;
+    this.consecutiveSlices = past < 3 * SLICE_MS ? this.consecutiveSlices + 1 : 0;
     this.pause = new Promise((resolve) => {
-      const over = (): void => {
+      const resume = (): void => {
         this.pause = undefined;
-        this.from = performance.now();
+        this.sliceStart = performance.now();
         resolve();
       };
-      if (this.streak > MAX_CONSECUTIVE_SLICES) afterOthers(over);
-      else setImmediate(over);
+      if (this.consecutiveSlices > MAX_CONSECUTIVE_SLICES) afterOtherWork(resume);
+      else setImmediate(resume);
     });
     return this.pause;
   }

@@ -28,7 +28,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);
 }
 
-const failing =
+const createFailingStub =
   (describe: (name: string) => string): Program =>
   async (process) => {
     const skipped = skipSupervised(process);
@@ -39,9 +39,9 @@ const failing =
   };
 
 /** A stub for a command that the real image has. */
-export const lacking = failing(unsimulated);
+export const unsimulatedStub = createFailingStub(unsimulated);
 /** A stub for a command that the real image may have. */
-export const possiblyLacking = failing(unsimulatedOrUnknown);
+export const unknownCommandStub = createFailingStub(unsimulatedOrUnknown);
 
 /** Warns of settings that have no effect. Servers start all the same, because charts depend on that. */
 export async function warnOfIgnored({ args, stderr }: Process, settings: Iterable<string>): Promise<void> {

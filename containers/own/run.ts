@@ -11,13 +11,13 @@ const TERMINATED = 128 + 15;
 export const wrapPodProgram =
   (program: PodProgram): Program =>
   async (process) => {
-    const over = new AbortController();
+    const abortController = new AbortController();
     const stopped = new Promise<number>((resolve) => process.on("TERM", () => resolve(TERMINATED)));
-    const run = async (): Promise<number> => (await program(process, podOf(process, over.signal))) ?? 0;
+    const run = async (): Promise<number> => (await program(process, podOf(process, abortController.signal))) ?? 0;
     try {
       return await process.until(Promise.race([run(), stopped]));
     } finally {
-      over.abort();
+      abortController.abort();
     }
   };
 

@@ -10,37 +10,37 @@ const MIN_IDLE_MS = 20;
 /** Wraps a container's busy notifications, so that it cannot keep callers waiting forever. */
 export function limitBusyTime(work: KernelWork): KernelWork {
   let since = 0;
-  let rested = Number.NEGATIVE_INFINITY;
+  let idleSince = Number.NEGATIVE_INFINITY;
   let isAwaited = false;
   /** One timer serves many busy periods, because programs block and resume very often. */
   let timer: NodeJS.Timeout | undefined;
-  const over = (): void => {
+  const endBusyPeriod = (): void => {
     if (!isAwaited) return;
     isAwaited = false;
     work.end();
   };
-  const watch = (left: number): void => {
+  const startTimer = (left: number): void => {
     timer = setTimeout(() => {
       timer = undefined;
       const more = since + MAX_BUSY_MS - performance.now();
-      if (isAwaited && more > 0) watch(more);
-      else over();
+      if (isAwaited && more > 0) startTimer(more);
+      else endBusyPeriod();
     }, left);
     timer.unref();
   };
   return {
     begin() {
       const now = performance.now();
-      if (now - rested > MIN_IDLE_MS) since = now;
+      if (now - idleSince > MIN_IDLE_MS) since = now;
       const left = since + MAX_BUSY_MS - now;
       if (left <= 0) return;
       isAwaited = true;
       work.begin();
-      if (!timer) watch(left);
+      if (!timer) startTimer(left);
     },
     end() {
-      rested = performance.now();
-      over();
+      idleSince = performance.now();
+      endBusyPeriod();
     },
   };
 }

@@ -5,25 +5,25 @@ const MAX_CATCH_UP_MS = 200;
 
 /** The clock of a lazily started container. It stays at the container's start time until its programs first block. */
 export class ContainerClock implements Time {
-  private past: number | undefined;
-  private readonly madeAt = performance.now();
+  private frozenAt: number | undefined;
+  private readonly createdAt = performance.now();
 
   constructor(
     private readonly time: Time,
     startedAt: number,
     private readonly isRoutine = false,
   ) {
-    if (startedAt < time.now()) this.past = startedAt;
+    if (startedAt < time.now()) this.frozenAt = startedAt;
   }
 
   now(): number {
-    if (this.past !== undefined && performance.now() - this.madeAt > MAX_CATCH_UP_MS) this.catchUp();
-    return this.past ?? this.time.now();
+    if (this.frozenAt !== undefined && performance.now() - this.createdAt > MAX_CATCH_UP_MS) this.catchUp();
+    return this.frozenAt ?? this.time.now();
   }
 
   /** Timers that were due in the past run at once. */
   setTimeout(run: () => void, ms: number): unknown {
-    const wait = this.past === undefined ? ms : Math.max(0, this.past + ms - this.time.now());
+    const wait = this.frozenAt === undefined ? ms : Math.max(0, this.frozenAt + ms - this.time.now());
     return this.time.setTimeout(run, wait, this.isRoutine ? "periodic" : undefined);
   }
 
@@ -32,6 +32,6 @@ export class ContainerClock implements Time {
   }
 
   catchUp(): void {
-    this.past = undefined;
+    this.frozenAt = undefined;
   }
 }

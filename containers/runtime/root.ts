@@ -72,7 +72,7 @@ export function rootOf(
     startedAt,
     limits,
     settings: new Map(config.sysctls),
-    mounts: () => tree.infos(),
+    mounts: () => tree.listMounts(),
   };
   const system = [
     { path: "/dev", volume: devVolume(now, quota) },

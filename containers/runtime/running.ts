@@ -36,11 +36,11 @@ interface ContainerParts {
 
 /** A started container. Its files stay readable after its end. */
 export class KernelContainer implements RunningContainer {
-  private isOver = false;
+  private hasExited = false;
 
   constructor(private readonly parts: ContainerParts) {
     void this.exited.then(() => {
-      this.isOver = true;
+      this.hasExited = true;
     });
   }
 
@@ -78,7 +78,7 @@ export class KernelContainer implements RunningContainer {
 
   exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, skipped?: OnSkipped): ContainerCommand {
     const { kernel, boot, main } = this.parts;
-    if (this.isOver) throw new SystemError("ESRCH");
+    if (this.hasExited) throw new SystemError("ESRCH");
     const wiring = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
     const own = { env, files: boot.files, descriptors: wiring.descriptors };
@@ -109,14 +109,14 @@ export class KernelContainer implements RunningContainer {
     });
     // a client that closes its stdin is detached once the programs are idle, except with `stdinOnce`, where it keeps
     // receiving output
-    const over = (): void => void (isOnce || kernel.whenIdle().then(detach));
-    const leave = [
-      stdin && input?.attach(stdin, over),
+    const onStdinEnd = (): void => void (isOnce || kernel.whenIdle().then(detach));
+    const cleanups = [
+      stdin && input?.attach(stdin, onStdinEnd),
       stdout && parts.stdout.attach(stdout),
       stderr && parts.stderr.attach(stderr),
     ];
     const end = (): void => {
-      for (const cleanup of leave) cleanup?.();
+      for (const cleanup of cleanups) cleanup?.();
     };
     return {
       exited: Promise.race([main.exited, detached.finally(end)]),

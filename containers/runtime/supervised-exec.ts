@@ -3,7 +3,7 @@ import { SystemError } from "../errors.js";
 import { findFile } from "../kernel/find.js";
 import type { Boot, Kernel } from "../kernel/kernel.js";
 import type { Task } from "../kernel/task.js";
-import { possiblyLacking } from "../kernel/unsimulated.js";
+import { unknownCommandStub } from "../kernel/unsimulated.js";
 import { Supervisor } from "../supervision/supervisor.js";
 import type { MainProcess } from "./main-process.js";
 
@@ -38,7 +38,7 @@ export function startSupervised(
     const isMissing = error instanceof SystemError && error.code === "ENOENT";
     if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.has("program")))
       throw error;
-    return kernel.start({ args, program: possiblyLacking }, supervised);
+    return kernel.start({ args, program: unknownCommandStub }, supervised);
   }
   return kernel.start({ args }, supervised);
 }

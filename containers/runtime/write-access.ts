@@ -8,11 +8,14 @@ import { accountOf } from "./account.js";
 
 const ROOT = { uid: 0, gid: 0, groups: [] };
 
-function decide({ layer, uid: own = 0, writes = [] }: Image, { uid, isRootReadOnly, open }: WriteRestriction): boolean {
+function checkWriteAccess(
+  { layer, uid: imageUid = 0, writes = [] }: Image,
+  { uid, isRootReadOnly, open }: WriteRestriction,
+): boolean {
   const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
   const root = new FileTreeView(tree, ROOT);
   const real = (path: string): string => (root.kind(path) ? root.real(path) : path);
-  const files = new FileTreeView(tree, accountOf(uid === undefined ? {} : { uid }, own, root).user);
+  const files = new FileTreeView(tree, accountOf(uid === undefined ? {} : { uid }, imageUid, root).user);
   const free = new Set(open.map(real));
   return writes.every((path) => free.has(real(path)) || (!isRootReadOnly && files.may(path, "write")));
 }
@@ -28,7 +31,7 @@ export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
   const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;
   const known = last.get(image);
   if (known?.key === key) return known.may;
-  const may = decide(image, restriction);
+  const may = checkWriteAccess(image, restriction);
   last.set(image, { key, may });
   return may;
 }

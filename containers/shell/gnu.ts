@@ -11,7 +11,7 @@ const PLAIN = "(?!bad |cannot |'|missing |extra |invalid |unknown |unrecognized 
 const NOT_RUN = "can't execute '(.*)': (.*)$";
 const NUMBER = "invalid number '(.*)'$";
 
-const ANY = rules(
+const COMMON_RULES = rules(
   [OPEN, "$1: $2"],
   ["can't stat '", "cannot stat '"],
   ["can't create directory '", "cannot create directory '"],
@@ -38,7 +38,7 @@ const GZIP = rules(
 );
 const DURATION = rules([NUMBER, "invalid time interval '$1'"]);
 
-const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
+const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
   chgrp: OWNING,
   chmod: rules(["invalid mode '", "invalid mode: '"], [PLAIN, "cannot access '$1': $2"]),
   chown: OWNING,
@@ -95,7 +95,10 @@ const OWN: Readonly<Record<string, readonly GnuWording[]>> = {
 
 /** The first rule that matches applies. */
 export function toGnuMessage(command: string, text: string): string {
-  for (const [pattern, words] of [...(Object.hasOwn(OWN, command) ? OWN[command] : []), ...ANY])
+  for (const [pattern, words] of [
+    ...(Object.hasOwn(RULES_BY_COMMAND, command) ? RULES_BY_COMMAND[command] : []),
+    ...COMMON_RULES,
+  ])
     if (pattern.test(text)) return text.replace(pattern, words);
   return text;
 }

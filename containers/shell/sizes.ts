@@ -3,7 +3,7 @@
 const UNITS = ["", "K", "M", "G", "T", "P", "E"];
 
 /** Formats a size with busybox's rounding, such as `512` or `4.0K`. */
-export function human(bytes: number): string {
+export function formatHumanSize(bytes: number): string {
   let [value, tenths, unit] = [Math.floor(bytes), 0, 0];
   while (value >= 1024) {
     tenths = Math.floor(((value % 1024) * 10 + 512) / 1024);
@@ -15,13 +15,13 @@ export function human(bytes: number): string {
 }
 
 /** Formats a size without a fraction, as busybox does: `512`, `4K`. */
-export const humanWhole = (bytes: number): string =>
-  human(bytes).replace(/(\d+)\.(\d)/, (_, whole: string, tenths: string) =>
+export const formatRoundedSize = (bytes: number): string =>
+  formatHumanSize(bytes).replace(/(\d+)\.(\d)/, (_, whole: string, tenths: string) =>
     String(Number(whole) + (Number(tenths) >= 5 ? 1 : 0)),
   );
 
 /** Formats a size as GNU does, rounding up and omitting the fraction from 10 on: `512`, `4.0K`, `12K`. */
-export function humanGnu(bytes: number): string {
+export function formatGnuSize(bytes: number): string {
   let [value, unit] = [bytes, 0];
   for (; value >= 1024; unit++) value /= 1024;
   if (unit === 0) return String(value);

@@ -4,7 +4,7 @@
  */
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
-import { type Connected, isOwn } from "../kernel/network.js";
+import { type Connected, isLoopback } from "../kernel/network.js";
 import { isRefusal } from "../kernel/unsimulated.js";
 import type { Process } from "../program.js";
 import { isInternetHost } from "./knowledge.js";
@@ -122,7 +122,7 @@ export class ProcessTrace implements FileObserver {
 
   unreachable(address: string): void {
     // a skipped program might have started the server
-    if (!isOwn(address) && !this.supervisor.has("program")) this.hasCertainError = true;
+    if (!isLoopback(address) && !this.supervisor.has("program")) this.hasCertainError = true;
   }
 
   /**

@@ -24,11 +24,14 @@ const isLoopback = (host: string): boolean =>
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
 /** Throws UserError for a wildcard address, which no browser can open. */
-export function addressOf(host: string, own = ownAddresses()): ClassAddress {
+export function addressOf(host: string, localAddresses = ownAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
-    const choice = own.length > 0 ? `: --host ${own.join(", or --host ")}` : "";
+    const choice = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
     throw new UserError(`the links need an address at which learners can reach this machine${choice}`);
   }
   // For a host name or a forwarded address, the local interface is unknown, so listen on all of them.
-  return { host, listen: isLoopback(host) || own.includes(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0" };
+  return {
+    host,
+    listen: isLoopback(host) || localAddresses.includes(host) ? host : isIP(host) === 6 ? "::" : "0.0.0.0",
+  };
 }

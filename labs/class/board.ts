@@ -28,8 +28,8 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
   let offered: Promise<readonly Lab[]> | undefined;
   /** The built-in labs in course order, after the teacher's own if the class began with one. */
   function labs(): Promise<readonly Lab[]> {
-    offered ??= builtInLabs().then((own) =>
-      own.some(({ folder }) => folder === first.folder) ? own : [first, ...own],
+    offered ??= builtInLabs().then((builtIn) =>
+      builtIn.some(({ folder }) => folder === first.folder) ? builtIn : [first, ...builtIn],
     );
     return offered;
   }

@@ -30,9 +30,9 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
   let round = first;
   let isStarting = false;
   const inOrder = createLimiter();
-  const everyone = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
+  const forEachLearner = (work: (learner: Enrollment) => Promise<void> | undefined) => Promise.all(learners.map(work));
 
-  function starting(work: () => Promise<unknown>): Promise<void> {
+  function whileStarting(work: () => Promise<unknown>): Promise<void> {
     if (isStarting) throw new UserError("a lab is already starting");
     isStarting = true;
     return inOrder(async () => void (await work())).finally(() => {
@@ -48,22 +48,22 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
       return isStarting;
     },
     startLab: (lab, after) =>
-      starting(async () => {
+      whileStarting(async () => {
         if (after !== round.number) throw new UserError("another lab was started in the meantime");
-        await everyone((learner) => learner.conclude());
+        await forEachLearner((learner) => learner.conclude());
         // The commit point: nothing is deleted before it, and a restart after it continues with the new lab.
         await commit(lab, after + 1);
         const { laptops } = round;
         round = roundFor(lab, after + 1);
-        await everyone((learner) => learner.leave());
+        await forEachLearner((learner) => learner.leave());
         await laptops?.close();
-        await everyone((learner) => learner.join(round));
+        await forEachLearner((learner) => learner.join(round));
       }),
-    retry: () => starting(() => everyone((learner) => learner.error && learner.join(round))),
+    retry: () => whileStarting(() => forEachLearner((learner) => learner.error && learner.join(round))),
     stop: () =>
       inOrder(async () => {
         await round.laptops?.close();
-        await everyone((learner) => learner.stop());
+        await forEachLearner((learner) => learner.stop());
       }),
   };
 }

@@ -5,7 +5,7 @@ import { describeError, UserError } from "../../client/user-error.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 import type { PageSite } from "../../ui/server/site.js";
-import { forget } from "../engine/forget.js";
+import { clearClusterState } from "../engine/forget.js";
 import { type Learner, type LearnerSeat, startLearner } from "./learner.js";
 import type { LearnerName } from "./names.js";
 import { countHelp, type LabRecord, openNotebook, recordRound, recordsOf, recordVisit } from "./notes.js";
@@ -56,11 +56,11 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let routeNames: readonly string[] = [];
   /** Set from `leave` to the end of `join`. */
   let transition: Promise<void> | undefined;
-  let joined = (): void => {};
+  let endTransition = (): void => {};
 
   async function start({ number, lesson, laptops }: ClassRound, again: boolean): Promise<Learner> {
     if (again || notebook.now.round < number) {
-      await forget(folder, (name) => name !== NOTES);
+      await clearClusterState(folder, (name) => name !== NOTES);
       await rm(home, { recursive: true, force: true });
       // Record the round last, so that after a crash the next start repeats the deletion.
       await notebook.save((notes, now) => recordRound(notes, number, now));
@@ -68,7 +68,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     return startLearner({ ...seat, port: access?.port ?? seat.port, round: number, lesson, laptops, notebook });
   }
 
-  async function use<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
+  async function withLearner<T>(work: (learner: Learner) => T | Promise<T>): Promise<T> {
     if (error) throw new UserError(`the lab did not start, so ask your teacher to retry: ${describeError(error)}`);
     if (!running) throw new UserError("the next lab is starting");
     const request = Promise.resolve(running).then(work);
@@ -80,7 +80,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
     (name: string, isTeacher: boolean): ControlRoutes[string] =>
     async (query, body) => {
       if (WAITING_ROUTES.includes(name)) await transition;
-      return use(({ site }) => site(isTeacher).routes[name](query, body));
+      return withLearner(({ site }) => site(isTeacher).routes[name](query, body));
     };
 
   return {
@@ -101,7 +101,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         error = failure as Error;
       }
       transition = undefined;
-      joined();
+      endTransition();
     },
     async conclude() {
       // a cluster that the learner has broken must not hold up the class
@@ -112,7 +112,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       const previous = running;
       running = undefined;
       transition = new Promise((resolve) => {
-        joined = resolve;
+        endTransition = resolve;
       });
       await Promise.allSettled(requests);
       // a cluster that is still running makes `join` fail, which reports it
@@ -141,7 +141,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       };
     },
     records: () => recordsOf(notebook.now),
-    reset: () => use(({ reset }) => reset()),
+    reset: () => withLearner(({ reset }) => reset()),
     async stop() {
       await running?.stop();
       await notebook.flush();

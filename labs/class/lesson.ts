@@ -16,7 +16,7 @@ import {
   progressOf,
   snapshotStep,
 } from "../engine/progress.js";
-import { begin, type LabSession } from "../engine/steps.js";
+import { beginStep, type LabSession } from "../engine/steps.js";
 
 export interface Lesson {
   readonly lab: Lab;
@@ -58,7 +58,7 @@ export async function openLesson(
   if (!known) {
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
-    await begin({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
+    await beginStep({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
   } else if (!(await hasStepSnapshot(api))) await snapshotStep(api);
   const progressSaved = keepProgress(cluster, api);
   return async () => {

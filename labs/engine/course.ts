@@ -8,7 +8,7 @@ import { type ExamResult, resultOf } from "./exam.js";
 import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
 import { progressOf, restoreStep, saveProgress } from "./progress.js";
-import { begin, type LabSession, localized, prepare, scoreNow, stepAt, waitForStep } from "./steps.js";
+import { beginStep, type LabSession, localized, prepareStep, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
 const CHECK_TIMEOUT_MS = 5000;
@@ -79,7 +79,7 @@ export const isAtEnd = ({ lab, progress }: LabSession): boolean =>
 export const nextStep = async (session: LabSession): Promise<LabSession> => {
   const { progress } = session;
   if (isAtEnd(session)) return session;
-  const next = await begin(session, progress.step + 1);
+  const next = await beginStep(session, progress.step + 1);
   if (!stepAt(next)) await markDone(progress);
   return next;
 };
@@ -90,7 +90,7 @@ export async function goTo(session: LabSession, number: number): Promise<LabSess
   const phrases = phrasesFor(localized(session));
   if (!exam) throw new UserError(phrases.noTasks);
   if (!steps[number - 1]) throw new UserError(phrases.tasksAre(steps.length));
-  return begin(session, number - 1);
+  return beginStep(session, number - 1);
 }
 
 /** The lab that a learner takes after this one: the next of the course that is not done. */
@@ -122,7 +122,7 @@ export async function finishExam(session: LabSession): Promise<ExamResult> {
  */
 export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
-  if (session.lab.exam && stepAt(session)?.namespace) await prepare(session, session.progress.step);
+  if (session.lab.exam && stepAt(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
   // these may have changed since the step began
   const { lab, desk, language, finished, score } = session.progress;

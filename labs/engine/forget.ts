@@ -14,7 +14,7 @@ const LAB_FOLDERS = ["bin", "files", "shell"];
  * Empties the folder of a cluster, which then starts as new with the same token and certificate authority. Throws
  * StorageError if the cluster is running.
  */
-export async function forget(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
+export async function clearClusterState(folder: string, isRemoved = (_name: string): boolean => true): Promise<void> {
   const names = (await readdir(folder).catch((): string[] => [])).filter(
     (name) => name !== CREDENTIALS && isRemoved(name),
   );
@@ -29,8 +29,8 @@ export async function forget(folder: string, isRemoved = (_name: string): boolea
   }
 }
 
-/** Like `forget`, for a folder that the user has chosen, which may hold other files, or no lab at all. */
+/** Like `clearClusterState`, for a folder that the user has chosen, which may hold other files, or no lab at all. */
 export async function forgetLab(folder: string): Promise<void> {
   if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
-    await forget(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
+    await clearClusterState(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
 }

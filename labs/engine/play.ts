@@ -8,7 +8,7 @@ import { isDone } from "./check.js";
 import { run } from "./commands.js";
 import { copyLabFiles, type Lab } from "./format.js";
 import { firstStep, restoreStep } from "./progress.js";
-import { begin, type LabSession, waitForStep } from "./steps.js";
+import { beginStep, type LabSession, waitForStep } from "./steps.js";
 
 /** This is generous, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
@@ -49,7 +49,7 @@ export async function playLab(
     const api = await connect(kubeconfig, true);
     let session: LabSession = { api, lab, desk: { folder: workDir, env }, progress: firstStep(lab, workDir, "en") };
     for (const [i, step] of lab.steps.entries()) {
-      session = await begin(session, i);
+      session = await beginStep(session, i);
       const report = (what: string): number => problems.push(`${lab.name}, step ${i + 1}: ${what}`);
       if (await isDone(step, session)) report("its checks pass before anything is done");
       for (const commands of isQuick ? [] : (step.wrong ?? [])) {

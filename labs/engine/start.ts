@@ -17,7 +17,7 @@ import { copyLabFiles, findLab, type Lab } from "./format.js";
 import { firstStep, keepProgress, type Progress, progressOf, saveProgress } from "./progress.js";
 import { labRoutes } from "./routes.js";
 import { shellFor } from "./shell.js";
-import { begin, type LabSession } from "./steps.js";
+import { beginStep, type LabSession } from "./steps.js";
 
 export interface LabOptions {
   readonly language: string;
@@ -107,7 +107,7 @@ export async function openLab(
     const saved = isNew ? undefined : await progressOf(api).catch(() => undefined);
     const progress = saved
       ? { ...saved, lab: fresh.progress.lab, desk, language: isLanguageChosen ? language : saved.language }
-      : (await begin(fresh, 0)).progress;
+      : (await beginStep(fresh, 0)).progress;
     if (saved && !isDeepStrictEqual(saved, progress)) await saveProgress(api, progress);
     const progressSaved = keepProgress(cluster, api);
     const shellEnv = { ...env, MOCKUBE_LANGUAGE: progress.language };

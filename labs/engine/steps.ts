@@ -26,7 +26,7 @@ export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefine
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
 /** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is recreated. */
-export async function prepare(session: LabSession, step: number): Promise<void> {
+export async function prepareStep(session: LabSession, step: number): Promise<void> {
   const { desk, lab } = session;
   const { before = "", namespace } = lab.steps[step] ?? {};
   const recreate = namespace
@@ -43,11 +43,11 @@ export async function prepare(session: LabSession, step: number): Promise<void> 
  * Goes to a step, and makes the snapshot to which `reset` returns. The tasks of an exam are prepared once, however
  * often the learner comes back.
  */
-export async function begin(session: LabSession, step: number): Promise<LabSession> {
+export async function beginStep(session: LabSession, step: number): Promise<LabSession> {
   const { api, lab } = session;
   const { prepared } = session.progress;
   const isPrepared = lab.exam !== undefined && prepared.includes(step);
-  if (!isPrepared) await prepare(session, step);
+  if (!isPrepared) await prepareStep(session, step);
   const progress = {
     ...session.progress,
     step,

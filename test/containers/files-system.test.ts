@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { devVolume } from "../../containers/files/dev.js";
 import { folder } from "../../containers/files/layer.js";
-import { type ProcFacts, procVolume, sysVolume } from "../../containers/files/proc.js";
+import { type ProcContext, procVolume, sysVolume } from "../../containers/files/proc.js";
 import type { Program } from "../../containers/program.js";
 import { boot } from "./boot.js";
 import { at, text } from "./files-mounted.js";
@@ -12,7 +12,7 @@ function container() {
     await process.sleep(1e9);
     return 0;
   };
-  const facts: ProcFacts = {
+  const facts: ProcContext = {
     get machine() {
       return box.kernel;
     },

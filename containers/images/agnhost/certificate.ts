@@ -8,7 +8,7 @@ import { selfSigned } from "./self-signed.js";
 
 let identity: TlsIdentity | undefined;
 
-const made = (part: "cert" | "key"): FileEntry => ({
+const lazyPemFile = (part: "cert" | "key"): FileEntry => ({
   ...file(""),
   get content() {
     identity ??= selfSigned();
@@ -17,6 +17,6 @@ const made = (part: "cert" | "key"): FileEntry => ({
 });
 
 export const LOCALHOST: Readonly<Record<string, FileEntry>> = {
-  "localhost.crt": made("cert"),
-  "localhost.key": made("key"),
+  "localhost.crt": lazyPemFile("cert"),
+  "localhost.key": lazyPemFile("key"),
 };

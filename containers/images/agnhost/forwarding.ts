@@ -3,7 +3,7 @@ import type { Duplex } from "node:stream";
 import { quote } from "../../../api/machinery/field.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 import { finish } from "../write.js";
 import type { AgnhostCommand } from "./servers.js";
 
@@ -74,7 +74,7 @@ export const tcpReset: AgnhostCommand = async (process, words) => {
   });
   try {
     await log(process, `Serving on port ${flags.port}.\n`);
-    await stop(process)();
+    await trapStopSignals(process)();
     await log(process, "Shutting down after receiving signal: terminated.\n");
     await log(process, "Awaiting pod deletion.\n");
     return 0;

@@ -5,7 +5,7 @@ import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, notFound } from "../go/web.js";
-import { textFrom } from "../web/client.js";
+import { fetchText } from "../web/client.js";
 import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { serve } from "./serving.js";
@@ -18,7 +18,8 @@ export const guestbook: AgnhostCommand = async (process, words) => {
   const backend = Number(flags["backend-port"]);
   const replicas: string[] = [];
   const store = new Map<string, string>();
-  const ask = (child: Process, host: string, target: string): Promise<string> => textFrom(child, host, backend, target);
+  const ask = (child: Process, host: string, target: string): Promise<string> =>
+    fetchText(child, host, backend, target);
 
   /** Registers with the primary server, and copies its data. */
   const register = async (child: Process): Promise<number> => {

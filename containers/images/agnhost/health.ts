@@ -41,7 +41,7 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
   const since = process.now();
   const delay = flags["delay-unhealthy-sec"];
   let isForced: boolean | undefined;
-  const isIll = (): boolean => isForced === true || (delay >= 0 && process.now() - since >= delay * 1000);
+  const isUnhealthy = (): boolean => isForced === true || (delay >= 0 && process.now() - since >= delay * 1000);
 
   const { createServer } = await import("node:http2");
   const server = createServer();
@@ -52,14 +52,14 @@ export const grpcHealthChecking: AgnhostCommand = async (process, words) => {
     stream.on("end", () => {
       if (headers[":path"] !== "/grpc.health.v1.Health/Check") answer(stream, UNIMPLEMENTED, "unimplemented");
       else if (serviceIn(Buffer.concat(chunks)) !== flags.service) answer(stream, NOT_FOUND, "unknown service");
-      else answer(stream, OK, "", isIll() ? NOT_SERVING : SERVING);
+      else answer(stream, OK, "", isUnhealthy() ? NOT_SERVING : SERVING);
     });
   });
   const close = acceptConnections(process, flags.port, (connection) => void server.emit("connection", connection));
 
-  const mark = (isSick: boolean) => async (child: Process) => {
-    await log(child, isSick ? "Mark as unhealthy" : "Mark as healthy");
-    isForced = isSick;
+  const mark = (isFailing: boolean) => async (child: Process) => {
+    await log(child, isFailing ? "Mark as unhealthy" : "Mark as healthy");
+    isForced = isFailing;
     return createTextResponse(formatDuration(child.now() - since));
   };
   try {

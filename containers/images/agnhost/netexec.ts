@@ -12,7 +12,7 @@ import { readFlags } from "../go/flags.js";
 import { jsonOf, readDuration } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
-import { textFrom } from "../web/client.js";
+import { fetchText } from "../web/client.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
 import { identityOf, TLS_FLAGS } from "./identity.js";
 import { serve } from "./serving.js";
@@ -75,7 +75,7 @@ async function dial(process: Process, request: WebRequest): Promise<WebResponse>
     try {
       const isUdp = protocol.toLowerCase() === "udp";
       responses.push(
-        await (isUdp ? dialUdp(process, host, Number(port), path) : textFrom(process, host, Number(port), `/${path}`)),
+        await (isUdp ? dialUdp(process, host, Number(port), path) : fetchText(process, host, Number(port), `/${path}`)),
       );
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;

@@ -7,8 +7,8 @@ import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse } from "../go/web.js";
-import { stop } from "../signals.js";
-import { textAt } from "../web/client.js";
+import { trapStopSignals } from "../signals.js";
+import { fetchPage } from "../web/client.js";
 import type { WebHandler } from "../web/http.js";
 import type { AgnhostCommand } from "./servers.js";
 import { fetchFromApi } from "./service-account.js";
@@ -65,7 +65,7 @@ async function contactOthers(
   const contact = async (peer: string): Promise<void> => {
     note(`Attempting to contact ${peer}`);
     try {
-      const { text } = await textAt(process, new URL(`${peer}/write`), {
+      const { text } = await fetchPage(process, new URL(`${peer}/write`), {
         body: Buffer.from(jsonOf({ Dest: peer, Source: state.Hostname })),
       });
       state.Sent = count(state.Sent, (JSON.parse(text) as { Hostname: string }).Hostname);
@@ -125,7 +125,7 @@ export const nettest: AgnhostCommand = async (process, words) => {
     return createTextResponse(`${jsonOf({ Hostname: state.Hostname })}\n`);
   };
   const stopped = async (): Promise<number> => {
-    await stop(process)();
+    await trapStopSignals(process)();
     const seconds = flags["delay-shutdown"];
     if (seconds <= 0) return 2;
     await log(process, `Sleeping ${seconds} seconds before exit ...`);

@@ -6,7 +6,7 @@ import { readFlags } from "../go/flags.js";
 import { jsonOf } from "../go/format.js";
 import { log } from "../go/log.js";
 import { createTextResponse, httpError, httpRedirect, notFound } from "../go/web.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 import type { WebHandler, WebResponse } from "../web/http.js";
 import { typeOf } from "../web/types.js";
 import { selfSigned } from "./self-signed.js";
@@ -84,7 +84,7 @@ export const serveHostname: AgnhostCommand = async (process, words) => {
   }
   const { hostname, network } = process.machine;
   const end = async (): Promise<number> => {
-    const signal = await stop(process)();
+    const signal = await trapStopSignals(process)();
     await log(process, `Shutting down after receiving signal: ${signal === "TERM" ? "terminated" : "interrupt"}.\n`);
     await log(process, "Awaiting pod deletion.\n");
     await process.sleep(60_000);

@@ -7,7 +7,7 @@ import { ProcessEnded } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { readFlags } from "../go/flags.js";
 import { log } from "../go/log.js";
-import { textAt, type WebPage } from "../web/client.js";
+import { fetchPage, type WebPage } from "../web/client.js";
 import type { AgnhostCommand } from "./servers.js";
 
 const FOLDER = "/var/run/secrets/kubernetes.io/serviceaccount";
@@ -17,7 +17,7 @@ const read = ({ files }: Process, path: string): string => Buffer.from(files.rea
 /** Sends a request with the pod's token and CA. They are read each time, because tokens are rotated. */
 function fetchWithToken(process: Process, url: string, token = read(process, `${FOLDER}/token`)): Promise<WebPage> {
   const trust = { ca: process.files.read(`${FOLDER}/ca.crt`) };
-  return textAt(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
+  return fetchPage(process, new URL(url), { trust, headers: [["Authorization", `Bearer ${token}`]] });
 }
 
 /** Sends an authenticated request to the API server named in the pod's environment. */

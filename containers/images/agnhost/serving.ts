@@ -3,7 +3,7 @@ import { SystemError } from "../../errors.js";
 import type { TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { log } from "../go/log.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 import { serveHttp, type WebHandler } from "../web/http.js";
 
 /** The exit code of Go's runtime after a signal that the program does not handle. */
@@ -13,7 +13,7 @@ const UNHANDLED_SIGNAL_CODE = 2;
 export async function serve(
   process: Process,
   ports: Iterable<readonly [port: number, answer: WebHandler, identity?: TlsIdentity]>,
-  end = async (): Promise<number> => (await stop(process)()) && UNHANDLED_SIGNAL_CODE,
+  end = async (): Promise<number> => (await trapStopSignals(process)()) && UNHANDLED_SIGNAL_CODE,
 ): Promise<number> {
   const closing: (() => void)[] = [];
   try {

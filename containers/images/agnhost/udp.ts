@@ -1,7 +1,7 @@
 /** agnhost over UDP. Source: startUDPServer and dialUDP in test/images/agnhost/netexec. */
 import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
-import { connected, NameError, OperationTimeoutError, withTimeout } from "../../shell/system/connection.js";
+import { NameError, OperationTimeoutError, withTimeout, wrapConnection } from "../../shell/system/connection.js";
 import { connectUdp } from "../../shell/system/datagrams.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { log } from "../go/log.js";
@@ -47,7 +47,7 @@ export async function exchangeByUdp(
   limit: number | undefined,
 ): Promise<Uint8Array | undefined> {
   const stream = connectUdp(process, address, port);
-  const { input, output } = connected(process, stream, address);
+  const { input, output } = wrapConnection(process, stream, address);
   try {
     await output.write(text);
     return await withTimeout(process, limit, input.read());

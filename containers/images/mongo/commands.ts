@@ -1,6 +1,6 @@
 /** MongoDB's CRUD commands. */
 import { unsimulated } from "../../kernel/unsimulated.js";
-import { matches, sorted, updated } from "./documents.js";
+import { applyUpdate, matches, sortDocuments } from "./documents.js";
 import { MongoError } from "./errors.js";
 import type { MongoServer } from "./server.js";
 import { keyOf, type MongoChange } from "./store.js";
@@ -21,12 +21,12 @@ const documentOf = (value: MongoValue): MongoDocument => (isDocument(value) ? va
 const nameOf = ({ db, target }: MongoCall): string => `${db}.${String(target)}`;
 
 const find = (call: MongoCall, filter: MongoValue): readonly MongoDocument[] =>
-  [...call.server.store.of(nameOf(call)).values()].filter((document) => matches(document, documentOf(filter)));
+  [...call.server.store.documentsIn(nameOf(call)).values()].filter((document) => matches(document, documentOf(filter)));
 
 function insert(call: MongoCall): MongoDocument {
   const { server, command } = call;
   const collection = nameOf(call);
-  const known = server.store.of(collection);
+  const known = server.store.documentsIn(collection);
   const added = new Map<string, MongoDocument>();
   const errors: MongoDocument[] = [];
   for (const [index, given] of documentsOf(command.documents).entries()) {
@@ -51,7 +51,7 @@ function update(call: MongoCall): MongoDocument {
   for (const [index, { q, u, multi, upsert }] of documentsOf(command.updates).entries()) {
     const found = find(call, q).slice(0, multi ? undefined : 1);
     const changes = found.flatMap((old) => {
-      const document = updated(old, documentOf(u));
+      const document = applyUpdate(old, documentOf(u));
       return JSON.stringify(document) === JSON.stringify(old) ? [] : [{ collection, key: keyOf(old), document }];
     });
     n += found.length;
@@ -60,7 +60,7 @@ function update(call: MongoCall): MongoDocument {
       const base = Object.fromEntries(
         Object.entries(documentOf(q)).filter(([name, value]) => !name.startsWith("$") && !isDocument(value)),
       );
-      const { _id = objectId(server.process.now()), ...rest } = updated(base, documentOf(u));
+      const { _id = objectId(server.process.now()), ...rest } = applyUpdate(base, documentOf(u));
       changes.push({ collection, key: keyOf({ _id }), document: { _id, ...rest } });
       upserted.push({ index, _id });
       n++;
@@ -93,7 +93,7 @@ export const READS: Readonly<Record<string, MongoHandler>> = {
   find(call) {
     const { filter, sort, skip = 0, limit = 0, projection } = call.command;
     if (Object.keys(documentOf(projection)).length > 0) throw new MongoError("BadValue", unsimulated("a projection"));
-    const found = sorted(find(call, filter), documentOf(sort));
+    const found = sortDocuments(find(call, filter), documentOf(sort));
     return {
       cursor: {
         firstBatch: found.slice(Number(skip), Number(limit) ? Number(skip) + Number(limit) : undefined),

@@ -81,7 +81,7 @@ const CHANGES: Readonly<Record<string, (old: MongoValue, value: MongoValue) => M
  * Applies an update such as `{ $set: { a: 1 } }`, or a replacement document. Throws MongoError for an unsupported
  * operator.
  */
-export function updated(document: MongoDocument, change: MongoDocument): MongoDocument {
+export function applyUpdate(document: MongoDocument, change: MongoDocument): MongoDocument {
   if (!Object.keys(change).some((key) => key.startsWith("$"))) return { _id: document._id, ...change };
   let result = document;
   for (const [operator, fields] of Object.entries(change)) {
@@ -94,7 +94,7 @@ export function updated(document: MongoDocument, change: MongoDocument): MongoDo
 }
 
 /** Sorts by a specification such as `{ name: 1, age: -1 }`. */
-export function sorted(documents: readonly MongoDocument[], order: MongoDocument): readonly MongoDocument[] {
+export function sortDocuments(documents: readonly MongoDocument[], order: MongoDocument): readonly MongoDocument[] {
   const keys = Object.entries(order).map(([name, direction]) => ({
     path: name.split("."),
     direction: Number(direction),

@@ -78,16 +78,16 @@ export class ReplicaSetView {
   }
 
   /** Installs a configuration. `host`: this member's name in it. */
-  adopt(config: MongoSetConfig, host: string): void {
+  installConfig(config: MongoSetConfig, host: string): void {
     this.config = config;
     this.host = host;
     const role = !this.me ? "REMOVED" : this.me.arbiterOnly ? "ARBITER" : "SECONDARY";
-    if (this.role !== "PRIMARY" || role !== "SECONDARY") this.become(role);
+    if (this.role !== "PRIMARY" || role !== "SECONDARY") this.setRole(role);
     for (const name of this.connected.keys())
       if (!this.members.some((member) => member.host === name)) this.connected.delete(name);
   }
 
-  private become(role: MongoRole): void {
+  private setRole(role: MongoRole): void {
     if (role !== this.role) this.log(`${this.role} to ${role}`);
     this.role = role;
     this.candidacy = undefined;
@@ -96,13 +96,13 @@ export class ReplicaSetView {
 
   /** Handles a heartbeat. `to` is the name by which the sender knows this member. */
   onHeartbeat(heartbeat: MongoHeartbeat, to: string, now: number): void {
-    if (isNewer(heartbeat.config, this.config)) this.adopt(heartbeat.config, to);
+    if (isNewer(heartbeat.config, this.config)) this.installConfig(heartbeat.config, to);
     if (!this.members.some(({ host }) => host === heartbeat.host)) return;
     const before = this.connected.get(heartbeat.host);
     this.connected.set(heartbeat.host, { news: heartbeat, since: before?.since ?? now });
     if (heartbeat.term <= this.term) return;
     this.term = heartbeat.term;
-    if (this.role === "PRIMARY") this.become("SECONDARY");
+    if (this.role === "PRIMARY") this.setRole("SECONDARY");
   }
 
   onDisconnect(host: string, now: number): void {
@@ -113,7 +113,7 @@ export class ReplicaSetView {
 
   /** `rs.stepDown()`: another member takes over. */
   stepDown(now: number, seconds: number): void {
-    this.become("SECONDARY");
+    this.setRole("SECONDARY");
     this.frozenUntil = now + seconds * 1000;
   }
 
@@ -129,10 +129,10 @@ export class ReplicaSetView {
     if (this.role === "SECONDARY") this.runForElection(me, now, reachable >= this.majority);
   }
 
-  private checkMajority(now: number, isReached: boolean): void {
-    this.isolatedSince = isReached ? undefined : (this.isolatedSince ?? now);
+  private checkMajority(now: number, hasMajority: boolean): void {
+    this.isolatedSince = hasMajority ? undefined : (this.isolatedSince ?? now);
     if (this.isolatedSince === undefined || now < this.isolatedSince + this.timeout) return;
-    this.become("SECONDARY");
+    this.setRole("SECONDARY");
   }
 
   /** Votes once per term, for a candidate that is up to date. */
@@ -151,10 +151,10 @@ export class ReplicaSetView {
     }
   }
 
-  private runForElection(me: MongoMember, now: number, isReached: boolean): void {
+  private runForElection(me: MongoMember, now: number, hasMajority: boolean): void {
     const at = this.electionTime(me, now);
     if (at === undefined) this.candidacy = undefined;
-    if (at === undefined || now < at || !isReached) return;
+    if (at === undefined || now < at || !hasMajority) return;
     if (!this.candidacy) {
       this.candidacy = { term: ++this.term, at: now };
       this.vote = { term: this.term, host: me.host };
@@ -166,7 +166,7 @@ export class ReplicaSetView {
         count > 0 && isOurs(host === me.host ? this.vote : this.connected.get(host)?.news.vote),
     );
     if (votes.length >= this.majority) {
-      this.become("PRIMARY");
+      this.setRole("PRIMARY");
       this.electedAt = now;
       this.withoutPrimary = undefined;
     } else if (now >= candidacy.at + RETRY_MS) {

@@ -56,8 +56,8 @@ export class MongoServer implements PeerHandler {
   readonly links: PeerLinks;
   private lastBroadcast = "";
   private saved = "";
-  private readonly next: NextDecision;
-  private isOver = false;
+  private readonly decisionTimer: NextDecision;
+  private isClosed = false;
   private left: () => void = () => {};
 
   constructor(
@@ -69,10 +69,10 @@ export class MongoServer implements PeerHandler {
     this.store = new MongoStore(process.files, `${settings.folder}/changes.json`);
     this.view = new ReplicaSetView((text) => settings.log(text));
     this.links = new PeerLinks(process, this);
-    this.next = new NextDecision(process, () => this.onChange());
+    this.decisionTimer = new NextDecision(process, () => this.onChange());
     if (this.set === undefined || process.files.kind(this.file) !== "file") return;
     const { config, host, term, vote } = JSON.parse(Buffer.from(process.files.read(this.file)).toString()) as StoredSet;
-    this.view.adopt(config, host);
+    this.view.installConfig(config, host);
     this.view.term = term;
     this.view.vote = vote;
   }
@@ -95,7 +95,7 @@ export class MongoServer implements PeerHandler {
 
   /** Installs a new configuration, in which this server is named `host`. */
   configure(config: MongoSetConfig, host: string): void {
-    this.view.adopt(config, host);
+    this.view.installConfig(config, host);
     this.onChange();
   }
 
@@ -156,7 +156,7 @@ export class MongoServer implements PeerHandler {
     const { host, to, news: heartbeat, last = "", from, changes } = message;
     if (changes) {
       if (host !== view.primary) return host;
-      if (store.follow(from ?? 0, changes)) this.writtenAt = this.process.now();
+      if (store.applyEntries(from ?? 0, changes)) this.writtenAt = this.process.now();
       else links.send(host, this.stateFor(host));
       return host;
     }
@@ -165,7 +165,11 @@ export class MongoServer implements PeerHandler {
     view.onHeartbeat(heartbeat, to, this.process.now());
     if (heartbeat.position === store.length && last === store.last) return host;
     if (view.role === "PRIMARY" && heartbeat.role !== "ARBITER")
-      links.send(host, { host: view.host, to: host, ...store.since(heartbeat.position, last) } satisfies MemberMessage);
+      links.send(host, {
+        host: view.host,
+        to: host,
+        ...store.entriesSince(heartbeat.position, last),
+      } satisfies MemberMessage);
     // the primary replies with the missing oplog entries
     if (view.role === "SECONDARY" && heartbeat.role === "PRIMARY") links.send(host, this.stateFor(host));
     return host;
@@ -178,7 +182,7 @@ export class MongoServer implements PeerHandler {
   /** Reacts to a possible change in the replica set view. */
   onChange(): void {
     const { view, links, process, store } = this;
-    if (this.isOver || !view.config) return;
+    if (this.isClosed || !view.config) return;
     view.evaluate(process.now(), store.length);
     for (const { host } of view.members)
       if (view.me && host !== view.host && !view.connected.has(host)) links.dial(...splitHost(host), host);
@@ -189,7 +193,7 @@ export class MongoServer implements PeerHandler {
     }
     this.save();
     if (view.role !== "PRIMARY" && (view.primary || view.connected.size === 0)) this.left();
-    this.next.schedule(view.nextDeadline(process.now()));
+    this.decisionTimer.schedule(view.nextDeadline(process.now()));
   }
 
   private save(): void {
@@ -216,7 +220,7 @@ export class MongoServer implements PeerHandler {
   }
 
   close(): void {
-    this.isOver = true;
+    this.isClosed = true;
     this.links.close();
     this.store.close();
   }

@@ -44,7 +44,7 @@ export class MongoStore {
     return this.log.at(-1)?.id ?? "";
   }
 
-  of(collection: string): ReadonlyMap<string, MongoDocument> {
+  documentsIn(collection: string): ReadonlyMap<string, MongoDocument> {
     return this.collections.get(collection) ?? new Map<string, MongoDocument>();
   }
 
@@ -80,13 +80,13 @@ export class MongoStore {
    * The entries missing from a member whose log has `length` entries and ends with `last`. `from` is 0 if the logs have
    * diverged.
    */
-  since(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
+  entriesSince(length: number, last: string): { readonly from: number; readonly changes: readonly MongoChange[] } {
     const from = length > 0 && this.log[length - 1]?.id === last ? length : 0;
     return { from, changes: this.log.slice(from) };
   }
 
   /** Applies another member's log entries. Returns false if there is a gap. */
-  follow(from: number, changes: readonly MongoChange[]): boolean {
+  applyEntries(from: number, changes: readonly MongoChange[]): boolean {
     if (from > this.length) return false;
     if (from === 0 && this.length > 0) this.clear();
     this.add(changes.slice(this.length - from));

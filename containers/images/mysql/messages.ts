@@ -39,7 +39,7 @@ const portInUseMessages = (port: number): readonly [string, string, string] => [
 ];
 
 /** The log format of MySQL 5.7 and earlier. */
-const OLD: MysqlLogFormat = {
+const MYSQL_5_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el7`,
   initialized: ({ ms }) => `${stamp(ms)} 1 [Warning] ${EMPTY_PASSWORD}\n`,
   started({ version, ms, pid, port }) {
@@ -48,35 +48,35 @@ const OLD: MysqlLogFormat = {
       "InnoDB: Completed initialization of buffer pool",
       `mysqld: ready for connections.\nVersion: '${version}'  socket: '/var${SOCKET}'  port: ${port}  MySQL Community Server (GPL)`,
     ];
-    return OLD.errors(ms, texts, "Note");
+    return MYSQL_5_LOG.errors(ms, texts, "Note");
   },
   stopped: ({ ms }) => lines([`${stamp(ms)} 0 [Note] mysqld: Shutdown complete`]),
-  portTaken: ({ ms, port }) => OLD.errors(ms, portInUseMessages(port)),
+  portTaken: ({ ms, port }) => MYSQL_5_LOG.errors(ms, portInUseMessages(port)),
   errors: (ms, texts, level = "ERROR") => lines(texts.map((text) => `${stamp(ms)} 0 [${level}] ${text}`)),
 };
 
 const stamped = (ms: number, entries: readonly string[]): string =>
   lines(entries.map((entry) => `${stamp(ms)} ${entry}`));
 /** Includes a log line only for MySQL 8.4 and later. */
-const added = (version: string, entry: string): string[] => (isAtLeast(version, "8.4") ? [entry] : []);
+const since84 = (version: string, entry: string): string[] => (isAtLeast(version, "8.4") ? [entry] : []);
 const INNODB = [
   "1 [System] [MY-013576] [InnoDB] InnoDB initialization has started.",
   "1 [System] [MY-013577] [InnoDB] InnoDB initialization has ended.",
 ];
 
-const NEW: MysqlLogFormat = {
+const MYSQL_8_LOG: MysqlLogFormat = {
   packageOf: (version) => `${version}-1.el9`,
   initialized: ({ version, ms, pid }) =>
     stamped(ms, [
-      ...added(version, "0 [System] [MY-015017] [Server] MySQL Server Initialization - start."),
+      ...since84(version, "0 [System] [MY-015017] [Server] MySQL Server Initialization - start."),
       `0 [System] [MY-013169] [Server] /usr/sbin/mysqld (mysqld ${version}) initializing of server in progress as process ${pid}`,
       ...INNODB,
       `6 [Warning] [MY-010453] [Server] ${EMPTY_PASSWORD}`,
-      ...added(version, "0 [System] [MY-015018] [Server] MySQL Server Initialization - end."),
+      ...since84(version, "0 [System] [MY-015018] [Server] MySQL Server Initialization - end."),
     ]),
   started: ({ version, ms, pid, port }) =>
     stamped(ms, [
-      ...added(version, "0 [System] [MY-015015] [Server] MySQL Server - start."),
+      ...since84(version, "0 [System] [MY-015015] [Server] MySQL Server - start."),
       `0 [System] [MY-010116] [Server] /usr/sbin/mysqld (mysqld ${version}) starting as process ${pid}`,
       ...INNODB,
       "0 [Warning] [MY-010068] [Server] CA certificate ca.pem is self signed.",
@@ -90,17 +90,17 @@ const NEW: MysqlLogFormat = {
     return stamped(ms, [
       `${thread} [System] [MY-013172] [Server] Received SHUTDOWN from user ${user}. Shutting down mysqld (Version: ${version}).`,
       `0 [System] [MY-010910] [Server] /usr/sbin/mysqld: Shutdown complete (mysqld ${version})  MySQL Community Server - GPL.`,
-      ...added(version, "0 [System] [MY-015016] [Server] MySQL Server - end."),
+      ...since84(version, "0 [System] [MY-015016] [Server] MySQL Server - end."),
     ]);
   },
   portTaken({ ms, port }) {
     const codes = ["010262", "010257", "010119"];
-    return OLD.errors(
+    return MYSQL_5_LOG.errors(
       ms,
       portInUseMessages(port).map((text, i) => `[MY-${codes[i]}] [Server] ${text}`),
     );
   },
-  errors: OLD.errors,
+  errors: MYSQL_5_LOG.errors,
 };
 
 const MARIADB_BUILD = "MariaDB-ubu2404";
@@ -145,7 +145,7 @@ const MARIADB: MysqlLogFormat = {
 };
 
 export const logFormatOf = ({ product, version }: SqlDialect): MysqlLogFormat =>
-  product === "MariaDB" ? MARIADB : isAtLeast(version, "8") ? NEW : OLD;
+  product === "MariaDB" ? MARIADB : isAtLeast(version, "8") ? MYSQL_8_LOG : MYSQL_5_LOG;
 
 export const fullVersion = ({ product, version }: SqlDialect): string =>
   product === "MariaDB" ? `${version}-MariaDB` : version;

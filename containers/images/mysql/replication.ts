@@ -77,7 +77,7 @@ export async function sendBinlog(
     stream.once("close", done);
     return () => void stream.off("close", done);
   };
-  while (store.position() === position && !stream.destroyed) await store.change(process, onClose);
+  while (store.position() === position && !stream.destroyed) await store.waitForChange(process, onClose);
   stream.end();
 }
 
@@ -132,10 +132,10 @@ export class MysqlReplica {
   setRunning(isRunning: boolean): void {
     this.worker?.signal("KILL");
     [this.io, this.ioError, this.sqlError] = [isRunning ? "Connecting" : "No", "", ""];
-    this.worker = isRunning ? this.server.spawn((process) => this.follow(process)) : undefined;
+    this.worker = isRunning ? this.server.spawn((process) => this.replicate(process)) : undefined;
   }
 
-  private async follow(process: Process): Promise<void> {
+  private async replicate(process: Process): Promise<void> {
     for (let wait = 500; this.io !== "No" && this.sqlError === ""; await process.turn()) {
       const { HOST = "", PORT = MYSQL_PORT, USER = "", PASSWORD } = this.source ?? {};
       const channel = await dialSql(process, HOST, Number(PORT), 0);
@@ -143,7 +143,7 @@ export class MysqlReplica {
       if (channel instanceof SqlChannel)
         try {
           const { error } = await channel.login({ user: USER, password: PASSWORD });
-          problem = error?.message ?? ((await this.fetch(process, channel)) ? "" : problem);
+          problem = error?.message ?? ((await this.fetchBatch(process, channel)) ? "" : problem);
         } finally {
           channel.close();
         }
@@ -154,16 +154,16 @@ export class MysqlReplica {
   }
 
   private async report(io: MysqlReplica["io"], error: string): Promise<void> {
-    const isNews = io !== this.io || error !== this.ioError;
+    const hasChanged = io !== this.io || error !== this.ioError;
     [this.io, this.ioError] = [io, error];
-    if (isNews)
+    if (hasChanged)
       await this.log(
         `Replica I/O thread: ${error || `connected to source '${this.source?.HOST}', replication started`}`,
       );
   }
 
   /** Applies one batch, or waits until the source has one. False if the connection was lost too early. */
-  private async fetch(process: Process, channel: SqlChannel): Promise<boolean> {
+  private async fetchBatch(process: Process, channel: SqlChannel): Promise<boolean> {
     const { store, variables } = this.server;
     const identity = await channel.request<BinlogBatch>({});
     const applied = `applied:${identity?.serverId}`;

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { Process, Program } from "../../program.js";
 import { lockFile } from "../lock.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 import { createUser, hashPassword, type SqlUser, SUPERUSER, userKey } from "../sql/accounts.js";
 import { GREETING } from "../sql/channel.js";
 import { readText, settingOf } from "../sql/entrypoint.js";
@@ -206,7 +206,7 @@ export async function runServer(
   const isTaken = (): Promise<number> => finish(stderr, logFormat.portTaken(run()), 1);
   return server.listen(port, isTaken, async () => {
     if (initializing) return initializing(server);
-    const stopped = stop(process);
+    const stopped = trapStopSignals(process);
     replica.setRunning(
       replica.source !== undefined && !settings.has("skip_slave_start") && !settings.has("skip_replica_start"),
     );

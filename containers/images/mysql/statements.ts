@@ -50,7 +50,7 @@ function set(session: SqlSession, context: SqlContext): void {
   const event = { statements, now: session.process.now(), seed: String(Math.random()), checksForeignKeys: true };
   const value = word
     ? parseSetting(word)
-    : (store.holds(session) ? store.writer : store.reader).run(event).results[0][0][0];
+    : (store.isLockedBy(session) ? store.writer : store.reader).run(event).results[0][0][0];
   const isGlobal = /GLOBAL|PERSIST/.test(prefix);
   const isKnown = isGlobal
     ? /^(?:super_)?read_only$|^server_id$/.test(name)

@@ -39,7 +39,7 @@ function* tokensOf(text: string): Generator<NginxToken> {
 const MAX_DEPTH = 20;
 
 /** Expands a glob. `*` is supported only in the last path component. */
-function matching(files: ProcessFiles, pattern: string): readonly string[] {
+function expandGlob(files: ProcessFiles, pattern: string): readonly string[] {
   const slash = pattern.lastIndexOf("/");
   const last = pattern.slice(slash + 1);
   if (!last.includes("*")) return [pattern];
@@ -101,7 +101,7 @@ export function readConfig(files: ProcessFiles, path: string, depth = 0): readon
       } else if (name === "include" && directive.args.length === 1) {
         if (depth > MAX_DEPTH) throw new NginxConfigError(`too many nested includes in ${directive.at}`);
         const wanted = directive.args[0].startsWith("/") ? directive.args[0] : `/etc/nginx/${directive.args[0]}`;
-        for (const file of matching(files, wanted)) found.push(...readConfig(files, file, depth + 1));
+        for (const file of expandGlob(files, wanted)) found.push(...readConfig(files, file, depth + 1));
       } else found.push(directive);
     }
   };

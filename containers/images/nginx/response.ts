@@ -22,7 +22,7 @@ interface NginxResponse extends WebResponse {
   readonly fault?: string;
 }
 
-export interface Located extends NginxResponse {
+export interface LocationResult extends NginxResponse {
   readonly location?: NginxLocation | undefined;
   /** The `proxy_pass` directive, if the request must be proxied. */
   readonly pass?: NginxDirective;
@@ -77,7 +77,7 @@ export function expand(text: string, context: NginxRequest, more: Readonly<Recor
 }
 
 /** The absolute URL of a redirect. Source: ngx_http_header_filter. */
-function absolute(context: NginxRequest, location: NginxLocation | undefined, to: string): string {
+function redirectUrl(context: NginxRequest, location: NginxLocation | undefined, to: string): string {
   const isOff = (name: string): boolean => settingOf(context.site, location, name)[0]?.args[0] === "off";
   if (!to.startsWith("/") || isOff("absolute_redirect")) return to;
   const isUsual = context.port === (context.isSecure ? 443 : 80);
@@ -172,7 +172,7 @@ function tryFiles(
 /** nginx's internal status for a request without TLS on a TLS port. The client sees 400. */
 const HTTP_TO_HTTPS = 497;
 
-export function handleLocation(context: NginxRequest): Located {
+export function handleLocation(context: NginxRequest): LocationResult {
   const { site, request } = context;
   if (context.isSecure && !request.isSecure) return { status: HTTP_TO_HTTPS };
   const location = locationFor(site, request.path);
@@ -211,7 +211,7 @@ function errorPage(
 }
 
 /** Builds the final response, applying error pages. */
-export function finalResponse(context: NginxRequest, { location, isProxied, ...found }: Located): NginxResponse {
+export function finalResponse(context: NginxRequest, { location, isProxied, ...found }: LocationResult): NginxResponse {
   const { site, server } = context;
   const answered = { ...found, ...(isProxied ? {} : errorPage(context, location, found.status)) };
   const { status } = answered;
@@ -223,7 +223,7 @@ export function finalResponse(context: NginxRequest, { location, isProxied, ...f
     ...answered.headers,
     ...(status < 400 ? Object.fromEntries(added) : {}),
   };
-  if (typeof headers.Location === "string") headers.Location = absolute(context, location, headers.Location);
+  if (typeof headers.Location === "string") headers.Location = redirectUrl(context, location, headers.Location);
   return {
     ...answered,
     status: status === HTTP_TO_HTTPS ? 400 : status,

@@ -10,7 +10,7 @@ import { addressesOf, isAddress } from "../../shell/system/dns/resolver.js";
 import { type HttpResponse, sendRequest } from "../../shell/system/http.js";
 import { bodyOf } from "../web/client.js";
 import { NginxConfigError, type NginxDirective } from "./config.js";
-import { expand, type Located, type NginxRequest } from "./response.js";
+import { expand, type LocationResult, type NginxRequest } from "./response.js";
 import { type NginxLocation, settingOf } from "./sites.js";
 
 /** Servers that are selected round-robin. */
@@ -154,7 +154,7 @@ function headersFor(
 
 const UPSTREAM_TIMEOUT_MS = 60_000;
 
-function classifyUpstreamError(error: unknown): Pick<Located, "status" | "fault"> {
+function classifyUpstreamError(error: unknown): Pick<LocationResult, "status" | "fault"> {
   const cause = error instanceof Unreachable ? (error.cause as SystemError) : error;
   if (cause instanceof OperationTimeoutError || (cause instanceof SystemError && cause.code === "ETIMEDOUT"))
     return { status: 504, fault: "upstream timed out (110: Connection timed out) while connecting to upstream" };
@@ -174,7 +174,7 @@ export async function proxyRequest(
   { args }: NginxDirective,
   location: NginxLocation | undefined,
   upstreams: Upstreams,
-): Promise<Located> {
+): Promise<LocationResult> {
   const { request, process, site } = context;
   const [written = ""] = args;
   const isFixed = !written.includes("$");
@@ -188,7 +188,7 @@ export async function proxyRequest(
   const uri = target.uri === "" ? request.target : isFixed ? target.uri + rest : target.uri;
   const headers = headersFor(context, location, target.host);
   const version = settingOf(site, location, "proxy_http_version")[0]?.args[0] ?? "1.0";
-  let failure: Located | undefined;
+  let failure: LocationResult | undefined;
   for (const _ of group.servers) {
     const { address, port } = group.servers[group.nextIndex++ % group.servers.length] as NetworkAddress;
     const url = new URL(`${target.scheme}://${address.includes(":") ? `[${address}]` : address}:${port}${uri}`);
@@ -202,7 +202,7 @@ export async function proxyRequest(
         trust: { isOpen: true },
       });
       const reply = await withTimeout(process, UPSTREAM_TIMEOUT_MS, asking);
-      return answered(context, location, target, reply, await bodyOf(reply));
+      return toProxiedResponse(context, location, target, reply, await bodyOf(reply));
     } catch (error) {
       if (error instanceof ProcessEnded) throw error;
       failure = { ...classifyUpstreamError(error), location, upstream: url.href };
@@ -211,13 +211,13 @@ export async function proxyRequest(
   return failure ?? { status: 502, location, fault: "no live upstreams while connecting to upstream" };
 }
 
-function answered(
+function toProxiedResponse(
   { request, site }: NginxRequest,
   location: NginxLocation | undefined,
   target: ProxyPass,
   reply: HttpResponse,
   body: Buffer,
-): Located {
+): LocationResult {
   const headers: Record<string, string | string[]> = {};
   // rewrites upstream redirects to this location, as `proxy_redirect default` does
   const there = `${target.scheme}://${target.host}${target.uri || (location?.path ?? "/")}`;

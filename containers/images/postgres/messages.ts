@@ -29,7 +29,7 @@ export const NO_PASSWORD = `Error: Database is uninitialized and superuser passw
 export const FOUND = "\nPostgreSQL Database directory appears to contain a database; Skipping initialization\n\n";
 
 /** The output of `initdb`. */
-export function initialized(data: string, build: PostgresBuild): string {
+export function initdbOutput(data: string, build: PostgresBuild): string {
   const quote = majorOf(build) >= 17 ? '"' : "";
   return `The files belonging to this database system will be owned by user "postgres".
 This user must also own the server process.
@@ -89,33 +89,33 @@ export const TRUST = `initdb: warning: enabling "trust" authentication for local
 initdb: hint: You can change this by editing pg_hba.conf or using the option -A, or --auth-local and --auth-host, the next time you run initdb.
 `;
 
-const logged = (ms: number, pid: number, text: string, level = "LOG"): string =>
+const logLine = (ms: number, pid: number, text: string, level = "LOG"): string =>
   `${new Date(ms).toISOString().replace("T", " ").replace("Z", "")} UTC [${pid}] ${level}:  ${text}\n`;
 
 export const fatal = (ms: number, pid: number, text: string, level: string, more: string): string =>
-  logged(ms, pid, text, "FATAL") + logged(ms, pid, more, level);
+  logLine(ms, pid, text, "FATAL") + logLine(ms, pid, more, level);
 
 const seconds = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19).replace("T", " ")} UTC`;
 
 /** The startup log, up to accepting connections. Helper processes get consecutive PIDs. */
-export function started(ms: number, pid: number, build: PostgresBuild, listens: readonly string[]): string {
+export function startupLog(ms: number, pid: number, build: PostgresBuild, listens: readonly string[]): string {
   const first = [`starting ${fullVersion(build)}`, ...listens.map((place) => `listening on ${place}`)];
   const helper = pid === 1 ? 62 : pid + 3;
   return [
-    ...first.map((text) => logged(ms, pid, text)),
-    logged(ms, helper, `database system was shut down at ${seconds(ms)}`),
-    logged(ms, pid, "database system is ready to accept connections"),
+    ...first.map((text) => logLine(ms, pid, text)),
+    logLine(ms, helper, `database system was shut down at ${seconds(ms)}`),
+    logLine(ms, pid, "database system is ready to accept connections"),
   ].join("");
 }
 
-export function stopped(ms: number, pid: number, isFast: boolean): string {
+export function shutdownLog(ms: number, pid: number, isFast: boolean): string {
   const helper = pid === 1 ? 60 : pid + 1;
   return [
-    logged(ms, pid, `received ${isFast ? "fast" : "smart"} shutdown request`),
-    ...(isFast ? [logged(ms, pid, "aborting any active transactions")] : []),
-    logged(ms, pid, `background worker "logical replication launcher" (PID ${helper + 5}) exited with exit code 1`),
-    logged(ms, helper, "shutting down"),
-    logged(ms, pid, "database system is shut down"),
+    logLine(ms, pid, `received ${isFast ? "fast" : "smart"} shutdown request`),
+    ...(isFast ? [logLine(ms, pid, "aborting any active transactions")] : []),
+    logLine(ms, pid, `background worker "logical replication launcher" (PID ${helper + 5}) exited with exit code 1`),
+    logLine(ms, helper, "shutting down"),
+    logLine(ms, pid, "database system is shut down"),
   ].join("");
 }
 
@@ -125,13 +125,13 @@ export function portTaken(ms: number, pid: number, build: PostgresBuild, port: n
   const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'];
   const hint = `Is another postmaster already running on port ${port}? If not, wait a few seconds and retry.`;
   return [
-    logged(ms, pid, `starting ${fullVersion(build)}`),
+    logLine(ms, pid, `starting ${fullVersion(build)}`),
     ...places.flatMap((place) => [
-      logged(ms, pid, `could not bind ${place}: ${reason}`),
-      logged(ms, pid, hint, "HINT"),
+      logLine(ms, pid, `could not bind ${place}: ${reason}`),
+      logLine(ms, pid, hint, "HINT"),
     ]),
-    logged(ms, pid, 'could not create listen socket for "*"', "WARNING"),
-    logged(ms, pid, "could not create any TCP/IP sockets", "FATAL"),
-    logged(ms, pid, "database system is shut down"),
+    logLine(ms, pid, 'could not create listen socket for "*"', "WARNING"),
+    logLine(ms, pid, "could not create any TCP/IP sockets", "FATAL"),
+    logLine(ms, pid, "database system is shut down"),
   ].join("");
 }

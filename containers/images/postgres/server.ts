@@ -1,9 +1,9 @@
 /** The PostgreSQL server: its data directory, authentication, and psql's backslash commands. */
-import { isOwn } from "../../kernel/network.js";
+import { isLoopback } from "../../kernel/network.js";
 import type { Process } from "../../program.js";
 import { lockFile } from "../lock.js";
 import { optionOf } from "../option.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 import {
   createUser,
   hashPassword,
@@ -22,7 +22,7 @@ import { readSeed, type SqlSeed, writeSeed } from "../sql/store.js";
 import { readTableName, type SqlTable, tableKey } from "../sql/tables.js";
 import { formatType } from "../sql/types.js";
 import { finish, makeFolders } from "../write.js";
-import { fatal, fullVersion, type PostgresBuild, portTaken, started, stopped } from "./messages.js";
+import { fatal, fullVersion, type PostgresBuild, portTaken, shutdownLog, startupLog } from "./messages.js";
 
 export const POSTGRES_PORT = 5432;
 export const POSTGRES_SOCKETS = "/var/run/postgresql";
@@ -124,7 +124,7 @@ const FLAVOR: SqlFlavor = {
     const rule = readText(process, `${folder}/pg_hba.conf`)
       .match(/^host.*$/gm)
       ?.at(-1);
-    if (!isOwn(host) && !/\btrust\b/.test(rule ?? "")) {
+    if (!isLoopback(host) && !/\btrust\b/.test(rule ?? "")) {
       if (!password) fail("other", "fe_sendauth: no password supplied");
       if (user?.password !== hashPassword(password)) fail("login", name);
     }
@@ -188,12 +188,12 @@ export async function runServer(
   const isTaken = (): Promise<number> => finish(stderr, portTaken(process.now(), pid, build, port), 1);
   return server.listen(port, isTaken, async () => {
     if (initializing) return initializing(server);
-    const next = stop(process);
+    const next = trapStopSignals(process);
     const places = ['IPv4 address "0.0.0.0"', 'IPv6 address "::"'].map((address) => `${address}, port ${port}`);
     await stderr.write(
-      started(process.now(), pid, build, [...places, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
+      startupLog(process.now(), pid, build, [...places, `Unix socket "${POSTGRES_SOCKETS}/.s.PGSQL.${port}"`]),
     );
     const signal = await next();
-    return finish(stderr, stopped(process.now(), pid, signal !== "TERM"));
+    return finish(stderr, shutdownLog(process.now(), pid, signal !== "TERM"));
   });
 }

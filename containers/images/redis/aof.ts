@@ -16,7 +16,7 @@ interface AppendOnlyPath {
 
 export class AppendOnlyFile {
   private handle: Handle | undefined;
-  private number = 1;
+  private sequence = 1;
   private size = 0;
 
   constructor(
@@ -24,16 +24,16 @@ export class AppendOnlyFile {
     private readonly place: AppendOnlyPath,
   ) {}
 
-  private at(end: string): string {
+  private pathWithSuffix(end: string): string {
     const { folder, name } = this.place;
     return folder ? `${folder}/${name}${end}` : name;
   }
 
-  private get base(): string {
-    return this.at(`.${this.number}.base.rdb`);
+  private get basePath(): string {
+    return this.pathWithSuffix(`.${this.sequence}.base.rdb`);
   }
-  private get more(): string {
-    return this.at(`.${this.number}.incr.aof`);
+  private get incrementalPath(): string {
+    return this.pathWithSuffix(`.${this.sequence}.incr.aof`);
   }
 
   get isOpen(): boolean {
@@ -47,17 +47,17 @@ export class AppendOnlyFile {
   /** The base data and the later commands. Undefined if there is no file. Throws SystemError. */
   read(): string | undefined {
     const { files } = this;
-    const index = this.at(this.place.folder ? ".manifest" : "");
+    const index = this.pathWithSuffix(this.place.folder ? ".manifest" : "");
     if (files.kind(index) !== "file") return undefined;
     const text = Buffer.from(files.read(index)).toString("latin1");
     if (!this.place.folder) return text;
-    this.number = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
-    const parts = [this.base, this.more].filter((path) => files.kind(path) === "file");
+    this.sequence = Number(/ seq (\d+) type b/.exec(text)?.[1] ?? 1);
+    const parts = [this.basePath, this.incrementalPath].filter((path) => files.kind(path) === "file");
     return parts.map((path) => Buffer.from(files.read(path)).toString("latin1")).join("");
   }
 
   open(): void {
-    this.handle = this.files.open(this.place.folder ? this.more : this.at(""), {
+    this.handle = this.files.open(this.place.folder ? this.incrementalPath : this.pathWithSuffix(""), {
       write: true,
       append: true,
       create: true,
@@ -73,24 +73,26 @@ export class AppendOnlyFile {
   rewrite(data: string): readonly string[] {
     const { files, place } = this;
     const bytes = Buffer.from(data, "latin1");
-    const old = this.isOpen ? [this.base, this.more] : [];
+    const old = this.isOpen ? [this.basePath, this.incrementalPath] : [];
     this.close();
     if (!place.folder) {
-      files.write(this.at(""), bytes);
+      files.write(this.pathWithSuffix(""), bytes);
       this.open();
       return [place.name];
     }
     if (files.kind(place.folder) === undefined) files.makeFolder(place.folder, 0o755);
-    if (old.length > 0) this.number++;
-    files.write(this.base, bytes);
+    if (old.length > 0) this.sequence++;
+    files.write(this.basePath, bytes);
     this.open();
-    const [base, more] = [this.base, this.more].map((path) => path.slice(path.lastIndexOf("/") + 1));
+    const [basePath, incrementalPath] = [this.basePath, this.incrementalPath].map((path) =>
+      path.slice(path.lastIndexOf("/") + 1),
+    );
     files.write(
-      this.at(".manifest"),
-      `file ${base} seq ${this.number} type b\nfile ${more} seq ${this.number} type i\n`,
+      this.pathWithSuffix(".manifest"),
+      `file ${basePath} seq ${this.sequence} type b\nfile ${incrementalPath} seq ${this.sequence} type i\n`,
     );
     for (const path of old) if (files.kind(path)) files.remove(path);
-    return [base, more];
+    return [basePath, incrementalPath];
   }
 
   add(text: string): void {

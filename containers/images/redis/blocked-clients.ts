@@ -22,16 +22,16 @@ export class BlockedClients {
   }
 
   /** Retries `attempt` until it has a result. After `ms` milliseconds (0: no timeout), returns `otherwise()`. */
-  until(
+  block(
     session: RedisSession,
     ms: number,
     attempt: () => RedisReply | undefined,
-    otherwise: () => RedisReply = () => null,
+    onTimeout: () => RedisReply = () => null,
   ): RedisReply | Promise<RedisReply> {
     const found = attempt();
     if (found !== undefined) return found;
     // no other client can make a change during a transaction
-    if (session.isInTransaction) return otherwise();
+    if (session.isInTransaction) return onTimeout();
     return new Promise((resolve) => {
       const waiter: BlockedClient = {
         session,
@@ -42,7 +42,7 @@ export class BlockedClients {
         },
       };
       const stop =
-        ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(otherwise())) : undefined;
+        ms > 0 ? this.process.after(ms, () => this.waiters.delete(waiter) && resolve(onTimeout())) : undefined;
       this.waiters.add(waiter);
     });
   }

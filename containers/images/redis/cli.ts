@@ -5,7 +5,7 @@ import { Editor } from "../../shell/language/interactive/editor.js";
 import { inputOf, linesOf, readAll } from "../../shell/streams.js";
 import { finish } from "../write.js";
 import { RedisClient, RedisConnectionError } from "./client.js";
-import { formatted, raw } from "./format.js";
+import { formatRawReply, formatReply } from "./format.js";
 import { manage } from "./manager/index.js";
 import { type RedisOptions, readOptions } from "./options.js";
 import { RedisError, type RedisReply, wordsOf } from "./protocol.js";
@@ -20,7 +20,7 @@ const isReport = ([name = "", word = ""]: readonly string[]): boolean =>
   (/^client$/i.test(name) && /^(?:list|info)$/i.test(word));
 
 class RedisConsole {
-  private isTyped = false;
+  private isInteractive = false;
   /** The highest exit code of the lines so far. */
   code = 0;
 
@@ -33,18 +33,22 @@ class RedisConsole {
 
   private async show(words: readonly string[], reply: RedisReply): Promise<void> {
     const text =
-      isReport(words) && typeof reply === "string" ? reply : this.isRaw ? `${raw(reply)}\n` : formatted(reply);
+      isReport(words) && typeof reply === "string"
+        ? reply
+        : this.isRaw
+          ? `${formatRawReply(reply)}\n`
+          : formatReply(reply);
     if (isUnsimulated(reply)) this.process.trace?.printed(text);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 
-  private async ask(words: readonly string[]): Promise<RedisReply> {
+  private async sendCommand(words: readonly string[]): Promise<RedisReply> {
     const { client, options, process } = this;
     for (;;) {
       const reply = await client.request(words);
       const moved = options.isFollowing && (await client.followRedirect(reply));
       if (!moved) return reply;
-      if (this.isTyped)
+      if (this.isInteractive)
         await process.stdout.write(`-> Redirected to slot [${moved.slot}] located at ${client.host}:${client.port}\n`);
     }
   }
@@ -56,7 +60,7 @@ class RedisConsole {
     for (let i = 0; i < options.repeat; i++) {
       if (i > 0 && options.interval > 0) await process.sleep(options.interval * 1000);
       await client.ensureConnected();
-      const reply = await this.ask(words);
+      const reply = await this.sendCommand(words);
       await this.show(words, reply);
       if ((reply instanceof RedisError && options.isStrict) || isUnsimulated(reply)) code = 1;
       // after this command, redis-cli only prints messages
@@ -66,7 +70,7 @@ class RedisConsole {
   }
 
   /** Runs an input line. Returns false if it ends the session. */
-  async line(text: string): Promise<boolean> {
+  async runLine(text: string): Promise<boolean> {
     const words = wordsOf(bytes(text));
     if (!words) await this.process.stdout.write("Invalid argument(s)\n");
     else if (/^(?:quit|exit)$/i.test(words[0] ?? "")) return false;
@@ -88,19 +92,19 @@ class RedisConsole {
       : "not connected> ";
   }
 
-  async typed(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
+  async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
     const editor = new Editor(this.process, terminal);
-    this.isTyped = true;
+    this.isInteractive = true;
     for (;;) {
       const text = await editor.read(this.prompt);
       if (text === undefined || text === "interrupted") return;
       editor.remember(text);
-      if (!(await this.line(text))) return;
+      if (!(await this.runLine(text))) return;
     }
   }
 }
 
-async function scanned(process: Process, client: RedisClient, pattern: string): Promise<number> {
+async function scanKeys(process: Process, client: RedisClient, pattern: string): Promise<number> {
   await client.ensureConnected();
   const reply = await client.request(["SCAN", "0", "MATCH", pattern]);
   const [, keys = []] = Array.isArray(reply) ? reply : [];
@@ -131,7 +135,7 @@ export const redisCli =
     const isRaw = options.isRaw ?? process.descriptors.get(1)?.terminal === undefined;
     const conversation = new RedisConsole(process, options, client, isRaw);
     try {
-      if (options.isScan) return await scanned(process, client, options.pattern ?? "*");
+      if (options.isScan) return await scanKeys(process, client, options.pattern ?? "*");
       const words = options.command.map(bytes);
       if (options.isLastRead) words.push((await readAll(process, process.stdin)).toString("latin1"));
       if (words.length > 0) return await conversation.run(words);
@@ -140,11 +144,12 @@ export const redisCli =
           if (!(error instanceof RedisConnectionError)) throw error;
           return process.stderr.write(error.message);
         });
-        await conversation.typed(input as Descriptor & { readonly terminal: Terminal });
+        await conversation.runInteractive(input as Descriptor & { readonly terminal: Terminal });
         return 0;
       }
       await client.ensureConnected();
-      for await (const { line } of linesOf(process, inputOf(process, "-"))) if (!(await conversation.line(line))) break;
+      for await (const { line: runLine } of linesOf(process, inputOf(process, "-")))
+        if (!(await conversation.runLine(runLine))) break;
       return conversation.code;
     } catch (error) {
       if (!(error instanceof RedisConnectionError)) throw error;

@@ -64,27 +64,27 @@ export function commandsOf(groups: readonly CommandGroup[]): ReadonlyMap<string,
 
 export const syntaxError = (): RedisError => new RedisError("ERR syntax error");
 
-export function parseInteger(text: string, otherwise = "ERR value is not an integer or out of range"): number {
+export function parseInteger(text: string, errorMessage = "ERR value is not an integer or out of range"): number {
   const number = Number(text);
   if (/^-?\d+$/.test(text) && Number.isSafeInteger(number)) return number;
-  throw new RedisError(otherwise);
+  throw new RedisError(errorMessage);
 }
 
-export function float(text: string, otherwise = "ERR value is not a valid float"): number {
+export function float(text: string, errorMessage = "ERR value is not a valid float"): number {
   const number = /^[+-]?inf(?:inity)?$/i.test(text)
     ? text.startsWith("-")
       ? Number.NEGATIVE_INFINITY
       : Number.POSITIVE_INFINITY
     : Number(text);
   if (text.trim() !== "" && !Number.isNaN(number)) return number;
-  throw new RedisError(otherwise);
+  throw new RedisError(errorMessage);
 }
 
 export const formatFloat = (number: number): string =>
   Number.isFinite(number) ? String(number) : number > 0 ? "inf" : "-inf";
 
 /** Converts an inclusive Redis range to `slice` arguments. Negative numbers count from the end. */
-export function span(length: number, first: string, last: string): [from: number, to: number] {
+export function toSliceRange(length: number, first: string, last: string): [from: number, to: number] {
   const [from, to] = [first, last].map((text) => {
     const at = parseInteger(text);
     return at < 0 ? at + length : at;

@@ -61,18 +61,18 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 const SIZES = new Set(["maxmemory", "repl-backlog-size"]);
 /** Settings that accumulate when repeated. */
-const ADDED = new Set(["save"]);
+const CUMULATIVE_SETTINGS = new Set(["save"]);
 
 /** Older names have "slave" instead of "replica". */
 const nameOf = (word: string): string => word.toLowerCase().replace("slave", "replica");
 
 /** Normalizes a value: a size such as `2mb` becomes bytes. */
-function stored(name: string, text: string): string {
+function normalizeValue(name: string, text: string): string {
   const [, number, unit = ""] = SIZES.has(name) ? (/^(\d+)([a-z]*)$/i.exec(text) ?? []) : [];
   return number === undefined ? text : String(Number(number) * (UNITS[unit.toLowerCase()] ?? 1));
 }
 
-const plain = (word: string): string => word.replace(/^(["'])(.*)\1$/s, "$2");
+const unquote = (word: string): string => word.replace(/^(["'])(.*)\1$/s, "$2");
 
 export class RedisConfig {
   private readonly values = new Map(Object.entries(DEFAULTS));
@@ -84,7 +84,7 @@ export class RedisConfig {
 
   set(word: string, text: string): void {
     const name = nameOf(word);
-    this.values.set(name, stored(name, text));
+    this.values.set(name, normalizeValue(name, text));
   }
 
   has(word: string): boolean {
@@ -110,8 +110,8 @@ export class RedisConfig {
   /** Applies a line of a file, or an option. */
   private put(word: string, words: readonly string[]): void {
     const name = nameOf(word);
-    const text = words.map(plain).join(" ");
-    const before = ADDED.has(name) && this.given.has(name) && text !== "" ? `${this.get(name)} ` : "";
+    const text = words.map(unquote).join(" ");
+    const before = CUMULATIVE_SETTINGS.has(name) && this.given.has(name) && text !== "" ? `${this.get(name)} ` : "";
     this.given.add(name);
     this.set(name, before + text);
   }
@@ -121,7 +121,7 @@ export class RedisConfig {
     for (const line of Buffer.from(files.read(path)).toString().split("\n")) {
       const [name = "", ...words] = line.trim().match(/"[^"]*"|'[^']*'|\S+/g) ?? [];
       if (name === "" || name.startsWith("#")) continue;
-      if (name.toLowerCase() === "include" && depth < 16) this.readFile(files, plain(words[0] ?? ""), depth + 1);
+      if (name.toLowerCase() === "include" && depth < 16) this.readFile(files, unquote(words[0] ?? ""), depth + 1);
       else this.put(name, words);
     }
   }

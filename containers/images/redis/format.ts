@@ -16,7 +16,7 @@ const quoted = (text: string): string =>
   `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 
 /** The human-readable format. `indent`: the prefix of all lines but the first. */
-export function formatted(reply: RedisReply, indent = ""): string {
+export function formatReply(reply: RedisReply, indent = ""): string {
   if (reply instanceof StatusReply) return `${reply.text}\n`;
   if (reply instanceof RedisError) return `(error) ${reply.message}\n`;
   if (reply === null) return "(nil)\n";
@@ -26,14 +26,14 @@ export function formatted(reply: RedisReply, indent = ""): string {
   const width = String(reply.length).length;
   const inner = indent + " ".repeat(width + 2);
   return reply
-    .map((element, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatted(element, inner)}`)
+    .map((element, i) => `${i > 0 ? indent : ""}${String(i + 1).padStart(width)}) ${formatReply(element, inner)}`)
     .join("");
 }
 
 /** The raw format for scripts: a binary string without a trailing newline. */
-export function raw(reply: RedisReply): string {
+export function formatRawReply(reply: RedisReply): string {
   if (reply instanceof StatusReply) return reply.text;
   if (reply instanceof RedisError) return `${reply.message}\n`;
   if (reply === null) return "";
-  return typeof reply === "string" || typeof reply === "number" ? String(reply) : reply.map(raw).join("\n");
+  return typeof reply === "string" || typeof reply === "number" ? String(reply) : reply.map(formatRawReply).join("\n");
 }

@@ -36,7 +36,7 @@ ask({ cmd: "get", key: "messages" }).then(({ data }) => { messages = data; show(
 export const hostOf = ({ env }: Process, name: string): string =>
   (env.get("GET_HOSTS_FROM") === "env" && env.get(`${name.toUpperCase().replaceAll("-", "_")}_SERVICE_HOST`)) || name;
 
-async function asked(process: Process, name: string, words: readonly string[]): Promise<string> {
+async function queryRedis(process: Process, name: string, words: readonly string[]): Promise<string> {
   const client = new RedisClient(process, { host: hostOf(process, name), port: 6379, db: 0 });
   try {
     await client.ensureConnected();
@@ -54,7 +54,7 @@ async function answer({ path, query }: WebRequest, process: Process): Promise<We
   const [key, value] = [query.get("key") ?? "", query.get("value") ?? ""];
   try {
     const isSet = query.get("cmd") === "set";
-    const data = await asked(
+    const data = await queryRedis(
       process,
       isSet ? "redis-leader" : "redis-follower",
       isSet ? ["SET", key, value] : ["GET", key],

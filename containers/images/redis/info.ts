@@ -74,7 +74,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
     executable: "/data/redis-server",
     config_file: process.args[1]?.startsWith("-") ? "" : (process.args[1] ?? ""),
   }),
-  Clients: ({ sessions, replicas, config, waiting }) => ({
+  Clients: ({ sessions, replicas, config, blockedClients: waiting }) => ({
     connected_clients: sessions.size - replicas.list().length,
     maxclients: config.get("maxclients"),
     blocked_clients: waiting.size,

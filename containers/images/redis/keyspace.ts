@@ -55,7 +55,7 @@ export class RedisKeyspace {
   find(key: string): RedisEntry | undefined {
     const item = this.items.get(key);
     if (item?.until === undefined || item.until > this.now()) return item;
-    this.forget(key, item);
+    this.removeEntry(key, item);
     return undefined;
   }
 
@@ -71,7 +71,7 @@ export class RedisKeyspace {
     return this.expiring;
   }
 
-  private as<T extends RedisData>(key: string, type: new () => T): T | undefined {
+  private getTyped<T extends RedisData>(key: string, type: new () => T): T | undefined {
     const data = this.find(key)?.data;
     if (data === undefined || data instanceof type) return data;
     throw new RedisError(WRONG_TYPE);
@@ -83,10 +83,10 @@ export class RedisKeyspace {
     throw new RedisError(WRONG_TYPE);
   }
 
-  list = (key: string): string[] | undefined => this.as(key, Array<string>);
-  set = (key: string): Set<string> | undefined => this.as(key, Set<string>);
-  hash = (key: string): Hash | undefined => this.as(key, Hash);
-  scores = (key: string): Scores | undefined => this.as(key, Scores);
+  list = (key: string): string[] | undefined => this.getTyped(key, Array<string>);
+  set = (key: string): Set<string> | undefined => this.getTyped(key, Set<string>);
+  hash = (key: string): Hash | undefined => this.getTyped(key, Hash);
+  scores = (key: string): Scores | undefined => this.getTyped(key, Scores);
 
   /** Replaces any existing value. */
   put(key: string, data: RedisData, until?: number): void {
@@ -98,17 +98,17 @@ export class RedisKeyspace {
   }
 
   /** Stores a new, empty collection for the caller to fill. */
-  make<T extends RedisData>(key: string, data: T): T {
+  createCollection<T extends RedisData>(key: string, data: T): T {
     this.put(key, data);
     return data;
   }
 
   /** Records an in-place change of `more` bytes, and removes the key if its collection is now empty. */
-  changed(key: string, more: number): void {
+  recordChange(key: string, more: number): void {
     const item = this.items.get(key);
     this.size += more;
     this.changes++;
-    if (item && isEmpty(item.data)) this.forget(key, item);
+    if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }
 
   /** `until`: undefined for no expiry. */
@@ -124,7 +124,7 @@ export class RedisKeyspace {
   drop(key: string): boolean {
     const item = this.find(key);
     if (!item) return false;
-    this.forget(key, item);
+    this.removeEntry(key, item);
     this.changes++;
     return true;
   }
@@ -136,7 +136,7 @@ export class RedisKeyspace {
     this.expiring = 0;
   }
 
-  private forget(key: string, { data, until }: RedisEntry): void {
+  private removeEntry(key: string, { data, until }: RedisEntry): void {
     this.items.delete(key);
     this.size -= estimateBytes([key]) + sizeOf(data);
     if (until !== undefined) this.expiring--;

@@ -33,7 +33,7 @@ export class ReplicationLink {
   }
 
   /** Sets the master to replicate. Undefined promotes this server to master. */
-  follow(master: MasterAddress | undefined): void {
+  setMaster(master: MasterAddress | undefined): void {
     this.master = master;
     this.state = "connect";
     this.connection?.stream.destroy();
@@ -50,14 +50,14 @@ export class ReplicationLink {
         continue;
       }
       log("*", `Connecting to MASTER ${master.host}:${master.port}`);
-      const wasThere = await this.attempt(master);
+      const wasThere = await this.connectOnce(master);
       if (wasThere && this.master === master) log("*", `Reconnecting to MASTER ${master.host}:${master.port}`);
       else if (this.master === master) await process.sleep(RECONNECT_MS);
     }
   }
 
   /** Resolves when the connection has ended; true when it was established. */
-  private async attempt(master: MasterAddress): Promise<boolean> {
+  private async connectOnce(master: MasterAddress): Promise<boolean> {
     const { process, log } = this.server;
     this.state = "connecting";
     try {
@@ -65,7 +65,7 @@ export class ReplicationLink {
       this.connection = await connect(process, master.host, master.port);
       log("*", "MASTER <-> REPLICA sync started");
       log("*", "Non blocking connect for SYNC fired the event.");
-      await this.talk(this.connection);
+      await this.replicate(this.connection);
     } catch (error) {
       if (error instanceof NameError) log("#", "Unable to connect to MASTER: Invalid argument");
       else if (error instanceof Unreachable) {
@@ -88,7 +88,7 @@ export class ReplicationLink {
     return wasThere;
   }
 
-  private async talk({ input, output }: ClientConnection): Promise<never> {
+  private async replicate({ input, output }: ClientConnection): Promise<never> {
     const { config, log, stream, process } = this.server;
     const reader = new RedisReader();
     const next = async (): Promise<RedisReply> => {
@@ -97,27 +97,27 @@ export class ReplicationLink {
       this.lastReceivedAt = process.now();
       return reply;
     };
-    const ask = async (...words: readonly string[]): Promise<RedisReply> => {
+    const sendCommand = async (...words: readonly string[]): Promise<RedisReply> => {
       await output.write(Buffer.from(encode(words), "latin1"));
       return next();
     };
-    const pong = await ask("PING");
+    const pong = await sendCommand("PING");
     if (pong instanceof RedisError && !/^(?:NOAUTH|NOPERM)/.test(pong.message))
       throw new LinkLostError(`Error reply to PING from master: '-${pong.message}'`);
     log("*", "Master replied to PING, replication can continue...");
     const [user, password] = [config.get("masteruser"), config.get("masterauth")];
-    const welcome = password === "" ? undefined : await ask("AUTH", ...(user === "" ? [] : [user]), password);
+    const welcome = password === "" ? undefined : await sendCommand("AUTH", ...(user === "" ? [] : [user]), password);
     if (welcome instanceof RedisError) throw new LinkLostError(`Unable to AUTH to MASTER: -${welcome.message}`);
-    const known = await ask("REPLCONF", "listening-port", config.get("port"));
+    const known = await sendCommand("REPLCONF", "listening-port", config.get("port"));
     if (known instanceof RedisError)
       log("*", `(Non critical) Master does not understand REPLCONF listening-port: -${known.message}`);
-    await ask("REPLCONF", "capa", "eof", "capa", "psync2");
+    await sendCommand("REPLCONF", "capa", "eof", "capa", "psync2");
     const position = stream.offset + 1;
     if (stream.hasBacklog) log("*", `Trying a partial resynchronization (request ${stream.id}:${position}).`);
     else log("*", "Partial resynchronization not possible (no cached master)");
-    const answer = await ask("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
+    const answer = await sendCommand("PSYNC", ...(stream.hasBacklog ? [stream.id, String(position)] : ["?", "-1"]));
     const [word, id, offset] = answer instanceof StatusReply ? answer.text.split(" ") : [];
-    if (word === "FULLRESYNC") this.fullSync(id, Number(offset), await this.arrival(next));
+    if (word === "FULLRESYNC") this.fullSync(id, Number(offset), await this.receiveSnapshot(next));
     else if (word === "CONTINUE") this.partialSync(id);
     else {
       const text = answer instanceof RedisError ? answer.message : "";
@@ -133,12 +133,12 @@ export class ReplicationLink {
       // the master waits for the first acknowledgement
       await output.write(encode(["REPLCONF", "ACK", String(stream.offset)]));
       do this.apply(master, await next());
-      while (reader.arrived.length > 0);
+      while (reader.pendingReplies.length > 0);
       await process.turn();
     }
   }
 
-  private async arrival(next: () => Promise<RedisReply>): Promise<string> {
+  private async receiveSnapshot(next: () => Promise<RedisReply>): Promise<string> {
     this.state = "sync";
     const data = await next();
     if (typeof data !== "string") throw new LinkLostError("Bad protocol from MASTER, the first byte is not '$'");
@@ -164,7 +164,7 @@ export class ReplicationLink {
     log("*", "Successful partial resynchronization with master.");
     if (id !== stream.id) {
       log("*", `Master replication ID changed to ${id}`);
-      stream.rename();
+      stream.rotateId();
       stream.id = id;
     }
     log("*", "MASTER <-> REPLICA sync: Master accepted a Partial Resynchronization.");
@@ -172,7 +172,7 @@ export class ReplicationLink {
 
   private apply(master: RedisSession, words: RedisReply): void {
     if (!Array.isArray(words)) return;
-    this.server.discard(this.server.answer(master, words.map(String)));
+    this.server.discard(this.server.handleCommand(master, words.map(String)));
     this.server.propagate(encode(words));
   }
 }

@@ -81,7 +81,7 @@ export class RedisDisk {
         const { auxFields: facts } = this.loadSnapshot(Buffer.from(process.files.read(this.path)).toString("latin1"));
         const [id, offset] = [facts.get("repl-id"), Number(facts.get("repl-offset"))];
         if (id !== undefined) stream.adopt(id, offset);
-        if (id !== undefined && !this.server.link.master) stream.rename();
+        if (id !== undefined && !this.server.link.master) stream.rotateId();
         log("*", "DB loaded from disk: 0.000 seconds");
       }
     } catch (error) {
@@ -128,7 +128,7 @@ export class RedisDisk {
   }
 
   /** Appends a change to the AOF. A failed write does not undo the change. */
-  add(text: string): void {
+  appendToAof(text: string): void {
     try {
       if (this.aof.isOpen) this.aof.add(text);
       if (this.aof.needsRewrite) this.startAof();
@@ -140,7 +140,7 @@ export class RedisDisk {
   }
 
   /** The next `save` rule that will trigger a snapshot, and when. Source: serverCron. */
-  private get due(): { readonly at: number; readonly rule: string } | undefined {
+  private get nextSave(): { readonly at: number; readonly rule: string } | undefined {
     const numbers = this.server.config.get("save").split(" ").filter(Boolean).map(Number);
     const rules = Array.from({ length: Math.floor(numbers.length / 2) }, (_, i) => ({
       seconds: numbers[2 * i],
@@ -158,38 +158,38 @@ export class RedisDisk {
   /** Sets a timer for the next rule. */
   scheduleSave(): void {
     const { process, log } = this.server;
-    const { due } = this;
-    if (!due || this.isSaving || (this.timer && this.timer.at <= due.at)) return;
+    const { nextSave } = this;
+    if (!nextSave || this.isSaving || (this.timer && this.timer.at <= nextSave.at)) return;
     this.timer?.stop();
     const run = (): void => {
       this.timer = undefined;
-      const now = this.due;
+      const now = this.nextSave;
       if (now && now.at <= process.now()) {
         log("*", now.rule);
         this.backgroundSave();
       } else this.scheduleSave();
     };
-    this.timer = { at: due.at, stop: process.after(Math.max(0, due.at - process.now()), run) };
+    this.timer = { at: nextSave.at, stop: process.after(Math.max(0, nextSave.at - process.now()), run) };
   }
 
   /** False if the folder is not writable, which is logged. */
   save(): boolean {
     const { log, process } = this.server;
-    this.lastSaveSucceeded = this.put(process, this.snapshot());
+    this.lastSaveSucceeded = this.writeSnapshot(process, this.snapshot());
     if (!this.lastSaveSucceeded) return false;
     log("*", "DB saved on disk");
-    this.saved(this.server.changes);
+    this.markSaved(this.server.changes);
     return true;
   }
 
-  private saved(changes: number): void {
+  private markSaved(changes: number): void {
     this.savedChanges = changes;
     this.savedAt = Math.floor(this.server.process.now() / 1000);
     this.saves++;
   }
 
   /** Replaces the old file once the new one is complete. */
-  private put({ files, pid }: Process, text: string): boolean {
+  private writeSnapshot({ files, pid }: Process, text: string): boolean {
     const temporary = `temp-${pid}.rdb`;
     try {
       files.write(temporary, Buffer.from(text, "latin1"), { mode: 0o644 });
@@ -213,12 +213,12 @@ export class RedisDisk {
     const pid = this.background(
       "redis-rdb-bgsave",
       (child) => {
-        this.lastSaveSucceeded = this.put(child, text);
+        this.lastSaveSucceeded = this.writeSnapshot(child, text);
         if (this.lastSaveSucceeded) logOf(child, () => "C")("*", "DB saved on disk");
       },
       () => {
         this.isSaving = false;
-        if (this.lastSaveSucceeded) this.saved(changes);
+        if (this.lastSaveSucceeded) this.markSaved(changes);
         log(
           this.lastSaveSucceeded ? "*" : "#",
           this.lastSaveSucceeded ? "Background saving terminated with success" : "Background saving error",

@@ -71,34 +71,34 @@ export function wordsOf(line: string): string[] | undefined {
 
 export class RedisReader {
   private chunks: string[] = [];
-  private held = 0;
+  private bufferedLength = 0;
   /** The minimum buffer length at which another value can be complete. */
-  private wanted = 0;
+  private neededLength = 0;
   /** The arrays that are not complete yet, the inner ones last. */
-  private readonly open: { readonly values: RedisReply[]; left: number }[] = [];
+  private readonly openArrays: { readonly values: RedisReply[]; left: number }[] = [];
   private size = 0;
   /** Values that `next` has not returned yet. */
-  readonly arrived: RedisReply[] = [];
+  readonly pendingReplies: RedisReply[] = [];
 
   /** The next value of a connection; undefined at its end. */
   async next(input: ProgramInput): Promise<RedisReply | undefined> {
-    while (this.arrived.length === 0) {
+    while (this.pendingReplies.length === 0) {
       const bytes = await input.read();
       if (!bytes) return undefined;
-      this.arrived.push(...this.push(bytes));
+      this.pendingReplies.push(...this.push(bytes));
     }
-    return this.arrived.shift();
+    return this.pendingReplies.shift();
   }
 
   /** The complete values, in order. Throws RedisError for bytes that do not follow the protocol. */
   push(bytes: Uint8Array): RedisReply[] {
     this.chunks.push(Buffer.from(bytes).toString("latin1"));
-    this.held += bytes.length;
-    if (this.held < this.wanted) return [];
+    this.bufferedLength += bytes.length;
+    if (this.bufferedLength < this.neededLength) return [];
     const text = this.chunks.join("");
     const found: RedisReply[] = [];
     let at = 0;
-    this.wanted = 0;
+    this.neededLength = 0;
     for (let item = this.item(text, at); item; item = this.item(text, at)) {
       this.size += item.end - at;
       if (this.size > MAX_MESSAGE_LENGTH) throw new RedisError("ERR Protocol error: too big mbulk count string");
@@ -109,23 +109,23 @@ export class RedisReader {
       this.size = 0;
     }
     this.chunks = [text.slice(at)];
-    this.held = text.length - at;
-    this.wanted = Math.max(0, this.wanted - at);
+    this.bufferedLength = text.length - at;
+    this.neededLength = Math.max(0, this.neededLength - at);
     return found;
   }
 
   /** Adds an item to the innermost open array. Returns the top-level value once it is complete. */
   private put({ value, count }: ReplyItem): RedisReply | undefined {
     if (count) {
-      this.open.push({ values: [], left: count });
+      this.openArrays.push({ values: [], left: count });
       return undefined;
     }
     let whole = value;
-    for (let array = this.open.at(-1); array; array = this.open.at(-1)) {
+    for (let array = this.openArrays.at(-1); array; array = this.openArrays.at(-1)) {
       array.values.push(whole);
       if (--array.left > 0) return undefined;
       whole = array.values;
-      this.open.pop();
+      this.openArrays.pop();
     }
     return whole;
   }
@@ -152,8 +152,10 @@ export class RedisReader {
       case "$": {
         const length = lengthOf(rest, MAX_MESSAGE_LENGTH, "bulk");
         if (length < 0) return { value: null, end };
-        this.wanted = end + length + 2;
-        return text.length < this.wanted ? undefined : { value: text.slice(end, end + length), end: end + length + 2 };
+        this.neededLength = end + length + 2;
+        return text.length < this.neededLength
+          ? undefined
+          : { value: text.slice(end, end + length), end: end + length + 2 };
       }
       default: {
         const words = wordsOf(line);

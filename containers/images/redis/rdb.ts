@@ -28,7 +28,7 @@ function length(count: number): string {
 const text = (value: string): string => length(value.length) + value;
 const code = (byte: number): string => String.fromCharCode(byte);
 const double = (value: number): string => packed(8, (buffer) => buffer.writeDoubleLE(value));
-const moment = (value: number): string => packed(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
+const encodeTimestamp = (value: number): string => packed(8, (buffer) => buffer.writeBigInt64LE(BigInt(value)));
 
 /** Encodes a value as its RDB type and payload. */
 function encodeValue(data: RedisData): [type: number, content: string] {
@@ -47,7 +47,7 @@ export function write(databases: readonly ReadonlyMap<string, RedisEntry>[], aux
     const expiring = [...items.values()].filter(({ until }) => until !== undefined).length;
     parts.push(code(SELECT), length(number), code(RESIZE), length(items.size), length(expiring));
     for (const [key, { data, until }] of items) {
-      if (until !== undefined) parts.push(code(EXPIRES), moment(until));
+      if (until !== undefined) parts.push(code(EXPIRES), encodeTimestamp(until));
       const [type, content] = encodeValue(data);
       parts.push(code(type), text(key), content);
     }
@@ -69,13 +69,13 @@ export interface RdbRecord {
 class RdbReader {
   at = MAGIC.length;
 
-  constructor(private readonly whole: string) {}
+  constructor(private readonly contents: string) {}
 
   take(count: number): string {
-    if (this.at + count > this.whole.length)
+    if (this.at + count > this.contents.length)
       throw new RdbError("Short read or OOM loading DB. Unrecoverable error, aborting now.");
     this.at += count;
-    return this.whole.slice(this.at - count, this.at);
+    return this.contents.slice(this.at - count, this.at);
   }
 
   byte = (): number => this.take(1).charCodeAt(0);
@@ -114,11 +114,11 @@ class RdbReader {
  * Throws RdbError.
  */
 export function read(
-  whole: string,
+  contents: string,
   put: (found: RdbRecord) => void,
 ): { readonly auxFields: RdbHeader; readonly end: number } {
-  if (!whole.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
-  const reader = new RdbReader(whole);
+  if (!contents.startsWith("REDIS")) throw new RdbError("Wrong signature trying to load DB from file");
+  const reader = new RdbReader(contents);
   const auxFields = new Map<string, string>();
   let db = 0;
   let until: number | undefined;

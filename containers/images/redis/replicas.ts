@@ -24,13 +24,13 @@ export class RedisReplicas {
   }
 
   /** `PSYNC`: does a partial resync from the replica's offset if possible, and a full resync otherwise. */
-  join(session: RedisSession, id: string, position: number): void {
+  handlePsync(session: RedisSession, id: string, position: number): void {
     const { server } = this;
     const { stream, log } = server;
     const replica: RedisReplica = { session, port: session.replicaPort, acknowledged: position - 1 };
     const name = nameOf(replica);
     log("*", `Replica ${name} asks for synchronization`);
-    const missed = stream.since(id, position);
+    const missed = stream.backlogSince(id, position);
     if (missed !== undefined) {
       session.send(`+CONTINUE ${stream.id}\r\n${missed}`);
       log(
@@ -53,7 +53,7 @@ export class RedisReplicas {
       this.begin(replica);
     }
     this.all.set(session, replica);
-    session.closed(() => {
+    session.onClose(() => {
       this.all.delete(session);
       log("*", `Connection with replica ${name} lost.`);
     });
@@ -62,7 +62,7 @@ export class RedisReplicas {
   private begin(replica: RedisReplica): void {
     const { stream, log, disk } = this.server;
     if (!stream.hasBacklog) {
-      stream.rename();
+      stream.rotateId();
       [stream.formerId, stream.formerEnd, stream.hasBacklog] = ["0".repeat(40), -1, true];
       log("*", `Replication backlog created, my new replication IDs are '${stream.id}' and '${stream.formerId}'`);
     }
@@ -91,7 +91,7 @@ export class RedisReplicas {
     const replica = this.all.get(session);
     if (!replica) return;
     replica.acknowledged = offset;
-    this.server.waiting.retryAll();
+    this.server.blockedClients.retryAll();
   }
 
   /** Appends to the replication stream, and sends it to the replicas. */
@@ -108,7 +108,12 @@ export class RedisReplicas {
   /** `WAIT`: blocks until `count` replicas have acknowledged the current offset, and returns how many have. */
   waitForAcks(session: RedisSession, count: number, ms: number): RedisReply | Promise<RedisReply> {
     const { offset } = this.server.stream;
-    const there = (): number => this.list().filter(({ acknowledged }) => acknowledged >= offset).length;
-    return this.server.waiting.until(session, ms, () => (there() >= count ? there() : undefined), there);
+    const countAcks = (): number => this.list().filter(({ acknowledged }) => acknowledged >= offset).length;
+    return this.server.blockedClients.block(
+      session,
+      ms,
+      () => (countAcks() >= count ? countAcks() : undefined),
+      countAcks,
+    );
   }
 }

@@ -59,7 +59,7 @@ export class RedisServer {
   readonly log: RedisLog;
   readonly databases: readonly RedisKeyspace[];
   readonly stream = new ReplicationStream();
-  readonly waiting: BlockedClients;
+  readonly blockedClients: BlockedClients;
   readonly replicas = new RedisReplicas(this);
   readonly link: ReplicationLink;
   readonly disk: RedisDisk;
@@ -88,7 +88,7 @@ export class RedisServer {
       { length: Math.min(1024, Number(config.get("databases")) || 16) },
       () => new RedisKeyspace(() => process.now()),
     );
-    this.waiting = new BlockedClients(process);
+    this.blockedClients = new BlockedClients(process);
     this.link = new ReplicationLink(this);
     this.disk = new RedisDisk(this);
     this.loader = new RedisSession(this, 0);
@@ -117,11 +117,11 @@ export class RedisServer {
   serve(connection: Duplex): void {
     const session = new RedisSession(this, ++this.connections, connection);
     this.sessions.add(session);
-    session.closed(() => this.sessions.delete(session));
+    session.onClose(() => this.sessions.delete(session));
   }
 
   /** The reply for a client, which may be an error. */
-  answer(session: RedisSession, words: readonly string[]): RedisResult {
+  handleCommand(session: RedisSession, words: readonly string[]): RedisResult {
     this.commands++;
     try {
       return this.run(session, words);
@@ -191,15 +191,15 @@ export class RedisServer {
     const reply = run(call, ...words.slice(1));
     if (this.changes === before) return reply;
     // commands from the master are passed on unchanged
-    if (!session.isMaster) this.propagate(this.stream.textOf(session.db, call.propagateAs ?? words));
-    this.waiting.retryAll();
+    if (!session.isMaster) this.propagate(this.stream.encodeCommand(session.db, call.propagateAs ?? words));
+    this.blockedClients.retryAll();
     return reply;
   }
 
   /** Passes a change on to replicas and files. */
   propagate(text: string): void {
     this.replicas.propagate(text);
-    this.disk.add(text);
+    this.disk.appendToAof(text);
   }
 
   /** Removes keys for `maxmemory-policy`. Throws RedisError when there is still no room. */
@@ -212,7 +212,7 @@ export class RedisServer {
         if (this.memory <= max) return;
         if (policy.startsWith("volatile") && until === undefined) continue;
         db.drop(key);
-        this.propagate(this.stream.textOf(number, ["DEL", key]));
+        this.propagate(this.stream.encodeCommand(number, ["DEL", key]));
       }
     if (this.memory > max) throw new RedisError("OOM command not allowed when used memory > 'maxmemory'.");
   }

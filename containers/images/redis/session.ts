@@ -48,7 +48,7 @@ export class RedisSession {
       this.runGuarded(() => {
         for (const words of reader.push(bytes))
           if (Array.isArray(words) && words.length > 0) this.requests.push(words.map(String));
-        this.answer();
+        this.processRequests();
       }),
     );
   }
@@ -74,7 +74,7 @@ export class RedisSession {
     return this.connection?.destroyed === true || this.connection?.writableEnded === true;
   }
 
-  closed(run: () => void): void {
+  onClose(run: () => void): void {
     this.connection?.once("close", run);
   }
 
@@ -87,11 +87,11 @@ export class RedisSession {
   }
 
   /** Processes requests in order. A blocking command delays the following ones. */
-  private answer(): void {
+  private processRequests(): void {
     if (this.isBusy) return;
     let text = "";
     while (this.requests.length > 0 && !this.isQuitting && !this.isClosed) {
-      const reply = this.server.answer(this, this.requests.shift() as readonly string[]);
+      const reply = this.server.handleCommand(this, this.requests.shift() as readonly string[]);
       if (reply instanceof Promise) {
         this.isBusy = true;
         this.server.process.background(
@@ -99,7 +99,7 @@ export class RedisSession {
             this.isBusy = false;
             this.runGuarded(() => {
               this.send(encode(late));
-              this.answer();
+              this.processRequests();
             });
           }),
         );

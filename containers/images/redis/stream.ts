@@ -22,7 +22,7 @@ export class ReplicationStream {
   length = 0;
   private db: number | undefined;
 
-  rename(): void {
+  rotateId(): void {
     this.formerId = this.id;
     this.formerEnd = this.offset + 1;
     this.id = newId();
@@ -44,7 +44,7 @@ export class ReplicationStream {
   }
 
   /** The text of a command, after a SELECT when the database changes. */
-  textOf(db: number, words: readonly string[]): string {
+  encodeCommand(db: number, words: readonly string[]): string {
     const select = db === this.db ? "" : encode(["SELECT", String(db)]);
     this.db = db;
     return select + encode(words);
@@ -64,7 +64,7 @@ export class ReplicationStream {
    * The backlog from an offset. Undefined if the ID belongs to another stream, or the offset is no longer in the
    * backlog.
    */
-  since(id: string, position: number): string | undefined {
+  backlogSince(id: string, position: number): string | undefined {
     const isOurs = id === this.id || (id === this.formerId && position <= this.formerEnd);
     const back = this.offset + 1 - position;
     if (!this.hasBacklog || !isOurs || back < 0 || back > this.length) return undefined;

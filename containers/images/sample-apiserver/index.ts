@@ -17,7 +17,7 @@ import { createTextResponse, notFound } from "../go/web.js";
 import type { ImageCatalogue } from "../image.js";
 import { layers } from "../system.js";
 import type { WebHandler, WebRequest, WebResponse } from "../web/http.js";
-import { GROUP, Objects, SampleApiError, type SampleApiPath, type SampleApiResource } from "./objects.js";
+import { GROUP, SampleApiError, type SampleApiPath, type SampleApiResource, SampleObjectStore } from "./objects.js";
 
 const FLUNDERS: SampleApiResource = { name: "flunders", singularName: "flunder", namespaced: true, kind: "Flunder" };
 const FISCHERS: SampleApiResource = { name: "fischers", singularName: "fischer", namespaced: false, kind: "Fischer" };
@@ -49,7 +49,7 @@ function discovery(path: string): WebResponse | undefined {
   return json({ kind: "APIResourceList", apiVersion: "v1", groupVersion: `${GROUP}/${version}`, resources });
 }
 
-function placeOf(path: string): SampleApiPath | undefined {
+function parsePath(path: string): SampleApiPath | undefined {
   const [, version = "", namespace = "", plural, name = ""] =
     /^\/apis\/wardle\.example\.com\/(\w+)(?:\/namespaces\/([^/]+))?\/(\w+)(?:\/([^/]+))?$/.exec(path) ?? [];
   const resource = Object.hasOwn(VERSIONS, version)
@@ -75,16 +75,20 @@ const tableOf = (metadata: object, objects: readonly ApiObject[]): object => ({
   })),
 });
 
-function act(objects: Objects, place: SampleApiPath, { method, query, headers, body }: WebRequest): WebResponse {
-  const { resource, apiVersion, name } = place;
+function handleResourceRequest(
+  objects: SampleObjectStore,
+  apiPath: SampleApiPath,
+  { method, query, headers, body }: WebRequest,
+): WebResponse {
+  const { resource, apiVersion, name } = apiPath;
   const isTable = headers.accept?.includes("as=Table") === true;
-  const given = (): ApiObject => JSON.parse(body.toString()) as ApiObject;
+  const parseBody = (): ApiObject => JSON.parse(body.toString()) as ApiObject;
   if (name === "") {
-    const { items, resourceVersion } = objects.list(place, query.get("labelSelector") ?? "");
-    if (method === "POST") return json(objects.create(place, given()), 201);
+    const { items, resourceVersion } = objects.list(apiPath, query.get("labelSelector") ?? "");
+    if (method === "POST") return json(objects.create(apiPath, parseBody()), 201);
     if (method === "DELETE")
       for (const { metadata } of items)
-        objects.delete({ ...place, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
+        objects.delete({ ...apiPath, namespace: metadata.namespace ?? "", name: metadata.name ?? "" });
     else if (method !== "GET" || query.has("watch"))
       throw new SampleApiError(
         405,
@@ -98,28 +102,28 @@ function act(objects: Objects, place: SampleApiPath, { method, query, headers, b
     );
   }
   if (method === "GET") {
-    const found = objects.get(place);
+    const found = objects.get(apiPath);
     return json(isTable ? tableOf({ resourceVersion: found.metadata.resourceVersion }, [found]) : found);
   }
-  if (method === "PUT") return json(objects.replace(place, given()));
+  if (method === "PUT") return json(objects.replace(apiPath, parseBody()));
   if (method === "DELETE")
-    return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(place).metadata.uid }));
+    return json(success({ name, group: GROUP, kind: resource.name, uid: objects.delete(apiPath).metadata.uid }));
   if (headers["content-type"] !== "application/merge-patch+json")
     throw new SampleApiError(
       415,
       "UnsupportedMediaType",
       "the body of the request was in an unknown format - accepted media types include: application/merge-patch+json",
     );
-  return json(objects.patch(place, given()));
+  return json(objects.patch(apiPath, parseBody()));
 }
 
-function answer(objects: Objects, request: WebRequest): WebResponse {
+function answer(objects: SampleObjectStore, request: WebRequest): WebResponse {
   const { path } = request;
   if (["/readyz", "/livez", "/healthz"].includes(path)) return createTextResponse("ok");
-  const place = placeOf(path);
-  if (!place) return discovery(path) ?? notFound();
+  const apiPath = parsePath(path);
+  if (!apiPath) return discovery(path) ?? notFound();
   try {
-    return act(objects, place, request);
+    return handleResourceRequest(objects, apiPath, request);
   } catch (error) {
     const refusal =
       error instanceof SyntaxError || error instanceof SelectorError
@@ -148,7 +152,7 @@ const sampleApiServer: Program = async (process) => {
   const { flags } = readFlags(process.args.slice(1), FLAGS, { v: "v" });
   const identity = await identityOf(process, flags, "run.go:72");
   if (!identity) return FATAL;
-  const objects = new Objects(() => process.now());
+  const objects = new SampleObjectStore(() => process.now());
   const respond: WebHandler = (request) => answer(objects, request);
   await log(process, `Serving securely on [::]:${flags["secure-port"]}`, "I", "secure_serving.go:210");
   return serve(process, [[flags["secure-port"], respond, identity]]);

@@ -36,24 +36,24 @@ export interface SampleApiPath {
 }
 
 /** Applies a JSON merge patch (RFC 7386). */
-function patched(value: unknown, patch: unknown): unknown {
+function applyMergePatch(value: unknown, patch: unknown): unknown {
   if (!isObject(patch)) return patch;
   const result = isObject(value) ? { ...value } : {};
   for (const [name, part] of Object.entries(patch)) {
     if (part === null) delete result[name];
-    else result[name] = patched(result[name], part);
+    else result[name] = applyMergePatch(result[name], part);
   }
   return result;
 }
 
-const refused = ({ resource, name }: SampleApiPath, code: number, reason: string, why: string): SampleApiError =>
+const statusError = ({ resource, name }: SampleApiPath, code: number, reason: string, why: string): SampleApiError =>
   new SampleApiError(code, reason, `${resource.name}.${GROUP} "${name}" ${why}`, {
     name,
     group: GROUP,
     kind: resource.name,
   });
 
-export class Objects {
+export class SampleObjectStore {
   private readonly all = new Map<string, ApiObject>();
   private revision = 1;
 
@@ -61,60 +61,64 @@ export class Objects {
 
   private keyOf = ({ resource, namespace, name }: SampleApiPath): string => `${resource.name}/${namespace}/${name}`;
 
-  private store(place: SampleApiPath, object: ApiObject): ApiObject {
+  private store(apiPath: SampleApiPath, object: ApiObject): ApiObject {
     const kept = { ...object, metadata: { ...object.metadata, resourceVersion: String(++this.revision) } };
-    this.all.set(this.keyOf(place), kept);
-    return this.shown(place, kept);
+    this.all.set(this.keyOf(apiPath), kept);
+    return this.toVersion(apiPath, kept);
   }
 
   /** The object in the requested version. */
-  private shown = ({ apiVersion, resource }: SampleApiPath, object: ApiObject): ApiObject => ({
+  private toVersion = ({ apiVersion, resource }: SampleApiPath, object: ApiObject): ApiObject => ({
     ...object,
     kind: resource.kind,
     apiVersion,
   });
 
-  get(place: SampleApiPath): ApiObject {
-    const found = this.all.get(this.keyOf(place));
-    if (!found) throw refused(place, 404, "NotFound", "not found");
-    return this.shown(place, found);
+  get(apiPath: SampleApiPath): ApiObject {
+    const found = this.all.get(this.keyOf(apiPath));
+    if (!found) throw statusError(apiPath, 404, "NotFound", "not found");
+    return this.toVersion(apiPath, found);
   }
 
   list(
-    place: SampleApiPath,
+    apiPath: SampleApiPath,
     selector: string,
   ): { readonly resourceVersion: string; readonly items: readonly ApiObject[] } {
-    const prefix = place.namespace === "" ? `${place.resource.name}/` : `${place.resource.name}/${place.namespace}/`;
+    const prefix =
+      apiPath.namespace === "" ? `${apiPath.resource.name}/` : `${apiPath.resource.name}/${apiPath.namespace}/`;
     const { matches } = parseLabelSelector(selector);
     const items = [...this.all]
       .filter(([key, { metadata }]) => key.startsWith(prefix) && matches(metadata.labels ?? {}))
       .sort(([a], [b]) => (a < b ? -1 : 1));
-    return { resourceVersion: String(this.revision), items: items.map(([, object]) => this.shown(place, object)) };
+    return {
+      resourceVersion: String(this.revision),
+      items: items.map(([, object]) => this.toVersion(apiPath, object)),
+    };
   }
 
   create(at: SampleApiPath, { metadata = {}, ...rest }: Partial<ApiObject>): ApiObject {
     const name = metadata.name ?? (metadata.generateName ? metadata.generateName + randomUUID().slice(0, 5) : "");
     if (name === "")
-      throw refused(
+      throw statusError(
         { ...at, name },
         422,
         "Invalid",
         "is invalid: metadata.name: Required value: name or generateName is required",
       );
-    const place = { ...at, name };
-    if (this.all.has(this.keyOf(place))) throw refused(place, 409, "AlreadyExists", "already exists");
+    const apiPath = { ...at, name };
+    if (this.all.has(this.keyOf(apiPath))) throw statusError(apiPath, 409, "AlreadyExists", "already exists");
     const made = { uid: randomUUID(), creationTimestamp: new Date(this.now()).toISOString().replace(/\.\d+/, "") };
-    const own = place.resource.namespaced ? { namespace: place.namespace } : {};
-    const empty = place.resource.name === "flunders" ? { spec: {}, status: {} } : {};
-    return this.store(place, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
+    const own = apiPath.resource.namespaced ? { namespace: apiPath.namespace } : {};
+    const empty = apiPath.resource.name === "flunders" ? { spec: {}, status: {} } : {};
+    return this.store(apiPath, { ...empty, ...rest, metadata: { ...metadata, name, ...own, ...made } } as ApiObject);
   }
 
-  replace(place: SampleApiPath, object: ApiObject): ApiObject {
-    const { metadata: before } = this.get(place);
+  replace(apiPath: SampleApiPath, object: ApiObject): ApiObject {
+    const { metadata: before } = this.get(apiPath);
     const { resourceVersion } = object.metadata;
     if (!resourceVersion)
-      throw refused(
-        place,
+      throw statusError(
+        apiPath,
         422,
         "Invalid",
         "is invalid: metadata.resourceVersion: Invalid value: 0: must be specified for an update",
@@ -123,21 +127,21 @@ export class Objects {
       throw new SampleApiError(
         409,
         "Conflict",
-        `Operation cannot be fulfilled on ${place.resource.name}.${GROUP} "${place.name}": the object has been modified; please apply your changes to the latest version and try again`,
+        `Operation cannot be fulfilled on ${apiPath.resource.name}.${GROUP} "${apiPath.name}": the object has been modified; please apply your changes to the latest version and try again`,
       );
-    return this.store(place, {
+    return this.store(apiPath, {
       ...object,
       metadata: { ...object.metadata, uid: before.uid, creationTimestamp: before.creationTimestamp },
     });
   }
 
-  patch(place: SampleApiPath, patch: unknown): ApiObject {
-    return this.store(place, patched(this.get(place), patch) as ApiObject);
+  patch(apiPath: SampleApiPath, patch: unknown): ApiObject {
+    return this.store(apiPath, applyMergePatch(this.get(apiPath), patch) as ApiObject);
   }
 
-  delete(place: SampleApiPath): ApiObject {
-    const found = this.get(place);
-    this.all.delete(this.keyOf(place));
+  delete(apiPath: SampleApiPath): ApiObject {
+    const found = this.get(apiPath);
+    this.all.delete(this.keyOf(apiPath));
     return found;
   }
 }

@@ -52,13 +52,13 @@ function readAttributes({ tokens }: SqlContext, user: SqlUser): SqlUser {
     else if (tokens.take("IDENTIFIED BY", "BY", "PASSWORD"))
       result = { ...result, password: hashPassword(tokens.string()) };
     else if (tokens.take("LOGIN", "NOLOGIN")) result = { ...result, cannotLogin: tokens.key(-1) === "NOLOGIN" };
-    else if (tokens.take("SUPERUSER")) result = granted(result, ["*.*"], ["ALL"]);
-    else if (tokens.take("CREATEDB", "CREATEROLE")) result = granted(result, ["*.*"], [tokens.key(-1)]);
+    else if (tokens.take("SUPERUSER")) result = withGrants(result, ["*.*"], ["ALL"]);
+    else if (tokens.take("CREATEDB", "CREATEROLE")) result = withGrants(result, ["*.*"], [tokens.key(-1)]);
     else if (!tokens.take("WITH", "ENCRYPTED", "REPLICATION")) return result;
   }
 }
 
-function granted(user: SqlUser, scopes: readonly string[], privileges: readonly string[]): SqlUser {
+function withGrants(user: SqlUser, scopes: readonly string[], privileges: readonly string[]): SqlUser {
   const added = scopes.map((scope) => [scope, [...new Set([...(user.grants[scope] ?? []), ...privileges])]]);
   return { ...user, grants: { ...user.grants, ...Object.fromEntries(added) } };
 }
@@ -117,7 +117,7 @@ export function translateGrant(context: SqlContext, actor: SqlUser): SqlPlan {
     : findUser(context, account);
   tokens.take("WITH GRANT OPTION");
   if (!isGranted(actor, "ALL")) fail("notSimulated", "GRANT by a user without all privileges");
-  return { tag: "GRANT", statements: [setEntry(userKey(user), granted(user, scopes, privileges))] };
+  return { tag: "GRANT", statements: [setEntry(userKey(user), withGrants(user, scopes, privileges))] };
 }
 
 export function translateDatabase(context: SqlContext, verb: string, actor: SqlUser): SqlPlan {

@@ -17,7 +17,7 @@ import {
 import { quoteName } from "./tokens.js";
 import { formatValue, type SqlScalar } from "./types.js";
 
-const enter = ({ scope }: SqlContext, table: SqlTable, alias = table.name): number =>
+const addToScope = ({ scope }: SqlContext, table: SqlTable, alias = table.name): number =>
   scope.sources.push({ ...sourceOf(table), alias, sql: sqliteName(table) });
 
 function defaultOf({ isPostgres }: SqlContext, column: SqlColumn): string {
@@ -66,7 +66,7 @@ function readRows(context: SqlContext, columns: readonly SqlColumn[], isListed: 
   return tokens.list(() => {
     let i = 0;
     row++;
-    const values = tokens.inside(() =>
+    const values = tokens.parenthesized(() =>
       tokens.key() === ")" ? [] : tokens.list(() => readValue(context, columns[i++] ?? tooMany())),
     );
     if (i < columns.length && (isListed || (i > 0 && !isPostgres)))
@@ -94,13 +94,13 @@ export function translateInsert(context: SqlContext): SqlPlan {
   if (ignores) sql += " ON CONFLICT DO NOTHING";
   else if (tokens.take("ON CONFLICT"))
     sql += ` ON CONFLICT ${tokens.key() === "(" ? `(${tokens.names().map(quoteName)})` : ""} ${tokens.expect("DO NOTHING")}`;
-  enter(context, table);
+  addToScope(context, table);
   return { ...withReturning(context, "INSERT", table, sql), records: rows.length };
 }
 
 export function translateUpdate(context: SqlContext): SqlPlan {
   const table = findTable(context, readTableName(context), "UPDATE");
-  enter(context, table, readAlias(context));
+  addToScope(context, table, readAlias(context));
   context.tokens.expect("SET");
   const [assignments, changes] = readAssignments(context, table);
   const where = readCondition(context, "WHERE") || " WHERE TRUE";
@@ -113,7 +113,7 @@ export function translateUpdate(context: SqlContext): SqlPlan {
 
 export function translateDelete(context: SqlContext): SqlPlan {
   const table = findTable(context, readTableName(context), "DELETE");
-  enter(context, table, readAlias(context));
+  addToScope(context, table, readAlias(context));
   const sql = `DELETE FROM ${sqliteName(table)}${readCondition(context, "WHERE")}`;
   return withReturning(context, "DELETE", table, sql);
 }

@@ -4,7 +4,7 @@ import { SystemError } from "../../errors.js";
 import type { Process } from "../../program.js";
 import { Allocation } from "../../shell/memory.js";
 import { takeLine } from "../../shell/streams.js";
-import { type ClientConnection, connected, openConnection } from "../../shell/system/connection.js";
+import { type ClientConnection, openConnection, wrapConnection } from "../../shell/system/connection.js";
 import { addressesOf } from "../../shell/system/dns/resolver.js";
 import { SqlError, type SqlFailure } from "./errors.js";
 
@@ -67,7 +67,7 @@ export class SqlChannel {
     stream: Duplex,
     address = "",
   ) {
-    this.connection = connected(process, stream, address);
+    this.connection = wrapConnection(process, stream, address);
     this.memory = new Allocation({ allocate: (bytes) => process.allocate(PARSED_FACTOR * bytes) });
   }
 

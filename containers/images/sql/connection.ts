@@ -45,7 +45,7 @@ export class SqlConnection {
   private readonly database: Database;
   private event: SqlEvent | undefined;
   private draws = 0;
-  private isLate = (): boolean => false;
+  private isPastDeadline = (): boolean => false;
   /** The error thrown by a user-defined function, because SQLite passes on only its message. */
   private thrown: unknown;
 
@@ -62,13 +62,13 @@ export class SqlConnection {
     // a replica runs whatever its source sends, so the translation is not the only guard
     capi.sqlite3_limit(database, capi.SQLITE_LIMIT_ATTACHED, 0);
     capi.sqlite3_set_authorizer(database, (_, action) => (action === capi.SQLITE_PRAGMA ? capi.SQLITE_DENY : 0), 0);
-    capi.sqlite3_progress_handler(database, 200, () => Number(this.isLate()), 0);
+    capi.sqlite3_progress_handler(database, 200, () => Number(this.isPastDeadline()), 0);
     const draw = (): string =>
       createHash("sha256")
         .update(`${this.event?.seed} ${this.draws++}`)
         .digest("hex");
     // all of these return NULL if an argument is NULL
-    this.define(true, {
+    this.defineFunctions(true, {
       convert: (value: SqlScalar, type: string) => convert(value, parseType(type), isPostgres),
       format_as: (value: SqlScalar, type: string) => formatValue(value, parseType(type), isPostgres),
       divisor: (value: number) => value || (isPostgres ? fail("other", "division by zero") : null),
@@ -88,7 +88,7 @@ export class SqlConnection {
           : chars.slice(Math.max(0, start), Math.max(0, start + Number(length))).join("");
       },
     });
-    this.define(false, {
+    this.defineFunctions(false, {
       now: () => new Date(this.event?.now ?? 0).toISOString(),
       random: () => Number.parseInt(draw().slice(0, 13), 16) / 16 ** 13,
       uuid: () => draw().replace(/(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-a$4-$5"),
@@ -102,12 +102,12 @@ export class SqlConnection {
     });
   }
 
-  private define(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
+  private defineFunctions(deterministic: boolean, functions: Record<string, (...args: never[]) => unknown>): void {
     for (const [name, run] of Object.entries(functions)) {
       const xFunc = (_: number, ...args: unknown[]) => {
         try {
           // SQLite checks the deadline only in loops, so check it here for long expressions
-          if (String(args[0]).length > 1000 && this.isLate()) throw this.translate("SQLITE_INTERRUPT");
+          if (String(args[0]).length > 1000 && this.isPastDeadline()) throw this.translate("SQLITE_INTERRUPT");
           return (args.includes(null) ? null : run(...(args as never[]))) as SqlScalar;
         } catch (error) {
           this.thrown = error;
@@ -157,13 +157,13 @@ export class SqlConnection {
     capi.sqlite3_db_config(this.database, capi.SQLITE_DBCONFIG_ENABLE_FKEY, Number(event.checksForeignKeys), 0);
     const limit = timeFactor * (CPU_MS + Math.min(event.statements.join().length, MAX_STATEMENT) / 1000);
     const elapsed = stopwatch();
-    this.isLate = () => elapsed() > limit;
+    this.isPastDeadline = () => elapsed() > limit;
     try {
       const results = event.statements.map((sql) => this.query(sql));
       const [[changes, lastId]] = this.query("SELECT changes(), last_insert_rowid()") as number[][];
       return { results, changes, lastId };
     } finally {
-      this.isLate = () => false;
+      this.isPastDeadline = () => false;
     }
   }
 

@@ -64,7 +64,7 @@ class TableBuilder {
     if (word === "CHECK") {
       context.scope.sources[0] = { ...sourceOf(table), sql: sqliteName(table) };
       context.scope.used.length = 0;
-      const condition = tokens.inside(() => asCondition(context, expression(context)));
+      const condition = tokens.parenthesized(() => asCondition(context, expression(context)));
       name ??= context.isPostgres
         ? `${table.name}_${context.scope.used[0]?.value.name}_check`
         : `${table.name}_chk_${this.constraints.length + 1}`;
@@ -113,7 +113,7 @@ class TableBuilder {
         const text =
           isPostgres && value.literal
             ? `${value.sql}::${column.type.name}`
-            : (value.literal?.text ?? tokens.since(start));
+            : (value.literal?.text ?? tokens.textSince(start));
         if (value.sql !== "NULL") column.default = { sql: assignable(context, value, column), text };
       } else if (word) isGenerated ||= word !== "NULL";
       else if (!readOption(context) && !this.readConstraint(column)) break;
@@ -158,7 +158,7 @@ export function createTable(context: SqlContext, owner: string): SqlPlan {
   if (!catalog.get(`database:${database}`)) fail("noDatabase", database);
   const table: SqlTable = { database, name, owner, columns: [], indexes: [], parents: [] };
   const builder = new TableBuilder(context, table);
-  tokens.inside(() => tokens.list(() => builder.readConstraint() || builder.readColumn()));
+  tokens.parenthesized(() => tokens.list(() => builder.readConstraint() || builder.readColumn()));
   while (readOption(context) || tokens.take("AUTO_INCREMENT ="))
     if (tokens.key(-1) === "=")
       builder.statements.push(

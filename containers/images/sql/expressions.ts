@@ -249,7 +249,7 @@ function operand(context: SqlContext): SqlValue {
     return { sql: text, type: /e/i.test(text) ? FLOAT : { ...DECIMAL, scale: text.split(".")[1]?.length ?? 0 } };
   }
   if (tokens.key() === "(")
-    return tokens.inside(() => {
+    return tokens.parenthesized(() => {
       if (!startsQuery(tokens)) return expression(context);
       const { sql, columns } = translateQuery(context);
       const { type, name } = columns[0];
@@ -263,7 +263,11 @@ function operand(context: SqlContext): SqlValue {
     return calculate(context, word, { sql: "0", type: INTEGER }, expression(context, 6));
   if (word === "CASE") return caseOf(context);
   if (word === "EXISTS")
-    return { sql: `EXISTS (${tokens.inside(() => translateQuery(context)).sql})`, type: BOOLEAN, name: "exists" };
+    return {
+      sql: `EXISTS (${tokens.parenthesized(() => translateQuery(context)).sql})`,
+      type: BOOLEAN,
+      name: "exists",
+    };
   if (word === "CAST (") {
     const value = expression(context);
     tokens.expect("AS");
@@ -291,7 +295,7 @@ function predicate(context: SqlContext, operator: string, left: SqlValue): strin
   if (operator === "IS")
     return `${left.sql} IS ${tokens.expect("NULL", "NOT NULL", "TRUE", "NOT TRUE", "FALSE", "NOT FALSE")}`;
   if (operator === "IN")
-    return tokens.inside(() => {
+    return tokens.parenthesized(() => {
       const query = startsQuery(tokens) && translateQuery(context);
       const values = query ? query.columns : tokens.list(() => expression(context));
       const { type, sqls } = unify(context, [left, ...values], "=");

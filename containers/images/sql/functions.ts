@@ -103,7 +103,7 @@ export function translateCall(context: SqlContext): SqlValue {
     /^(?:count|sum|avg|min|max)$/.test(name)
       ? aggregate(context, name)
       : scalar(context, name, tokens.key() === ")" ? [] : tokens.list(() => expression(context)));
-  const { sql, type } = tokens.key() === "(" ? tokens.inside(read) : scalar(context, name, []);
+  const { sql, type } = tokens.key() === "(" ? tokens.parenthesized(read) : scalar(context, name, []);
   if (tokens.take("OVER", "FILTER (")) fail("notSimulated", "OVER or FILTER after a function");
   return { sql, type, name, isRequired: name === "count" };
 }

@@ -42,7 +42,7 @@ export function readAlias({ tokens }: SqlContext): string | undefined {
 function readRelation(context: SqlContext): readonly [string, SqlSource] {
   const { tokens, isPostgres } = context;
   if (tokens.key() === "(") {
-    const { sql, columns } = tokens.inside(() => translateQuery(context));
+    const { sql, columns } = tokens.parenthesized(() => translateQuery(context));
     return [`(${sql})`, { alias: "subquery", columns }];
   }
   const name = readTableName(context);
@@ -100,7 +100,7 @@ export function readColumns(context: SqlContext): SqlQuery["columns"] {
     // MySQL's heading is the expression as it was written
     const written =
       value.literal?.text ??
-      (value === scope.used.at(-1)?.value ? tokens.peek(-1).text.replaceAll("`", "") : tokens.since(start));
+      (value === scope.used.at(-1)?.value ? tokens.peek(-1).text.replaceAll("`", "") : tokens.textSince(start));
     return [{ ...value, name: readAlias(context) ?? (isPostgres ? (value.name ?? "?column?") : written) }];
   };
   return tokens.list(read).flat();

@@ -1,7 +1,7 @@
 /** What the servers of MySQL and PostgreSQL have in common. */
 import type { Duplex } from "node:stream";
 import { ProcessEnded } from "../../errors.js";
-import { isOwn, type SocketPeer } from "../../kernel/network.js";
+import { isLoopback, type SocketPeer } from "../../kernel/network.js";
 import type { Child, Process } from "../../program.js";
 import { listenOrReport } from "../listener.js";
 import { isGranted, type SqlUser } from "./accounts.js";
@@ -48,18 +48,22 @@ export class SqlServer {
     this.startedAt = process.now();
   }
 
-  /** Listens until `work` finishes. Calls `isTaken` if the port is in use. */
-  async listen(port: number, isTaken: () => Promise<number>, work: () => Promise<number>): Promise<number> {
+  /** Listens until `work` finishes. Calls `onPortInUse` if the port is in use. */
+  async listen(port: number, onPortInUse: () => Promise<number>, work: () => Promise<number>): Promise<number> {
     const accept = (stream: Duplex): void => {
       try {
-        this.spawn((process) => this.converse(process, stream as Duplex & SocketPeer).finally(() => stream.end()));
+        this.spawn((process) =>
+          this.serveConnection(process, stream as Duplex & SocketPeer).finally(() => stream.end()),
+        );
       } catch {
         // too many processes
         stream.destroy();
       }
     };
     try {
-      return await listenOrReport(this.process, port, { accept, isTaken }, () => this.store.load().then(work));
+      return await listenOrReport(this.process, port, { accept, isTaken: onPortInUse }, () =>
+        this.store.load().then(work),
+      );
     } finally {
       this.store.close();
       for (const worker of this.workers) worker.signal("KILL");
@@ -79,14 +83,14 @@ export class SqlServer {
     return worker;
   }
 
-  private async converse(process: Process, stream: Duplex & SocketPeer): Promise<void> {
+  private async serveConnection(process: Process, stream: Duplex & SocketPeer): Promise<void> {
     const channel = new SqlChannel(process, stream);
     const login = (await this.flavor.greet(channel)) && (await channel.receive<SqlLogin>(MAX_STATEMENT));
     if (!login) return;
-    const host = login.isSocket && isOwn(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
+    const host = login.isSocket && isLoopback(stream.remoteAddress) ? "localhost" : stream.remoteAddress;
     let session: SqlSession;
     try {
-      if (this.initialization && !isOwn(host)) throw new SqlError("other", "the database system is starting up");
+      if (this.initialization && !isLoopback(host)) throw new SqlError("other", "the database system is starting up");
       await this.store.load();
       session = new SqlSession(this, process, this.flavor.authenticate(this, login, host), host, login.database);
     } catch (error) {

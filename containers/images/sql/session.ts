@@ -81,13 +81,13 @@ export class SqlSession {
     const { isPostgres, version } = server.dialect;
     const catalog = server.store.catalog(this);
     const account = (host: string): string => (isPostgres ? user.name : `${user.name}@${host}`);
-    const own = new Map<string, SqlScalar>([
+    const builtIns = new Map<string, SqlScalar>([
       [isPostgres ? "current_database()" : "database()", database ?? null],
       ["current_user()", account(user.host)],
       ["user()", account(this.host)],
     ]);
     const constant = (name: string) =>
-      (own.has(name) ? own : variables.has(name) ? variables : server.variables).get(name);
+      (builtIns.has(name) ? builtIns : variables.has(name) ? variables : server.variables).get(name);
     const authorize = (privilege: string, database: string, name = ""): void => {
       const isSchema = isPostgres && privilege === "CREATE";
       const owner =
@@ -194,7 +194,7 @@ export class SqlSession {
     const { tag, statements, columns, notice, records, table } = plan;
     const checksForeignKeys = context.constant("@@foreign_key_checks") !== 0 && !tag.startsWith("DROP");
     const event = { statements, now: this.process.now(), seed: randomUUID(), checksForeignKeys };
-    const connection = store.holds(this) ? store.writer : store.reader;
+    const connection = store.isLockedBy(this) ? store.writer : store.reader;
     const size = isWrite && !context.isPostgres ? JSON.stringify(event).length : 0;
     if (this.memory.size + size > MAX_RESULT)
       fail("limit", `a transaction to ${MAX_RESULT / 2 ** 20} MiB of statements`);

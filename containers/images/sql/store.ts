@@ -56,7 +56,7 @@ export class SqlStore {
   writer!: SqlConnection;
   /** Called after each commit and when the lock becomes free. */
   readonly listeners = new Set<() => void>();
-  private holder: object | undefined;
+  private lockOwner: object | undefined;
   private file: SqliteFile | undefined;
   private isClosed = false;
   /** Sequences that have advanced since the last commit. As in PostgreSQL, a rollback does not reset them. */
@@ -77,7 +77,7 @@ export class SqlStore {
     if (this.file) return;
     const file = await openSqlite(this.process.files, `${this.folder}/${DATA_FILE}`);
     if (this.file || this.isClosed) return file.detach();
-    const connect = () => new SqlConnection(file, this.seed.release.startsWith("PostgreSQL"), this.advance);
+    const connect = () => new SqlConnection(file, this.seed.release.startsWith("PostgreSQL"), this.nextSequenceValue);
     try {
       this.writer = connect();
       if (this.writer.query("SELECT 1 FROM sqlite_schema LIMIT 1").length === 0) {
@@ -98,21 +98,21 @@ export class SqlStore {
     }
   }
 
-  private readonly advance = (key: string): number => {
-    const next = (this.sequences.get(key) ?? this.catalog(this.holder).get<number>(key) ?? 0) + 1;
+  private readonly nextSequenceValue = (key: string): number => {
+    const next = (this.sequences.get(key) ?? this.catalog(this.lockOwner).get<number>(key) ?? 0) + 1;
     this.sequences.set(key, next);
     return next;
   };
 
-  holds(session: object | undefined): boolean {
-    return session !== undefined && this.holder === session;
+  isLockedBy(session: object | undefined): boolean {
+    return session !== undefined && this.lockOwner === session;
   }
 
   /** The catalog as a session sees it. */
   catalog(session?: object): SqlCatalog {
     const range = <T>(from: string, to: string): T[] =>
       this.file
-        ? (this.holds(session) ? this.writer : this.reader)
+        ? (this.isLockedBy(session) ? this.writer : this.reader)
             .query("SELECT value FROM catalog WHERE key BETWEEN ? AND ?", from, to)
             .map(([value]) => JSON.parse(value as string))
         : Object.entries(this.seed.catalog).flatMap(([key, value]) => (key >= from && key <= to ? [value as T] : []));
@@ -120,7 +120,7 @@ export class SqlStore {
   }
 
   /** Waits for the next commit or release of the lock, unless `other` resolves first. */
-  async change(process: Process, other: (done: () => void) => (() => void) | undefined): Promise<void> {
+  async waitForChange(process: Process, other: (done: () => void) => (() => void) | undefined): Promise<void> {
     let done = (): void => {};
     const changed = new Promise<void>((resolve) => (done = resolve));
     this.listeners.add(done);
@@ -134,13 +134,13 @@ export class SqlStore {
   /** Acquires the write lock for a session. */
   async lock(process: Process, session: object, timeout = Number.POSITIVE_INFINITY): Promise<void> {
     const until = process.now() + timeout;
-    while (this.holder && this.holder !== session) {
+    while (this.lockOwner && this.lockOwner !== session) {
       if (process.now() >= until) fail("lockTimeout");
-      await this.change(process, (done) =>
+      await this.waitForChange(process, (done) =>
         Number.isFinite(until) ? process.after(until - process.now(), done) : undefined,
       );
     }
-    this.holder = session;
+    this.lockOwner = session;
   }
 
   begin(): void {
@@ -167,8 +167,8 @@ export class SqlStore {
 
   /** Rolls back a session's uncommitted changes, and releases the write lock. */
   release(session: object): void {
-    if (!this.holds(session) || this.isClosed) return;
-    this.holder = undefined;
+    if (!this.isLockedBy(session) || this.isClosed) return;
+    this.lockOwner = undefined;
     for (const listener of this.listeners) listener();
     if (this.writer.isInTransaction) this.writer.query("ROLLBACK");
   }

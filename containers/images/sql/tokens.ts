@@ -19,13 +19,13 @@ const quoted = (mark: string): string => `${mark}[^${mark}]*(?:${mark}${mark}[^$
 const escaped = (mark: string): string =>
   String.raw`${mark}[^${mark}\\]*(?:(?:\\[^]|${mark}${mark})[^${mark}\\]*)*${mark}`;
 const KINDS = ["comment", "string", "name", "open", "number", "word", "symbol"] as const;
-const lexer = (...own: readonly string[]): RegExp => {
+const lexer = (...dialectPatterns: readonly string[]): RegExp => {
   const common = [
     String.raw`(?:\d+\.?\d*|\.\d+)(?:[eE][+-]?\d+)?(?!\w)`,
     String.raw`[\p{L}\w]+`,
     String.raw`::|<=>|<>|[!<>:]=|\|\||@@|\S`,
   ];
-  return new RegExp([...own, ...common].map((pattern, i) => `(?<${KINDS[i]}>${pattern})`).join("|"), "gu");
+  return new RegExp([...dialectPatterns, ...common].map((pattern, i) => `(?<${KINDS[i]}>${pattern})`).join("|"), "gu");
 };
 // MySQL executes the contents of comments that start with `/*!`.
 const MYSQL = lexer(
@@ -132,7 +132,7 @@ export class SqlTokens {
   }
 
   /** Reads something between parentheses. */
-  inside<T>(read: () => T): T {
+  parenthesized<T>(read: () => T): T {
     this.expect("(");
     const result = read();
     this.expect(")");
@@ -140,11 +140,11 @@ export class SqlTokens {
   }
 
   names(): string[] {
-    return this.inside(() => this.list(() => this.name()));
+    return this.parenthesized(() => this.list(() => this.name()));
   }
 
   /** The statement's text from a token to the last one that was read. */
-  since({ at }: SqlToken): string {
+  textSince({ at }: SqlToken): string {
     return this.text.slice(at, this.peek(-1).at + this.peek(-1).text.length);
   }
 

@@ -50,8 +50,8 @@ export function readType(tokens: SqlTokens): SqlType {
   const word = tokens.expect(...TYPES.flatMap(([words]) => words.split(",")));
   const [, kind, mysql, postgres, bits] = TYPES.find(([words]) => words.split(",").includes(word))!;
   const name = (isPostgres ? postgres : mysql) || word.toLowerCase();
-  if (word === "ENUM") return { kind, name, values: tokens.inside(() => tokens.list(() => tokens.string())) };
-  const [size, scale] = tokens.key() === "(" ? tokens.inside(() => tokens.list(() => tokens.integer())) : [];
+  if (word === "ENUM") return { kind, name, values: tokens.parenthesized(() => tokens.list(() => tokens.string())) };
+  const [size, scale] = tokens.key() === "(" ? tokens.parenthesized(() => tokens.list(() => tokens.integer())) : [];
   if (kind === "decimal") return size || !isPostgres ? { kind, name, size: size ?? 10, scale: scale ?? 0 } : DECIMAL;
   if (isPostgres) return { kind, name, size, bits };
   if (kind === "boolean") return { kind: "integer", name: "tinyint", size: 1, bits: 8 };

@@ -19,9 +19,9 @@ export async function bodyOf({ body }: HttpResponse): Promise<Buffer> {
 }
 
 /** Fetches a response body as text. Throws NameError, SystemError or HttpProtocolError. */
-export async function textFrom(process: Process, host: string, port: number, target: string): Promise<string> {
+export async function fetchText(process: Process, host: string, port: number, target: string): Promise<string> {
   const name = host.includes(":") ? `[${host}]` : host;
-  return (await textAt(process, new URL(`http://${name}:${port}${target}`))).text;
+  return (await fetchPage(process, new URL(`http://${name}:${port}${target}`))).text;
 }
 
 export interface WebPage {
@@ -30,7 +30,7 @@ export interface WebPage {
 }
 
 /** Fetches a URL. Throws NameError, SystemError, HttpProtocolError or TlsError. */
-export async function textAt(
+export async function fetchPage(
   process: Process,
   url: URL,
   more: Pick<HttpRequest, "trust" | "body"> & { readonly headers?: HttpRequest["headers"] } = {},

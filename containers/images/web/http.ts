@@ -5,7 +5,7 @@ import { ProcessEnded, SystemError } from "../../errors.js";
 import { createTlsAcceptor, type TlsIdentity } from "../../kernel/secure.js";
 import type { Process } from "../../program.js";
 import { acceptConnections } from "../listener.js";
-import { stop } from "../signals.js";
+import { trapStopSignals } from "../signals.js";
 
 export interface WebRequest {
   readonly method: string;
@@ -50,14 +50,14 @@ const decoded = (text: string): string => {
   }
 };
 
-const NOTHING = Buffer.alloc(0);
+const EMPTY_BODY = Buffer.alloc(0);
 
 /** Undefined if the body is too large. */
 function bodyOf(message: IncomingMessage): Promise<Buffer | undefined> | Buffer {
   const { "content-length": length = "0", "transfer-encoding": encoding } = message.headers;
   if (encoding === undefined && length === "0") {
     message.resume();
-    return NOTHING;
+    return EMPTY_BODY;
   }
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -95,9 +95,9 @@ function requestOf(message: IncomingMessage, body: Buffer): WebRequest {
 
 function send(response: ServerResponse, { status = 200, headers = {}, body = "" }: WebResponse, now: number): void {
   const bytes = typeof body === "string" ? Buffer.from(body) : body;
-  const own = { Date: new Date(now).toUTCString(), "Content-Length": bytes.length };
+  const defaultHeaders = { Date: new Date(now).toUTCString(), "Content-Length": bytes.length };
   // headers from a program keep their order
-  response.writeHead(status, { ...headers, ...(headers.Date === undefined ? own : {}) });
+  response.writeHead(status, { ...headers, ...(headers.Date === undefined ? defaultHeaders : {}) });
   response.end(bytes);
 }
 
@@ -119,8 +119,8 @@ export function serveHttp(
 ): () => void {
   const server = createServer((message, response) => {
     const work = async (child: Process): Promise<number> => {
-      const brought = bodyOf(message);
-      const body = brought instanceof Promise ? await child.until(brought) : brought;
+      const pendingBody = bodyOf(message);
+      const body = pendingBody instanceof Promise ? await child.until(pendingBody) : pendingBody;
       const reply = body ? await answer(requestOf(message, body), child) : { status: 413 };
       if (reply === CLOSE_CONNECTION) response.destroy();
       else send(response, reply, child.now());
@@ -136,8 +136,8 @@ export function serveHttp(
     }
   });
   server.keepAliveTimeout = 0;
-  const enter = (connection: Duplex): void => void server.emit("connection", connection);
-  const begin = identity ? createTlsAcceptor(identity, enter, isMixed ? enter : undefined) : enter;
+  const acceptPlain = (connection: Duplex): void => void server.emit("connection", connection);
+  const begin = identity ? createTlsAcceptor(identity, acceptPlain, isMixed ? acceptPlain : undefined) : acceptPlain;
   return acceptConnections(process, port, begin);
 }
 
@@ -145,7 +145,7 @@ export function serveHttp(
 export async function serveUntilStopped(process: Process, port: number, answer: WebHandler, code = 0): Promise<number> {
   const close = serveHttp(process, port, answer);
   try {
-    await stop(process)();
+    await trapStopSignals(process)();
     return code;
   } finally {
     close();

@@ -60,7 +60,7 @@ function preserveAttributes(files: ProcessFiles, path: string, { mode, uid, gid,
 }
 
 /** Opens a file for writing. Throws SystemError. */
-function writable(files: ProcessFiles, path: string, mode: number, force: boolean): Handle {
+function openForWriting(files: ProcessFiles, path: string, mode: number, force: boolean): Handle {
   const options = { write: true, create: true, truncate: true, mode };
   try {
     return files.open(path, options);
@@ -83,7 +83,7 @@ async function copyFile(
   if (!source) return 1;
   try {
     const target = await attempt(process, `can't create '${to}'`, () =>
-      writable(files, to, stat.mode & 0o777, options.force ?? false),
+      openForWriting(files, to, stat.mode & 0o777, options.force ?? false),
     );
     if (!target) return 1;
     try {
@@ -139,7 +139,7 @@ async function copyFolder(
   return code;
 }
 
-function put(files: ProcessFiles, from: string, to: string, over: boolean, options: CopyFileOptions): void {
+function createLink(files: ProcessFiles, from: string, to: string, over: boolean, options: CopyFileOptions): void {
   if (over) files.remove(to);
   if (options.link === "hard") files.hardLink(to, from);
   else files.makeLink(to, options.link ? from : files.readLink(from));
@@ -165,7 +165,7 @@ export async function copy(process: Process, from: string, to: string, options: 
   await options.onCopied?.(from, to);
   if (stat.kind === "file" && !options.link) return copyFile(process, from, to, stat, options);
   const done = await attempt(process, `can't create ${options.link === "hard" ? "link" : "symlink"} '${to}'`, () => {
-    put(files, from, to, over !== undefined && (!options.link || options.force === true), options);
+    createLink(files, from, to, over !== undefined && (!options.link || options.force === true), options);
     return true;
   });
   return done ? 0 : 1;

@@ -3,7 +3,7 @@ import type { Process, Program } from "../../program.js";
 import { forEachOperand } from "../complain.js";
 import { Allocation } from "../memory.js";
 import { readOptions, UsageError } from "../options.js";
-import { human, sizeOf } from "../sizes.js";
+import { formatHumanSize, sizeOf } from "../sizes.js";
 import { inputOf, outputOf } from "../streams.js";
 import { count } from "../text/numbers.js";
 
@@ -22,31 +22,31 @@ function operands(args: readonly string[]): ReadonlyMap<string, string> {
 }
 
 /** Full blocks from a stream that arrives in chunks; the last one can be shorter. */
-async function* blocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
+async function* readBlocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
   const input = inputOf(process, path);
-  let held: Uint8Array[] = [];
+  let buffered: Uint8Array[] = [];
   let length = 0;
   const memory = new Allocation(process);
   try {
     for (let bytes = await input.read(); bytes; bytes = await input.read()) {
-      held.push(bytes);
+      buffered.push(bytes);
       length += bytes.length;
       memory.resize(length);
       if (length < size) continue;
-      const all = Buffer.concat(held);
+      const all = Buffer.concat(buffered);
       let at = 0;
       for (; at + size <= all.length; at += size) yield all.subarray(at, at + size);
-      held = [all.subarray(at)];
+      buffered = [all.subarray(at)];
       length = all.length - at;
     }
-    if (length > 0) yield Buffer.concat(held);
+    if (length > 0) yield Buffer.concat(buffered);
   } finally {
     input.close();
   }
 }
 
 /** Opens the output at the seek offset. The file is truncated there, unless `conv=notrunc` is given. */
-function target(
+function openOutput(
   process: Process,
   path: string | undefined,
   from: number,
@@ -70,10 +70,10 @@ export const dd: Program = async (process) => {
   const [source, path] = [given.get("if") ?? "-", given.get("of")];
   if (source !== "-" && !source.startsWith("/dev/") && !process.files.kind(source))
     throw new UsageError(`can't open '${source}': ${new SystemError("ENOENT").message}`);
-  const output = target(process, path, seek * size, /notrunc/.test(given.get("conv") ?? ""));
+  const output = openOutput(process, path, seek * size, /notrunc/.test(given.get("conv") ?? ""));
   let [full, partial, bytes, seen] = [0, 0, 0, 0];
   if (max > 0)
-    for await (const block of blocks(process, source, size)) {
+    for await (const block of readBlocks(process, source, size)) {
       if (seen++ < skip) continue;
       await output.write(block);
       bytes += block.length;
@@ -88,7 +88,7 @@ export const dd: Program = async (process) => {
   if (status === "noxfer") return 0;
   const seconds = Math.max((process.now() - started) / 1000, 0.000001);
   await process.stderr.write(
-    `${bytes} bytes (${human(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${human(bytes / seconds)}B/s\n`,
+    `${bytes} bytes (${formatHumanSize(bytes)}B) copied, ${seconds.toFixed(6)} seconds, ${formatHumanSize(bytes / seconds)}B/s\n`,
   );
   return 0;
 };

@@ -2,7 +2,7 @@ import type { MountInfo } from "../../files/files.js";
 import type { Process, Program } from "../../program.js";
 import { attempt } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { human, humanGnu, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
 import { isGnu } from "../users.js";
 import { mountOf } from "./stat.js";
 
@@ -14,9 +14,9 @@ function percentOf({ size, used }: MountInfo, round: (value: number) => number):
   return all === 0 ? 0 : round((100 * used) / all);
 }
 
-function busybox(mounts: readonly MountInfo[], options: CommandOptions): string {
+function formatBusyboxTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
-    (options.has("h") ? human(bytes) : String(Math.ceil(bytes / unitOf(options)))).padStart(9);
+    (options.has("h") ? formatHumanSize(bytes) : String(Math.ceil(bytes / unitOf(options)))).padStart(9);
   const blocks = options.has("h") ? "     Size" : options.has("m") ? "1M-blocks" : "1K-blocks";
   const head = `Filesystem           ${options.has("T") ? "Type       " : ""}${blocks}      Used Available ${options.has("P") ? "Capacity" : "Use%"} Mounted on\n`;
   const rows = mounts.map((mount) => {
@@ -30,9 +30,9 @@ function busybox(mounts: readonly MountInfo[], options: CommandOptions): string 
 }
 
 /** The table with GNU's column widths. */
-function gnu(mounts: readonly MountInfo[], options: CommandOptions): string {
+function formatGnuTable(mounts: readonly MountInfo[], options: CommandOptions): string {
   const size = (bytes: number): string =>
-    options.has("h") ? humanGnu(bytes) : String(Math.ceil(bytes / unitOf(options)));
+    options.has("h") ? formatGnuSize(bytes) : String(Math.ceil(bytes / unitOf(options)));
   const blocks = options.has("h") ? "Size" : `${options.has("P") ? "1024" : options.has("m") ? "1M" : "1K"}-blocks`;
   const head = [
     "Filesystem",
@@ -64,7 +64,7 @@ function gnu(mounts: readonly MountInfo[], options: CommandOptions): string {
   return table.map((row) => `${row.map(cell).filter(shown).join(" ")}\n`).join("");
 }
 
-async function wanted(process: Process, options: CommandOptions): Promise<readonly (MountInfo | undefined)[]> {
+async function selectMounts(process: Process, options: CommandOptions): Promise<readonly (MountInfo | undefined)[]> {
   const { files } = process;
   const mounts = files.mounts();
   const type = options.value("t");
@@ -78,9 +78,9 @@ async function wanted(process: Process, options: CommandOptions): Promise<readon
 
 export const df: Program = async (process) => {
   const options = readOptions(process.args, "h,human-readable P,portability T,print-type a,all t,type: km");
-  const mounts = await wanted(process, options);
+  const mounts = await selectMounts(process, options);
   const known = mounts.filter((mount) => mount !== undefined).map((mount) => ({ ...mount, used: onDisk(mount.used) }));
   if (known.length > 0 || options.rest.length === 0)
-    await process.stdout.write((isGnu(process.files) ? gnu : busybox)(known, options));
+    await process.stdout.write((isGnu(process.files) ? formatGnuTable : formatBusyboxTable)(known, options));
   return known.length < mounts.length ? 1 : 0;
 };

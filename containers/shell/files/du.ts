@@ -1,7 +1,7 @@
 import type { Process, Program } from "../../program.js";
 import { attempt } from "../complain.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { human, humanGnu, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, onDisk } from "../sizes.js";
 import { isGnu } from "../users.js";
 import { join } from "./copying.js";
 
@@ -13,23 +13,23 @@ class DiskUsage {
     private readonly options: CommandOptions,
   ) {}
 
-  text(bytes: number): string {
+  formatSize(bytes: number): string {
     const { options } = this;
-    if (options.has("h")) return isGnu(this.process.files) ? humanGnu(bytes) : human(bytes);
+    if (options.has("h")) return isGnu(this.process.files) ? formatGnuSize(bytes) : formatHumanSize(bytes);
     return String(options.has("b") ? bytes : Math.ceil(bytes / (options.has("m") ? 1024 ** 2 : 1024)));
   }
 
-  async of(path: string, depth = 0): Promise<number> {
+  async measure(path: string, depth = 0): Promise<number> {
     const { files } = this.process;
     await this.process.turn();
     const sum = await attempt(this.process, path, async () => {
       const stat = files.lstat(path);
       let bytes = this.options.has("b") ? stat.size : stat.kind === "link" ? 0 : onDisk(stat.size);
       const isFolder = stat.kind === "directory";
-      if (isFolder) for (const name of files.names(path)) bytes += await this.of(join(path, name), depth + 1);
+      if (isFolder) for (const name of files.names(path)) bytes += await this.measure(join(path, name), depth + 1);
       const max = this.options.has("s") ? 0 : Number(this.options.value("d") ?? Number.POSITIVE_INFINITY);
       if (depth <= max && (isFolder || depth === 0 || this.options.has("a")))
-        await this.process.stdout.write(`${this.text(bytes)}\t${path}\n`);
+        await this.process.stdout.write(`${this.formatSize(bytes)}\t${path}\n`);
       return bytes;
     });
     if (sum === undefined) this.code = 1;
@@ -41,7 +41,7 @@ export const du: Program = async (process) => {
   const options = readOptions(process.args, "a,all s,summarize h,human-readable c,total d,max-depth: b,bytes kmxl");
   const usage = new DiskUsage(process, options);
   let sum = 0;
-  for (const path of options.rest.length > 0 ? options.rest : ["."]) sum += await usage.of(path);
-  if (options.has("c")) await process.stdout.write(`${usage.text(sum)}\ttotal\n`);
+  for (const path of options.rest.length > 0 ? options.rest : ["."]) sum += await usage.measure(path);
+  if (options.has("c")) await process.stdout.write(`${usage.formatSize(sum)}\ttotal\n`);
   return usage.code;
 };

@@ -22,11 +22,11 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     walk.code = 1;
     return;
   }
-  const look = async (): Promise<void> => {
+  const evaluate = async (): Promise<void> => {
     if (depth >= walk.minDepth) await step({ path, stat, depth, top });
   };
   walk.isPruned = false;
-  if (!walk.isDepthFirst) await look();
+  if (!walk.isDepthFirst) await evaluate();
   if (
     stat.kind === "directory" &&
     depth < walk.maxDepth &&
@@ -36,11 +36,11 @@ async function visit(context: VisitContext, path: string, depth: number): Promis
     const names = await attempt(process, path, () => files.names(path));
     if (!names) walk.code = 1;
     for (const name of names ?? []) {
-      if (walk.isOver) return;
+      if (walk.shouldQuit) return;
       await visit(context, join(path, name), depth + 1);
     }
   }
-  if (walk.isDepthFirst && !walk.isOver) await look();
+  if (walk.isDepthFirst && !walk.shouldQuit) await evaluate();
 }
 
 export const find: Program = async (process) => {
@@ -54,7 +54,7 @@ export const find: Program = async (process) => {
     minDepth: 0,
     isDepthFirst: false,
     isPruned: false,
-    isOver: false,
+    shouldQuit: false,
     isOneDevice: false,
     code: 0,
     last: [],
@@ -62,7 +62,7 @@ export const find: Program = async (process) => {
   const step = readExpression(process, words, walk);
   const barred = new Set(walk.isOneDevice ? process.files.mounts().map(({ path }) => path) : []);
   for (const path of paths.length > 0 ? paths : ["."]) {
-    if (walk.isOver) break;
+    if (walk.shouldQuit) break;
     barred.delete(process.files.kind(path) ? process.files.real(path) : "");
     await visit({ process, walk, step, top: path, follow, excluded: barred }, path, 0);
   }

@@ -18,7 +18,7 @@ export const install: Program = async (process) => {
   if (mode === undefined) throw new UsageError(`invalid mode '${options.value("m")}'`);
   if ((owner && uid === undefined) || (group && gid === undefined))
     throw new UsageError(`unknown ${uid === undefined ? `user ${owner}` : `group ${group}`}`);
-  const settle = (path: string): void => {
+  const applyAttributes = (path: string): void => {
     files.setMode(path, mode);
     const stat = files.stat(path);
     if (owner || group)
@@ -27,7 +27,7 @@ export const install: Program = async (process) => {
   if (options.has("d"))
     return forEachOperand(process, options.rest, (path) => {
       makeFolders(files, path);
-      settle(path);
+      applyAttributes(path);
     });
   const folder = options.value("t");
   const sources = folder === undefined ? options.rest.slice(0, -1) : options.rest;
@@ -42,7 +42,7 @@ export const install: Program = async (process) => {
     const above = to.replace(/\/+[^/]*$/, "");
     if (options.has("D") && above !== to && above !== "") makeFolders(files, above);
     const copied = await copy(process, from, to, { follow: true, force: true, preserve: options.has("p") });
-    if (copied === 0) settle(to);
+    if (copied === 0) applyAttributes(to);
     code = Math.max(code, copied);
   }
   return code;

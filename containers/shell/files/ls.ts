@@ -4,7 +4,7 @@ import { forEachOperand } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { modeText } from "../modes.js";
 import { type CommandOptions, readOptions } from "../options.js";
-import { human, humanGnu, humanWhole, onDisk } from "../sizes.js";
+import { formatGnuSize, formatHumanSize, formatRoundedSize, onDisk } from "../sizes.js";
 import { textWidth } from "../terminal/width.js";
 import { compareValues } from "../text/order.js";
 import { groupsOf, isGnu, nameIn, usersOf } from "../users.js";
@@ -60,7 +60,7 @@ function sorted(items: readonly LsFile[], options: CommandOptions): readonly LsF
 }
 
 /** The character that `-F` and `-p` add to a name. */
-function mark({ kind, mode }: Stat, options: CommandOptions): string {
+function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
   if (kind === "directory") return options.has("F") || options.has("p") ? "/" : "";
   if (!options.has("F")) return "";
   return kind === "link" ? "@" : mode & 0o111 ? "*" : "";
@@ -118,7 +118,7 @@ class Listing {
     return { name, path, stat: follow && files.kind(path) ? files.stat(path) : files.lstat(path) };
   }
 
-  inside(path: string): readonly LsFile[] {
+  readEntries(path: string): readonly LsFile[] {
     const { options, process } = this;
     const [all, max] = [options.has("a"), options.has("a") || options.has("A")];
     const isShown = (name: string): boolean =>
@@ -130,7 +130,7 @@ class Listing {
     );
   }
 
-  private time({ modified }: Stat): string {
+  private formatTime({ modified }: Stat): string {
     const style = this.options.value("time-style");
     if (style?.startsWith("+")) return strftime(style.slice(1), modified, this.zone);
     if (style === "long-iso") return strftime("%Y-%m-%d %H:%M", modified, this.zone);
@@ -165,21 +165,23 @@ class Listing {
       cell(stat.links, 4),
       ...owner,
       this.size(item),
-      cell(this.time(stat), 0),
+      cell(this.formatTime(stat), 0),
     ];
   }
 
   private human(bytes: number): string {
-    return this.isGnu ? humanGnu(bytes) : human(bytes);
+    return this.isGnu ? formatGnuSize(bytes) : formatHumanSize(bytes);
   }
 
-  private named({ name, path, stat }: LsFile): string {
+  private formatName({ name, path, stat }: LsFile): string {
     const shown = this.options.has("Q") ? JSON.stringify(name) : name;
     const colour = this.isColoured ? colourOf(stat, this.isGnu) : undefined;
     const text = colour === undefined ? shown : `\x1b[${colour}m${shown}\x1b[${this.isGnu ? 0 : ""}m`;
     return (
       text +
-      (this.isLong && stat.kind === "link" ? ` -> ${this.process.files.readLink(path)}` : mark(stat, this.options))
+      (this.isLong && stat.kind === "link"
+        ? ` -> ${this.process.files.readLink(path)}`
+        : typeIndicator(stat, this.options))
     );
   }
 
@@ -191,26 +193,28 @@ class Listing {
       isGnu ? Math.max(...cells.map((row) => row[i].text.length)) : width,
     );
     const before = cells.map((row) => row.map((column, i) => `${padded(column, widths[i])} `).join(""));
-    const lines = items.map((item, i) => before[i] + this.named(item));
+    const lines = items.map((item, i) => before[i] + this.formatName(item));
     if (options.has("m") && !this.isLong) return `${lines.join(", ")}\n`;
     if (this.isLong || options.has("1") || !(this.isTerminal || options.has("C") || options.has("x")))
       return lines.map((line) => `${line}\n`).join("");
-    const lengths = items.map(({ name, stat }, i) => before[i].length + textWidth(name) + mark(stat, options).length);
+    const lengths = items.map(
+      ({ name, stat }, i) => before[i].length + textWidth(name) + typeIndicator(stat, options).length,
+    );
     return inColumns(lines, lengths, { width: columns, isByRow: options.has("x"), isGnu });
   }
 
-  private total(items: readonly LsFile[]): string {
+  private formatTotal(items: readonly LsFile[]): string {
     if (!this.isLong && !this.options.has("s")) return "";
     const bytes = items.reduce((sum, { stat }) => sum + (stat.kind === "link" ? 0 : onDisk(stat.size)), 0);
-    return `total ${this.options.has("h") ? (this.isGnu ? humanGnu(bytes) : humanWhole(bytes).padEnd(7)) : bytes / 1024}\n`;
+    return `total ${this.options.has("h") ? (this.isGnu ? formatGnuSize(bytes) : formatRoundedSize(bytes).padEnd(7)) : bytes / 1024}\n`;
   }
 
   /** Lists a folder, and with `-R` all folders below it. */
   async folder(path: string, heading: "none" | "first" | "next"): Promise<void> {
     const { process, options } = this;
-    const items = this.inside(path);
+    const items = this.readEntries(path);
     const head = heading === "none" ? "" : `${heading === "next" ? "\n" : ""}${path}:\n`;
-    await process.stdout.write(head + this.total(items) + this.text(items));
+    await process.stdout.write(head + this.formatTotal(items) + this.text(items));
     const below = options.has("R")
       ? items.filter(({ name, stat }) => stat.kind === "directory" && name !== "." && name !== "..")
       : [];

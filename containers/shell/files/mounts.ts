@@ -18,7 +18,7 @@ function sizeIn(options: string): number {
   return number === undefined ? SIZE : Number(number) * UNITS[unit.toLowerCase()];
 }
 
-const shown = (process: Process, type: string | undefined): string =>
+const formatMounts = (process: Process, type: string | undefined): string =>
   process.files
     .mounts()
     .filter((entry) => type === undefined || entry.type === type)
@@ -33,7 +33,7 @@ export const mount: Program = async (process) => {
   const [device, path] = options.rest;
   const [type, settings = ""] = [options.value("t"), options.value("o")];
   if (device === undefined) {
-    await process.stdout.write(shown(process, type));
+    await process.stdout.write(formatMounts(process, type));
     return 0;
   }
   if (!hasCapability(process, "SYS_ADMIN")) throw new CommandError("permission denied (are you root?)");

@@ -25,7 +25,7 @@ async function forEachPath(
   return Math.max(await forEachOperand(process, paths, visit), code);
 }
 
-const missing = (process: Process, word: string | undefined): UsageError =>
+const missingOperandError = (process: Process, word: string | undefined): UsageError =>
   new UsageError(word !== undefined && isGnu(process.files) ? `missing operand after '${word}'` : "missing operand");
 
 export const chmod: Program = async (process) => {
@@ -36,7 +36,7 @@ export const chmod: Program = async (process) => {
   const { files } = process;
   const like = options.value("reference");
   const [text, ...paths] = like === undefined ? options.rest : [files.stat(like).mode.toString(8), ...options.rest];
-  if (text === undefined || paths.length === 0) throw missing(process, text);
+  if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
   if (changedMode(text, 0) === undefined) throw new CommandError(`invalid mode '${text}'`);
   return forEachPath(process, paths, options, async (path) => {
     const stat = files.stat(path);
@@ -54,7 +54,7 @@ export const chmod: Program = async (process) => {
   });
 };
 
-async function own(
+async function changeOwner(
   process: Process,
   options: CommandOptions,
   owner: string | undefined,
@@ -92,14 +92,14 @@ async function own(
 export const chown: Program = async (process) => {
   const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
   const [text, ...paths] = options.rest;
-  if (text === undefined || paths.length === 0) throw missing(process, text);
+  if (text === undefined || paths.length === 0) throw missingOperandError(process, text);
   const [owner, group] = text.split(/[:.](.*)/s);
-  return own(process, options, owner, group, paths);
+  return changeOwner(process, options, owner, group, paths);
 };
 
 export const chgrp: Program = async (process) => {
   const options = readOptions(process.args, "R,recursive v,verbose c,changes f,quiet,silent h,no-dereference HLP");
   const [group, ...paths] = options.rest;
-  if (group === undefined || paths.length === 0) throw missing(process, group);
-  return own(process, options, undefined, group, paths);
+  if (group === undefined || paths.length === 0) throw missingOperandError(process, group);
+  return changeOwner(process, options, undefined, group, paths);
 };

@@ -73,7 +73,7 @@ const FULL = [
   "",
 ].join("\n");
 
-function filled(format: string, values: Readonly<Record<string, () => string | number>>): string {
+function applyFormat(format: string, values: Readonly<Record<string, () => string | number>>): string {
   return format.replace(
     /%(-?)(0?)(\d*)([a-zA-Z%])/g,
     (all, left: string, zero: string, width: string, letter: string) => {
@@ -96,7 +96,7 @@ function fileSystem(process: Process, path: string, format: string | undefined):
     f: () => blocks(size - used),
     a: () => blocks(size - used),
   };
-  return filled(
+  return applyFormat(
     format ??
       '  File: "%n"\n    ID: 0        Namelen: 255     Type: %T\nBlock size: %s\nBlocks: Total: %b Free: %f Available: %a',
     values,
@@ -117,7 +117,7 @@ export const stat: Program = async (process) => {
     async (path) => {
       if (options.has("f")) return process.stdout.write(`${fileSystem(process, path, format)}\n`);
       const found = options.has("L") ? files.stat(path) : files.lstat(path);
-      const text = filled(format ?? FULL, directives(process, path, found));
+      const text = applyFormat(format ?? FULL, directives(process, path, found));
       await process.stdout.write(options.has("printf") ? unescaped(text) : format === undefined ? text : `${text}\n`);
     },
     (path, text) => `can't stat '${path}': ${text}`,

@@ -8,7 +8,7 @@ import { chunksOf, inputFromChunks, inputOf, linesOf, outputOf } from "../stream
 import { isGnu } from "../users.js";
 import { wildcard } from "../wildcard.js";
 import { createArchive } from "./archive/create.js";
-import { extractor } from "./archive/extract.js";
+import { createExtractor } from "./archive/extract.js";
 import type { Member } from "./archive/member.js";
 import { ArchiveError, readArchive } from "./archive/reader.js";
 import { streamThroughZlib, ZipError } from "./zip.js";
@@ -30,7 +30,7 @@ function withDashes(args: readonly string[]): readonly string[] {
   ];
 }
 
-function listed(member: Member, isLong: boolean, text: (ms: number) => string): string {
+function formatMember(member: Member, isLong: boolean, text: (ms: number) => string): string {
   if (!isLong) return `${member.name}\n`;
   const kind = member.kind === "join" ? "file" : member.kind;
   const target =
@@ -48,7 +48,7 @@ async function linesIn(process: Process, options: CommandOptions, letter: string
 }
 
 /** Whether a pattern matches a path, a suffix of its components, or a parent folder. */
-function exclusion(patterns: readonly string[]): (path: string) => boolean {
+function createExcludeFilter(patterns: readonly string[]): (path: string) => boolean {
   const tests = patterns.map((pattern) => wildcard(pattern.replace(/(?<=.)\/+$/, "")));
   return (path) => {
     const names = path.split("/").filter((name) => name !== "");
@@ -101,7 +101,7 @@ async function read({ process, options, isExcluded, onMember }: TarTask, archive
   const seen = new Set<string>();
   const strip = Number(options.value("strip-components") ?? 0);
   const isRoot = process.files.user.uid === 0;
-  const extract = extractor(process, {
+  const extract = createExtractor(process, {
     strip,
     keepTime: !options.has("m"),
     keepOwner: !options.has("o"),
@@ -147,12 +147,12 @@ async function run(process: Process): Promise<number> {
   const job: TarTask = {
     process,
     options,
-    isExcluded: exclusion([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
+    isExcluded: createExcludeFilter([...options.values("exclude"), ...(await linesIn(process, options, "X"))]),
     onMember: async (member) => {
       const level = verbose + (options.has("t") ? 1 : 0);
       if (level > 0)
         await names.write(
-          listed(member, level > 1, (ms) =>
+          formatMember(member, level > 1, (ms) =>
             strftime(isGnu(process.files) ? "%Y-%m-%d %H:%M" : "%Y-%m-%d %H:%M:%S", ms, zone),
           ),
         );

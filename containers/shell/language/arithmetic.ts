@@ -53,7 +53,7 @@ class ArithmeticError extends Error {
 
 const SYNTAX = "arithmetic syntax error";
 const wrap = (value: bigint): bigint => BigInt.asIntN(64, value);
-const truth = (value: boolean): bigint => (value ? 1n : 0n);
+const fromBoolean = (value: boolean): bigint => (value ? 1n : 0n);
 
 export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigint>> = {
   "+": (a, b) => a + b,
@@ -67,12 +67,12 @@ export const OPERATIONS: Readonly<Record<string, (a: bigint, b: bigint) => bigin
   "&": (a, b) => a & b,
   "|": (a, b) => a | b,
   "^": (a, b) => a ^ b,
-  "==": (a, b) => truth(a === b),
-  "!=": (a, b) => truth(a !== b),
-  "<": (a, b) => truth(a < b),
-  ">": (a, b) => truth(a > b),
-  "<=": (a, b) => truth(a <= b),
-  ">=": (a, b) => truth(a >= b),
+  "==": (a, b) => fromBoolean(a === b),
+  "!=": (a, b) => fromBoolean(a !== b),
+  "<": (a, b) => fromBoolean(a < b),
+  ">": (a, b) => fromBoolean(a > b),
+  "<=": (a, b) => fromBoolean(a <= b),
+  ">=": (a, b) => fromBoolean(a >= b),
 };
 
 function combine(operator: string, a: bigint, b: bigint, from: number): bigint {
@@ -94,7 +94,7 @@ function power(base: bigint, exponent: bigint): bigint {
 }
 
 /** Parses an integer literal such as `10`, `0x1f`, `017` or `2#101`. Returns undefined if it is invalid. */
-function literal(text: string): bigint | undefined {
+function parseLiteral(text: string): bigint | undefined {
   // a fast path: most expressions begin with a name, not a digit
   if (text.charCodeAt(0) > 57) return undefined;
   const [, base, digits] = /^(\d+)#(\w+)$/.exec(text) ?? [];
@@ -188,8 +188,8 @@ class ArithmeticParser {
       this.advance();
       const { from } = this;
       const [a, b, by] = [left, this.binary(level + 1), operator];
-      if (by === "&&") left = (context) => truth(a(context) !== 0n && b(context) !== 0n);
-      else if (by === "||") left = (context) => truth(a(context) !== 0n || b(context) !== 0n);
+      if (by === "&&") left = (context) => fromBoolean(a(context) !== 0n && b(context) !== 0n);
+      else if (by === "||") left = (context) => fromBoolean(a(context) !== 0n || b(context) !== 0n);
       else left = (context) => combine(by, a(context), b(context), from);
     }
     return left;
@@ -209,15 +209,15 @@ class ArithmeticParser {
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     this.advance();
     if (operator === "++" || operator === "--") {
-      const place = this.place();
+      const parseVariable = this.parseVariable();
       const step = operator === "++" ? 1n : -1n;
       this.depth--;
-      return (context) => place.set(context, wrap(place.get(context) + step));
+      return (context) => parseVariable.set(context, wrap(parseVariable.get(context) + step));
     }
     const value = this.unary();
     this.depth--;
     if (operator === "-") return (context) => wrap(-value(context));
-    if (operator === "!") return (context) => truth(value(context) === 0n);
+    if (operator === "!") return (context) => fromBoolean(value(context) === 0n);
     return operator === "~" ? (context) => ~value(context) : value;
   }
 
@@ -228,33 +228,34 @@ class ArithmeticParser {
       return inside;
     }
     if (this.next !== undefined && /^\d/.test(this.next)) {
-      const value = literal(this.next);
+      const value = parseLiteral(this.next);
       if (value === undefined)
         throw new ArithmeticError(["expecting EOF", SYNTAX, `${this.next}: value too great for base`], this.from);
       this.advance();
       return () => value;
     }
-    const place = this.place();
+    const parseVariable = this.parseVariable();
     const sign = this.next;
     if (sign === "++" || sign === "--") {
       this.advance();
       return (context) => {
-        const value = place.get(context);
-        place.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
+        const value = parseVariable.get(context);
+        parseVariable.set(context, wrap(value + (sign === "++" ? 1n : -1n)));
         return value;
       };
     }
-    if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return place.get;
+    if (sign === undefined || !/^(?:[-+*/%&^|]|<<|>>)?=$/.test(sign)) return parseVariable.get;
     this.advance();
     if (++this.depth > MAX_DEPTH) throw this.unexpectedToken();
     const { from } = this;
     const value = this.conditional();
     this.depth--;
-    if (sign === "=") return (context) => place.set(context, value(context));
-    return (context) => place.set(context, combine(sign.slice(0, -1), place.get(context), value(context), from));
+    if (sign === "=") return (context) => parseVariable.set(context, value(context));
+    return (context) =>
+      parseVariable.set(context, combine(sign.slice(0, -1), parseVariable.get(context), value(context), from));
   }
 
-  private place(): ArithmeticVariable {
+  private parseVariable(): ArithmeticVariable {
     const name = this.next;
     if (name === undefined || !/^[A-Za-z_]/.test(name)) throw this.unexpectedToken();
     this.advance();
@@ -279,18 +280,18 @@ class ArithmeticParser {
 function numberIn(text: string | undefined, context: ArithmeticContext, lookups: number): bigint {
   const trimmed = text?.trim() ?? "";
   if (trimmed === "") return 0n;
-  const value = literal(trimmed);
+  const value = parseLiteral(trimmed);
   if (value !== undefined) return value;
   if (context.isDash && lookups > 0) throw new ShellError(`Illegal number: ${text}`);
   if (lookups === MAX_LOOKUPS) throw new ShellError("expression recursion loop detected");
-  return evaluated(trimmed, context, lookups + 1);
+  return evaluateExpression(trimmed, context, lookups + 1);
 }
 
 const [parsed, parsedByDash] = [false, true].map((isDash) =>
   memoize((text) => new ArithmeticParser(text, isDash, 1).read()),
 );
 
-function evaluated(text: string, context: ArithmeticContext, lookups: number): bigint {
+function evaluateExpression(text: string, context: ArithmeticContext, lookups: number): bigint {
   try {
     if (lookups === 1) return (context.isDash ? parsedByDash : parsed)(text)(context);
     return new ArithmeticParser(text, context.isDash, lookups).read()(context);

@@ -9,21 +9,21 @@ type Atom = string | WordPart;
 const MAX_WORDS = 100_000;
 const SEQUENCE = /^(?:(-?\d+)\.\.(-?\d+)|([A-Za-z])\.\.([A-Za-z]))(?:\.\.(-?\d+))?$/;
 
-export function braces(word: ShellWord): readonly ShellWord[] {
+export function expandBraces(word: ShellWord): readonly ShellWord[] {
   if (!word.parts.some((part) => part.kind === "text" && !part.isQuoted && part.text.includes("{"))) return [word];
   const atoms = word.parts.flatMap((part): Atom[] =>
     part.kind === "text" && !part.isQuoted ? [...part.text] : [part],
   );
-  const spread = expanded(atoms);
+  const spread = expandAtoms(atoms);
   return spread.length === 1 ? [word] : spread.map((alternative) => wordOf(partsOf(alternative)));
 }
 
-function expanded(atoms: readonly Atom[]): Atom[][] {
+function expandAtoms(atoms: readonly Atom[]): Atom[][] {
   for (let from = atoms.indexOf("{"); from >= 0; from = atoms.indexOf("{", from + 1)) {
     const group = groupAt(atoms, from);
     if (!group) continue;
     const heads = group.choices.map((choice) => [...atoms.slice(0, from), ...choice]);
-    const tails = expanded(atoms.slice(group.end + 1));
+    const tails = expandAtoms(atoms.slice(group.end + 1));
     if (heads.length * tails.length > MAX_WORDS) throw new ShellError("brace expansion: failed to allocate memory");
     return heads.flatMap((head) => tails.map((tail) => [...head, ...tail]));
   }
@@ -42,7 +42,7 @@ function groupAt(
     else if (atoms[at] === "}" && open-- === 0) {
       if (commas.length > 1)
         return {
-          choices: commas.flatMap((comma, i) => expanded(atoms.slice(comma + 1, commas[i + 1] ?? at))),
+          choices: commas.flatMap((comma, i) => expandAtoms(atoms.slice(comma + 1, commas[i + 1] ?? at))),
           end: at,
         };
       const inside = atoms.slice(from + 1, at);

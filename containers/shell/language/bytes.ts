@@ -52,4 +52,4 @@ export function encode(text: string): Uint8Array {
 
 /** Represents one byte as a character, escaping non-ASCII bytes as lone surrogates. */
 export const byteText = (byte: number): string => String.fromCharCode(byte < 0x80 ? byte : OFFSET + (byte & 0xff));
-export const whole = (text: string): string => (text.isWellFormed() ? text : decode(encode(text)));
+export const mergeEscapedBytes = (text: string): string => (text.isWellFormed() ? text : decode(encode(text)));

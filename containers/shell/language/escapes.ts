@@ -1,4 +1,4 @@
-import { byteText, whole } from "./bytes.js";
+import { byteText, mergeEscapedBytes } from "./bytes.js";
 import type { Dialect } from "./dialect.js";
 
 const SIMPLE: Readonly<Record<string, string>> = {
@@ -52,7 +52,7 @@ export function unescaped(
     if (Object.hasOwn(SIMPLE, char) && (isBash || char !== "E")) return SIMPLE[char];
     return /['"?]/.test(char) && where !== "echo" && isBash ? char : all;
   });
-  return { text: whole(result), isStopped };
+  return { text: mergeEscapedBytes(result), isStopped };
 }
 
 /** Decodes a control-character escape, such as `\cA` in `$'…'`. */

@@ -2,9 +2,9 @@
 import { usersOf } from "../users.js";
 import { type ArithmeticContext, calculate } from "./arithmetic.js";
 import { ShellError } from "./errors.js";
-import { type FieldCollector, FieldSplitter, Joined, unquoted } from "./fields.js";
+import { type FieldCollector, FieldJoiner, FieldSplitter, unquoted } from "./fields.js";
 import { isGlob, pathsOf } from "./glob.js";
-import { isStar, numbered, parameterValue, unsetVariableError } from "./parameters.js";
+import { isStar, parameterValue, resolveIndex, unsetVariableError } from "./parameters.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import type { Parameter, ShellWord, WordPart } from "./tree.js";
@@ -39,14 +39,14 @@ export function* fieldsOf(shell: Shell, words: readonly ShellWord[]): Steps<stri
 /** A word after expansion, without splitting. */
 export function* joinedOf(shell: Shell, word: ShellWord, isAssigned = false): Steps<string> {
   if (word.plain !== undefined) return word.plain;
-  const text = new Joined();
+  const text = new FieldJoiner();
   yield* collect(shell, withHome(shell, word.parts, isAssigned), text, false);
   return text.result;
 }
 
 /** Expands a word for use in a glob pattern. */
 export function* patternTextOf(shell: Shell, word: ShellWord): Steps<string> {
-  const text = new Joined(true);
+  const text = new FieldJoiner(true);
   yield* collect(shell, withHome(shell, word.parts, false), text, false);
   return text.result;
 }
@@ -78,7 +78,7 @@ export const numbersOf = (shell: Shell): ArithmeticContext => ({
 export function keyIn(shell: Shell, name: string, index: string): string {
   if (shell.variables.find(name)?.hasKeys) return index.replace(/^(["'])(.*)\1$/s, "$2");
   const number = calculate(index, numbersOf(shell));
-  return number < 0n ? numbered(shell, name, number) : String(number);
+  return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
 function* collect(

@@ -9,7 +9,7 @@ type PatternNode =
   | { readonly kind: "star" }
   | { readonly kind: "group"; readonly sign: string; readonly choices: readonly (readonly PatternNode[])[] };
 
-type Places = ReadonlySet<number>;
+type MatchPositions = ReadonlySet<number>;
 
 /** Limits a search, because nested groups can take exponential time. */
 const MAX_STEPS = 5_000_000;
@@ -22,13 +22,13 @@ interface PatternChoices {
 }
 
 /** Reads up to the end of the text, or of a group; undefined when the group has no end. */
-function nodesIn(text: string, from: number, isInner: boolean): PatternChoices | undefined {
+function parseAlternatives(text: string, from: number, isInner: boolean): PatternChoices | undefined {
   const choices: PatternNode[][] = [[]];
   let at = from;
   while (at < text.length && !(isInner && text[at] === ")")) {
     const last = choices[choices.length - 1];
     if (/[?*+@!]/.test(text[at]) && text[at + 1] === "(") {
-      const group = nodesIn(text, at + 2, true);
+      const group = parseAlternatives(text, at + 2, true);
       if (!group) return undefined;
       last.push({ kind: "group", sign: text[at], choices: group.choices });
       at = group.end + 1;
@@ -53,35 +53,36 @@ class GroupSearch {
 
   constructor(private readonly text: string) {}
 
-  after(nodes: readonly PatternNode[], from: Places): Places {
-    let places = from;
+  matchSequence(nodes: readonly PatternNode[], from: MatchPositions): MatchPositions {
+    let positions = from;
     for (const node of nodes) {
-      if (places.size === 0) break;
-      places = this.step(node, places);
+      if (positions.size === 0) break;
+      positions = this.step(node, positions);
     }
-    return places;
+    return positions;
   }
 
-  private step(node: PatternNode, from: Places): Places {
+  private step(node: PatternNode, from: MatchPositions): MatchPositions {
     this.steps += from.size;
     if (this.steps > MAX_STEPS) throw new ShellError("pattern takes too long");
     if (node.kind === "star") return this.allFrom(Math.min(...from));
     if (node.kind === "character") {
-      const places = new Set<number>();
+      const positions = new Set<number>();
       for (const at of from) {
         const code = this.text.codePointAt(at);
         const char = code === undefined ? undefined : String.fromCodePoint(code);
         const { unit } = node;
         if (char !== undefined && (typeof unit === "string" ? unit === char : !unit || unit(char)))
-          places.add(at + char.length);
+          positions.add(at + char.length);
       }
-      return places;
+      return positions;
     }
     return this.group(node.sign, node.choices, from);
   }
 
-  private group(sign: string, choices: readonly (readonly PatternNode[])[], from: Places): Places {
-    const once = (places: Places): Set<number> => new Set(choices.flatMap((nodes) => [...this.after(nodes, places)]));
+  private group(sign: string, choices: readonly (readonly PatternNode[])[], from: MatchPositions): MatchPositions {
+    const once = (positions: MatchPositions): Set<number> =>
+      new Set(choices.flatMap((nodes) => [...this.matchSequence(nodes, positions)]));
     if (sign === "@") return once(from);
     if (sign === "?") return new Set([...from, ...once(from)]);
     if (sign === "!")
@@ -92,23 +93,23 @@ class GroupSearch {
         }),
       );
     const found = once(from);
-    for (let fresh: Places = found; fresh.size > 0; ) {
+    for (let fresh: MatchPositions = found; fresh.size > 0; ) {
       fresh = new Set([...once(fresh)].filter((at) => !found.has(at)));
       for (const at of fresh) found.add(at);
     }
     return sign === "*" ? new Set([...from, ...found]) : found;
   }
 
-  private allFrom(start: number): Places {
+  private allFrom(start: number): MatchPositions {
     this.steps += this.text.length - start;
     return new Set(Array.from({ length: this.text.length - start + 1 }, (_, i) => start + i));
   }
 }
 
 const groupedPatternOf = memoize((text): GlobPattern => {
-  const nodes = nodesIn(text, 0, false)?.choices[0];
+  const nodes = parseAlternatives(text, 0, false)?.choices[0];
   if (!nodes) return patternOf(text);
-  return { segments: [], ends: (searched, from) => new GroupSearch(searched).after(nodes, new Set([from])) };
+  return { segments: [], ends: (searched, from) => new GroupSearch(searched).matchSequence(nodes, new Set([from])) };
 });
 
 /** Compiles a pattern according to the shell's options. `isTest`: extglob is always on within `[[ ]]`. */
@@ -118,7 +119,7 @@ export const patternIn = ({ extras }: Shell, text: string, isTest = false): Glob
 export const isGrouped = ({ extras }: Shell, text: string): boolean => extras.has("extglob") && hasGroup(text);
 
 /** Matches a pattern of `case` or `[[ ]]`, honouring `shopt -s nocasematch`. */
-export function isLike(shell: Shell, pattern: string, text: string, isTest = false): boolean {
+export function matchesPattern(shell: Shell, pattern: string, text: string, isTest = false): boolean {
   if (!shell.extras.has("nocasematch")) return matches(patternIn(shell, pattern, isTest), text);
   return matches(patternIn(shell, pattern.toLowerCase(), isTest), text.toLowerCase());
 }

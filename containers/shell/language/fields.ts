@@ -78,7 +78,7 @@ export class FieldSplitter implements FieldCollector {
 }
 
 /** Collects one text without splitting: for assignments, patterns, and the word of `case`. */
-export class Joined implements FieldCollector {
+export class FieldJoiner implements FieldCollector {
   private text = "";
 
   constructor(private readonly isPattern = false) {}

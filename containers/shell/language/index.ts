@@ -2,7 +2,7 @@
 import type { Process, Program } from "../../program.js";
 import { printing } from "../complain.js";
 import { shellOf } from "../shell.js";
-import { echoed } from "./builtins/echo.js";
+import { formatEcho } from "./builtins/echo.js";
 import { printf } from "./builtins/printf.js";
 import { test } from "./builtins/test.js";
 import { forDialect, type PerDialect } from "./dialect.js";
@@ -27,7 +27,7 @@ export const LANGUAGE: Readonly<Record<string, Program>> = {
   clear,
   dash: shellOf("dash"),
   echo: async (process) => {
-    await process.stdout.write(echoed(process.args));
+    await process.stdout.write(formatEcho(process.args));
     return 0;
   },
   false: () => 1,

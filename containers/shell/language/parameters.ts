@@ -49,11 +49,11 @@ export function* keyOf(shell: Shell, name: string, index: ShellWord): Steps<stri
   const variable = shell.variables.find(name);
   if (variable?.hasKeys) return yield* joinedOf(shell, index);
   const number = yield* numberOf(shell, index);
-  return number < 0n ? numbered(shell, name, number) : String(number);
+  return number < 0n ? resolveIndex(shell, name, number) : String(number);
 }
 
 /** The key for a negative number, which counts from the end. */
-export function numbered(shell: Shell, name: string, number: bigint): string {
+export function resolveIndex(shell: Shell, name: string, number: bigint): string {
   const variable = shell.variables.find(name);
   const last = variable?.items ? Number(keysOf(variable).at(-1) ?? -1) : 0;
   const key = BigInt(last) + 1n + number;
@@ -61,10 +61,10 @@ export function numbered(shell: Shell, name: string, number: bigint): string {
   return String(key);
 }
 
-const each = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
+const mapValue = (value: ParameterValue, change: (text: string) => string): ParameterValue =>
   typeof value === "string" ? change(value) : value?.map(change);
 
-function replaced(text: string, pattern: GlobPattern, by: string, how: string): string {
+function replacePattern(text: string, pattern: GlobPattern, by: string, how: string): string {
   if (how === "/#") {
     const end = prefixEnd(pattern, text, 0, true);
     return end < 0 ? text : by + text.slice(end);
@@ -90,7 +90,7 @@ function replaced(text: string, pattern: GlobPattern, by: string, how: string): 
   return result + text.slice(from);
 }
 
-function trimmed(text: string, pattern: GlobPattern, how: string): string {
+function trimPattern(text: string, pattern: GlobPattern, how: string): string {
   const isLongest = how.length === 2;
   if (how.startsWith("#")) {
     const end = prefixEnd(pattern, text, 0, isLongest);
@@ -100,7 +100,7 @@ function trimmed(text: string, pattern: GlobPattern, how: string): string {
   return start < 0 ? text : text.slice(0, start);
 }
 
-function* sliced(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterValue> {
+function* sliceValue(shell: Shell, parameter: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const { word, second } = parameter;
   const from = Number(word ? yield* numberOf(shell, word) : 0n);
   const length = second ? Number(yield* numberOf(shell, second)) : undefined;
@@ -119,16 +119,16 @@ const upper = (text: string): string => text.toUpperCase();
 const lower = (text: string): string => text.toLowerCase();
 const toggleCase = (text: string): string => (text === upper(text) ? lower(text) : upper(text));
 
-function* cased(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
+function* convertCase(shell: Shell, { operator = "", word }: Parameter, value: ParameterValue): Steps<ParameterValue> {
   const change = operator.startsWith("^") ? upper : operator.startsWith("~") ? toggleCase : lower;
   const pattern = word && word.plain !== "" ? patternIn(shell, yield* patternTextOf(shell, word)) : undefined;
   const convertChar = (char: string): string => (!pattern || matches(pattern, char) ? change(char) : char);
-  return each(value, (text) =>
+  return mapValue(value, (text) =>
     operator.length === 2 ? [...text].map(convertChar).join("") : convertChar(text.slice(0, 1)) + text.slice(1),
   );
 }
 
-function transformed(operator: string, value: ParameterValue): ParameterValue {
+function applyTransform(operator: string, value: ParameterValue): ParameterValue {
   const changes: Readonly<Record<string, (text: string) => string>> = {
     "@Q": (text) => `'${text.replaceAll("'", "'\\''")}'`,
     "@U": upper,
@@ -136,7 +136,7 @@ function transformed(operator: string, value: ParameterValue): ParameterValue {
     "@u": (text) => upper(text.slice(0, 1)) + text.slice(1),
   };
   if (!Object.hasOwn(changes, operator)) throw unsimulatedError(`\${…${operator}}`);
-  return each(value, changes[operator]);
+  return mapValue(value, changes[operator]);
 }
 
 /** The value, or the word that replaces it. */
@@ -191,13 +191,13 @@ export function* parameterValue(
   if (operator === undefined) return { value };
   if (operator === "length")
     return { value: String(typeof value === "string" ? [...value].length : (value?.length ?? 0)) };
-  if (operator === ":") return { value: yield* sliced(shell, parameter, value) };
-  if (/^[\^,~]/.test(operator)) return { value: yield* cased(shell, parameter, value) };
-  if (operator.startsWith("@")) return { value: transformed(operator, value) };
+  if (operator === ":") return { value: yield* sliceValue(shell, parameter, value) };
+  if (/^[\^,~]/.test(operator)) return { value: yield* convertCase(shell, parameter, value) };
+  if (operator.startsWith("@")) return { value: applyTransform(operator, value) };
   const pattern = patternIn(shell, yield* patternTextOf(shell, word as ShellWord));
-  if (!operator.startsWith("/")) return { value: each(value, (text) => trimmed(text, pattern, operator)) };
+  if (!operator.startsWith("/")) return { value: mapValue(value, (text) => trimPattern(text, pattern, operator)) };
   const by = parameter.second ? yield* joinedOf(shell, parameter.second) : "";
-  return { value: each(value, (text) => replaced(text, pattern, by, operator)) };
+  return { value: mapValue(value, (text) => replacePattern(text, pattern, by, operator)) };
 }
 
 /** `${!name}`: the parameter whose name is in the variable. */

@@ -1,5 +1,5 @@
 /** The shell's parser. Commands are parsed one at a time, so the lines before a syntax error still run. */
-import { braces } from "./braces.js";
+import { expandBraces } from "./braces.js";
 import { wordOf } from "./scanner.js";
 import { type TestWords, testOf } from "./test-words.js";
 import { ShellLexer, type ShellToken } from "./tokens.js";
@@ -148,7 +148,7 @@ export class ShellParser extends ShellLexer {
     }
     const word = this.reserved();
     if (word === undefined) {
-      this.refuse();
+      this.rejectUnsimulated();
       return undefined;
     }
     if (word === "[[") {
@@ -225,7 +225,7 @@ export class ShellParser extends ShellLexer {
       words = [];
       const { from } = this.peek();
       for (let token = this.peek(); token.kind === "word"; token = this.peek()) {
-        words.push(...this.spread(token.word));
+        words.push(...this.applyBraceExpansion(token.word));
         this.token = undefined;
       }
       text = this.text.slice(from, this.peek().from).trim();
@@ -299,7 +299,7 @@ export class ShellParser extends ShellLexer {
       const declares = words.length > 0 && DECLARES.has(words[0].plain ?? "");
       const assignment = words.length === 0 || declares ? this.assignment(token.word) : undefined;
       this.token = undefined;
-      if (!assignment) words.push(...this.spread(token.word));
+      if (!assignment) words.push(...this.applyBraceExpansion(token.word));
       else if (words.length === 0) assignments.push(assignment);
       else words.push({ ...token.word, assignment });
     }
@@ -316,7 +316,7 @@ export class ShellParser extends ShellLexer {
     return this.functionOf(word.plain, line);
   }
 
-  private readonly replaced = new Set<string>();
+  private readonly expandedAliases = new Set<string>();
 
   private replaceAlias(token: ShellToken): boolean {
     const { aliases } = this.language;
@@ -324,16 +324,16 @@ export class ShellParser extends ShellLexer {
     const text = bare === undefined ? undefined : aliases?.get(bare);
     // aliases are not expanded recursively
     const place = `${token.from} ${bare}`;
-    if (text === undefined || this.replaced.has(place)) return false;
-    this.replaced.add(place);
+    if (text === undefined || this.expandedAliases.has(place)) return false;
+    this.expandedAliases.add(place);
     this.text = this.text.slice(0, token.from) + text + this.text.slice(this.at);
     this.at = token.from;
     this.token = undefined;
     return true;
   }
 
-  private spread(word: ShellWord): readonly ShellWord[] {
-    return this.isBash ? braces(word) : [word];
+  private applyBraceExpansion(word: ShellWord): readonly ShellWord[] {
+    return this.isBash ? expandBraces(word) : [word];
   }
 
   /** Parses `name=value`, `name+=value`, `name[index]=value` or `name=(…)`. */
@@ -378,7 +378,7 @@ export class ShellParser extends ShellLexer {
         this.token = token;
         throw this.unexpected(")");
       }
-      items.push(...this.spread(token.word));
+      items.push(...this.applyBraceExpansion(token.word));
     }
   }
 
@@ -410,12 +410,12 @@ export class ShellParser extends ShellLexer {
         throw this.unexpected("]]");
       },
       take: () => void this.advanceToken(),
-      regular: () => {
+      readRegex: () => {
         this.token = undefined;
         this.blanks();
         return this.word(true);
       },
-      fault: () => this.unexpected(),
+      syntaxError: () => this.unexpected(),
     };
   }
 }

@@ -36,7 +36,10 @@ const CLASSES: Readonly<Record<string, RegExp>> = {
 };
 
 /** Reads `[…]`; undefined when there is no closing bracket. */
-function setAt(text: string, from: number): { readonly unit: PatternCharacter; readonly end: number } | undefined {
+function parseBracketExpression(
+  text: string,
+  from: number,
+): { readonly unit: PatternCharacter; readonly end: number } | undefined {
   let at = from + 1;
   const isNegated = text[at] === "!" || text[at] === "^";
   if (isNegated) at++;
@@ -73,7 +76,7 @@ function setAt(text: string, from: number): { readonly unit: PatternCharacter; r
 export function characterAt(text: string, at: number): { readonly unit: PatternCharacter; readonly end: number } {
   const char = text[at];
   if (char === "?") return { unit: undefined, end: at + 1 };
-  const set = char === "[" ? setAt(text, at) : undefined;
+  const set = char === "[" ? parseBracketExpression(text, at) : undefined;
   if (set) return set;
   const from = char === "\\" && at + 1 < text.length ? at + 1 : at;
   const code = String.fromCodePoint(text.codePointAt(from) ?? 0);
@@ -100,7 +103,7 @@ export const patternOf = memoize((text): GlobPattern => {
 });
 
 /** The end of a match that begins here; -1 when there is none. */
-function fits(segment: Segment, text: string, at: number): number {
+function matchSegment(segment: Segment, text: string, at: number): number {
   if (segment.text !== undefined) return text.startsWith(segment.text, at) ? at + segment.text.length : -1;
   let end = at;
   for (const unit of segment.units) {
@@ -125,7 +128,7 @@ function search(
   }
   for (let i = from; i <= text.length; i++) {
     const at = isLast ? text.length + from - i : i;
-    const end = fits(segment, text, at);
+    const end = matchSegment(segment, text, at);
     if (end >= 0) return { at, end };
   }
   return undefined;
@@ -137,7 +140,7 @@ export function prefixEnd({ segments, ends }: GlobPattern, text: string, from: n
     const all = [...ends(text, from)];
     return all.length === 0 ? -1 : isLongest ? Math.max(...all) : Math.min(...all);
   }
-  let end = fits(segments[0], text, from);
+  let end = matchSegment(segments[0], text, from);
   if (end < 0) return -1;
   for (let i = 1; i < segments.length; i++) {
     const found = search(segments[i], text, end, isLongest && i === segments.length - 1);
@@ -176,13 +179,13 @@ function endingStart(segment: Segment, text: string): number {
     if (start <= 0) return -1;
     start -= start > 1 && (text.codePointAt(start - 2) as number) > 0xffff ? 2 : 1;
   }
-  return fits(segment, text, start) === text.length ? start : -1;
+  return matchSegment(segment, text, start) === text.length ? start : -1;
 }
 
 export function matches(pattern: GlobPattern, text: string): boolean {
   const { segments, ends } = pattern;
   if (ends) return ends(text, 0).has(text.length);
-  if (segments.length === 1) return fits(segments[0], text, 0) === text.length;
+  if (segments.length === 1) return matchSegment(segments[0], text, 0) === text.length;
   const start = suffixStart({ segments: segments.slice(-1) }, text, false);
   if (start < 0) return false;
   const end = prefixEnd({ segments: segments.slice(0, -1) }, text, 0, false);

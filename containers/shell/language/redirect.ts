@@ -57,7 +57,7 @@ function file(shell: Shell, path: string, operator: string): Descriptor {
 }
 
 /** The descriptors that a redirection changes; undefined closes one. */
-function* assigned(
+function* resolveRedirection(
   shell: Shell,
   { operator, number, target }: Redirection,
 ): Steps<readonly (readonly [number, Descriptor | undefined])[]> {
@@ -101,7 +101,7 @@ export function* redirect(shell: Shell, redirections: readonly Redirection[], is
   };
   try {
     for (const redirection of redirections) {
-      let changes = yield* assigned(shell, redirection);
+      let changes = yield* resolveRedirection(shell, redirection);
       if (redirection.variable !== undefined) {
         let free = 10;
         while (process.descriptors.has(free)) free++;

@@ -5,7 +5,7 @@ import { describeSignal } from "../../kernel/signals.js";
 import type { Child } from "../../program.js";
 import { ShellError, ShellExit } from "./errors.js";
 import { fieldsOf, joinedOf, numberOf, patternTextOf } from "./expansion.js";
-import { isLike } from "./extglob.js";
+import { matchesPattern } from "./extglob.js";
 import { gateFor } from "./interactive/foreground.js";
 import { redirect } from "./redirect.js";
 import type { Shell } from "./shell.js";
@@ -165,7 +165,7 @@ function* runPipeline(shell: Shell, { commands, isNegated, isTimed }: Pipeline, 
   if (commands.length === 1) shell.pipeline = [status];
   if (isTimed) yield* wait(shell.print(timeText(shell.process.now() - from, shell.isBash)));
   if (shell.traps.isPending) yield* runTraps(shell);
-  shell.traps.check();
+  shell.traps.throwIfInterrupted();
   if (
     status === 0 ||
     shell.skip ||
@@ -290,7 +290,7 @@ function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean
       watch?.beginRound();
       const turn = shell.process.turn();
       if (turn) yield* wait(turn);
-      shell.traps.check();
+      shell.traps.throwIfInterrupted();
       status = yield* runList(shell, command.body);
       watch?.endRound();
       const { skip } = shell;
@@ -319,7 +319,7 @@ function* runCase(
   let falls = false;
   for (const { patterns, body, end } of branches) {
     for (const pattern of falls ? [] : patterns) {
-      falls = isLike(shell, yield* patternTextOf(shell, pattern), text);
+      falls = matchesPattern(shell, yield* patternTextOf(shell, pattern), text);
       if (falls) break;
     }
     if (!falls) continue;

@@ -87,7 +87,7 @@ export abstract class ShellScanner {
   }
 
   /** The error for a quote or bracket that is not closed. */
-  private open(message: string, end: string): ShellSyntaxError {
+  private unterminatedError(message: string, end: string): ShellSyntaxError {
     return this.syntaxError(message, true, `unexpected EOF while looking for matching \`${end}'`);
   }
 
@@ -120,19 +120,19 @@ export abstract class ShellScanner {
   protected word(isRegex = false): ShellWord {
     const parts = new PartCollector(false);
     const { hasGroups } = this;
-    let open = 0;
+    let unterminatedError = 0;
     for (;;) {
       const char = this.text[this.at];
       if (char === undefined) break;
       if (hasGroups && this.text[this.at + 1] === "(" && /[?*+@!]/.test(char)) {
-        open++;
+        unterminatedError++;
         parts.addText(`${char}(`);
         this.at += 2;
         continue;
       }
       if (WORD_DELIMITERS.has(char)) {
-        if (open > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
-          open += char === "(" ? 1 : char === ")" ? -1 : 0;
+        if (unterminatedError > 0 ? /[|() ]/.test(char) : isRegex && /[|(]/.test(char)) {
+          unterminatedError += char === "(" ? 1 : char === ")" ? -1 : 0;
           parts.addText(char);
           this.at++;
           continue;
@@ -164,13 +164,13 @@ export abstract class ShellScanner {
       this.line++;
       return [];
     }
-    if (char === "'") return [{ kind: "text", text: this.single(this.at + 1), isQuoted: true }];
+    if (char === "'") return [{ kind: "text", text: this.readSingleQuoted(this.at + 1), isQuoted: true }];
     if (char === '"') {
       this.at++;
       return [{ kind: "quotes", parts: this.nested(() => this.parts({ end: '"', isQuoted: true })) }];
     }
     if (char === "$" && this.text[this.at + 1] === "'" && !this.isDash)
-      return [{ kind: "text", text: this.dollarSingle(), isQuoted: true }];
+      return [{ kind: "text", text: this.readAnsiCQuoted(), isQuoted: true }];
     if (char === "$" && this.text[this.at + 1] === '"' && this.isBash) {
       this.at++;
       return this.quotation('"');
@@ -178,18 +178,18 @@ export abstract class ShellScanner {
     return undefined;
   }
 
-  private single(from: number): string {
+  private readSingleQuoted(from: number): string {
     const end = this.text.indexOf("'", from);
-    if (end < 0) throw this.open("Unterminated quoted string", "'");
+    if (end < 0) throw this.unterminatedError("Unterminated quoted string", "'");
     const text = this.text.slice(from, end);
     this.advance(end + 1);
     return text;
   }
 
-  private dollarSingle(): string {
+  private readAnsiCQuoted(): string {
     let end = this.at + 2;
     while (end < this.text.length && this.text[end] !== "'") end += this.text[end] === "\\" ? 2 : 1;
-    if (end >= this.text.length) throw this.open("Unterminated quoted string", "'");
+    if (end >= this.text.length) throw this.unterminatedError("Unterminated quoted string", "'");
     const text = this.text.slice(this.at + 2, end);
     this.advance(end + 1);
     return unescaped(text, "quotes").text;
@@ -208,7 +208,7 @@ export abstract class ShellScanner {
       const char = this.text[this.at];
       if (char === undefined) {
         if (end === undefined) break;
-        throw this.open(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
+        throw this.unterminatedError(end === '"' ? "Unterminated quoted string" : "Missing '}'", end);
       }
       if (char === end) {
         this.at++;
@@ -247,7 +247,7 @@ export abstract class ShellScanner {
     }
     if (this.isBash && this.starts("$[")) return [this.oldArithmetic()];
     if (this.skip("$(")) return [{ kind: "output", body: this.nested(() => this.inner()) }];
-    if (this.skip("${")) return [this.nested(() => this.braced(isQuoted))];
+    if (this.skip("${")) return [this.nested(() => this.readBracedParameter(isQuoted))];
     this.at++;
     const name = this.match(NAME) ?? this.match(SPECIAL);
     if (name !== undefined) return [{ kind: "parameter", name }];
@@ -259,7 +259,7 @@ export abstract class ShellScanner {
     let end = this.at + 1;
     let text = "";
     for (; this.text[end] !== "`"; end++) {
-      if (this.text[end] === undefined) throw this.open("EOF in backquote substitution", "`");
+      if (this.text[end] === undefined) throw this.unterminatedError("EOF in backquote substitution", "`");
       const next = this.text[end + 1];
       if (this.text[end] === "\\" && (next === "`" || next === "\\" || next === "$" || (isQuoted && next === '"')))
         end++;
@@ -284,20 +284,20 @@ export abstract class ShellScanner {
   private oldArithmetic(): WordPart {
     this.at += 2;
     const expression = this.expression("]");
-    if (!expression) throw this.open("Missing ']'", "]");
+    if (!expression) throw this.unterminatedError("Missing ']'", "]");
     return { kind: "number", expression };
   }
 
   /** Reads an arithmetic expression up to the delimiter `end`. Returns undefined if its parentheses are unbalanced. */
   protected expression(end: string): ShellWord | undefined {
-    let open = 0;
+    let unterminatedError = 0;
     const parts = new PartCollector(true);
     for (;;) {
       const char = this.text[this.at];
-      if (char === undefined) throw this.open("Missing '))'", ")");
-      if (open === 0 && this.skip(end)) break;
-      if (char === (end === "]" ? "]" : ")") && open-- === 0) return undefined;
-      if (char === (end === "]" ? "[" : "(")) open++;
+      if (char === undefined) throw this.unterminatedError("Missing '))'", ")");
+      if (unterminatedError === 0 && this.skip(end)) break;
+      if (char === (end === "]" ? "]" : ")") && unterminatedError-- === 0) return undefined;
+      if (char === (end === "]" ? "[" : "(")) unterminatedError++;
       if (char === "\n") this.line++;
       const part = char === "$" || char === "`" ? this.expansion(true) : undefined;
       if (part) parts.add(...part);
@@ -311,7 +311,7 @@ export abstract class ShellScanner {
   }
 
   /** Reads the part after `${`. */
-  private braced(isQuoted: boolean): Parameter {
+  private readBracedParameter(isQuoted: boolean): Parameter {
     // `${#}` and `${!}` are parameters
     const from = this.at;
     const prefix = this.match(
@@ -354,7 +354,7 @@ export abstract class ShellScanner {
     const parts = new PartCollector(false);
     for (;;) {
       const char = this.text[this.at];
-      if (char === undefined) throw this.open("Missing '}'", "}");
+      if (char === undefined) throw this.unterminatedError("Missing '}'", "}");
       if (char === "}" || (char === end && (!parts.isEmpty || mayBeEmpty))) {
         this.at++;
         return wordOf(parts.done());
@@ -371,10 +371,10 @@ export abstract class ShellScanner {
   /** Parses the `offset:length}` of a substring expansion. */
   private slice(): [ShellWord, ShellWord | undefined] {
     const parts = [new PartCollector(true)];
-    let open = 0;
+    let unterminatedError = 0;
     for (;;) {
       const char = this.text[this.at];
-      if (char === undefined) throw this.open("Missing '}'", "}");
+      if (char === undefined) throw this.unterminatedError("Missing '}'", "}");
       if (char === "}") break;
       const part = char === "$" || char === "`" ? this.expansion(true) : undefined;
       if (part) {
@@ -382,8 +382,9 @@ export abstract class ShellScanner {
         continue;
       }
       this.at++;
-      open += char === "(" || char === "?" ? 1 : char === ")" || (char === ":" && open > 0) ? -1 : 0;
-      if (char === ":" && open === 0 && parts.length === 1) parts.push(new PartCollector(true));
+      unterminatedError +=
+        char === "(" || char === "?" ? 1 : char === ")" || (char === ":" && unterminatedError > 0) ? -1 : 0;
+      if (char === ":" && unterminatedError === 0 && parts.length === 1) parts.push(new PartCollector(true));
       else parts.at(-1)?.addText(char);
     }
     this.at++;

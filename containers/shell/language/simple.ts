@@ -14,7 +14,7 @@ import { report, runCommand } from "./run.js";
 import type { Shell } from "./shell.js";
 import { type Steps, wait } from "./steps.js";
 import { beforeCommand } from "./supervised.js";
-import { shown, trace } from "./trace.js";
+import { quoteForTrace, trace } from "./trace.js";
 import type { Assignment, ShellCommand, ShellWord } from "./tree.js";
 
 type Simple = ShellCommand & { readonly kind: "simple" };
@@ -36,12 +36,12 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
   try {
     if (command.redirections.length > 0) undo = yield* redirect(shell, command.redirections);
   } catch (error) {
-    return yield* failed(shell, error);
+    return yield* reportFailure(shell, error);
   }
   const { assignments } = command;
   // POSIX: assignments before a special built-in command stay in effect
   const hasOwn = assignments.length > 0 && (shell.isBash || called || !SPECIAL.has(name));
-  if (hasOwn) shell.variables.enter();
+  if (hasOwn) shell.variables.pushScope();
   try {
     for (const assignment of assignments) {
       const value = yield* assignedText(shell, assignment);
@@ -55,7 +55,7 @@ export function* runSimple(shell: Shell, command: Simple, isLast: boolean): Step
     for (const { assignment } of command.words) if (assignment?.items) yield* assign(shell, assignment);
     return status;
   } finally {
-    if (hasOwn) shell.variables.leave();
+    if (hasOwn) shell.variables.popScope();
     undo?.();
     closeOpened(shell);
   }
@@ -150,7 +150,7 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
       yield* wait(
         trace(
           shell,
-          `${assignment.name}=${assignment.items ? "(...)" : shown(shell.get(assignment.name) ?? "", shell.dialect)}`,
+          `${assignment.name}=${assignment.items ? "(...)" : quoteForTrace(shell.get(assignment.name) ?? "", shell.dialect)}`,
         ),
       );
   }
@@ -159,11 +159,11 @@ function* assignAll(shell: Shell, { assignments, redirections }: Simple): Steps<
     (yield* redirect(shell, redirections))();
     return shell.substitutionStatus;
   } catch (error) {
-    return yield* failed(shell, error);
+    return yield* reportFailure(shell, error);
   }
 }
 
-function* failed(shell: Shell, error: unknown): Steps<number> {
+function* reportFailure(shell: Shell, error: unknown): Steps<number> {
   if (!(error instanceof ShellError)) throw error;
   return yield* wait(shell.reportError(error));
 }
@@ -174,7 +174,7 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
   shell.positional = args;
   shell.loops = 0;
   shell.functionDepth++;
-  shell.variables.enter();
+  shell.variables.pushScope();
   try {
     const status = yield* shell.nested(() => runCommand(shell, body, false));
     if (!shell.traps.isEmpty) yield* runHook(shell, "RETURN");
@@ -182,7 +182,7 @@ function* callFunction(shell: Shell, body: ShellCommand, [name, ...args]: readon
     shell.skip = undefined;
     return shell.status;
   } finally {
-    shell.variables.leave();
+    shell.variables.popScope();
     shell.functionDepth--;
     shell.loops = loops;
     shell.calls = calls;
@@ -247,7 +247,7 @@ function* execute(shell: Shell, command: Simple, args: readonly string[]): Steps
   try {
     yield* redirect(shell, command.redirections, false);
   } catch (error) {
-    const status = yield* failed(shell, error);
+    const status = yield* reportFailure(shell, error);
     if (shell.isInteractive || shell.isBash) return status;
     throw new ShellExit(status);
   }
@@ -285,7 +285,7 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
     gate = gated?.gate;
     child = shell.start({ ...found, env, ...(gated ? { descriptors: gated.descriptors, leads: true } : {}) });
   } catch (error) {
-    return yield* failed(shell, error);
+    return yield* reportFailure(shell, error);
   } finally {
     undo?.();
   }
@@ -293,7 +293,7 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
     gate ? waitInForeground(shell, [child], gate, shell.running) : process.until(child.exited),
   );
   if (child.endedBy) yield* report(shell, child);
-  shell.traps.check();
+  shell.traps.throwIfInterrupted();
   closeOpened(shell);
   return status;
 }
@@ -301,13 +301,13 @@ function* runProgram(shell: Shell, command: Simple, args: readonly string[], isL
 function* textsOf(shell: Shell, assignments: readonly Assignment[]): Steps<string[]> {
   const texts: string[] = [];
   for (const assignment of assignments)
-    texts.push(`${assignment.name}=${shown(yield* assignedText(shell, assignment), shell.dialect)}`);
+    texts.push(`${assignment.name}=${quoteForTrace(yield* assignedText(shell, assignment), shell.dialect)}`);
   return texts;
 }
 
 function* traceCommand(shell: Shell, { assignments }: Simple, args: readonly string[]): Steps<void> {
   const texts = yield* textsOf(shell, assignments);
-  const words = args.map((word) => shown(word, shell.dialect));
+  const words = args.map((word) => quoteForTrace(word, shell.dialect));
   // bash prints a line for each assignment
   if (shell.isBash) for (const text of texts.splice(0)) yield* wait(trace(shell, text));
   yield* wait(trace(shell, [...texts, ...words].join(" ")));

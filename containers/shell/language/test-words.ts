@@ -7,11 +7,25 @@ export interface TestWords {
   peek(): ShellWord | string;
   take(): void;
   /** The word after `=~`. */
-  regular(): ShellWord;
-  fault(): ShellSyntaxError;
+  readRegex(): ShellWord;
+  syntaxError(): ShellSyntaxError;
 }
 
-const TWO = new Set(["=", "==", "!=", "=~", "-eq", "-ne", "-lt", "-le", "-gt", "-ge", "-nt", "-ot", "-ef"]);
+const BINARY_OPERATORS = new Set([
+  "=",
+  "==",
+  "!=",
+  "=~",
+  "-eq",
+  "-ne",
+  "-lt",
+  "-le",
+  "-gt",
+  "-ge",
+  "-nt",
+  "-ot",
+  "-ef",
+]);
 /** The text of a word without quotes, which may be an operator. */
 function unquotedText(word: ShellWord | string): string | undefined {
   if (typeof word === "string") return word;
@@ -23,11 +37,11 @@ function unquotedText(word: ShellWord | string): string | undefined {
 export function testOf(words: TestWords): TestExpression {
   const next = (): ShellWord => {
     const word = words.peek();
-    if (typeof word === "string") throw words.fault();
+    if (typeof word === "string") throw words.syntaxError();
     words.take();
     return word;
   };
-  const either = (): TestExpression =>
+  const parseLogical = (): TestExpression =>
     parseBinaryOperators<TestExpression>([["||"], ["&&"]], {
       take(operators) {
         const word = words.peek();
@@ -42,8 +56,8 @@ export function testOf(words: TestWords): TestExpression {
   const primary = (): TestExpression => {
     if (words.peek() === "(") {
       words.take();
-      const test = either();
-      if (words.peek() !== ")") throw words.fault();
+      const test = parseLogical();
+      if (words.peek() !== ")") throw words.syntaxError();
       words.take();
       return test;
     }
@@ -51,15 +65,15 @@ export function testOf(words: TestWords): TestExpression {
     const text = unquotedText(left);
     if (text === "!") return { kind: "not", test: primary() };
     const following = unquotedText(words.peek());
-    if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !TWO.has(following ?? ""))
+    if (text !== undefined && /^-[a-zA-Z]$/.test(text) && following !== "]]" && !BINARY_OPERATORS.has(following ?? ""))
       return { kind: "unary", operator: text, word: next() };
-    if (following === undefined || !(TWO.has(following) || following === "<" || following === ">"))
+    if (following === undefined || !(BINARY_OPERATORS.has(following) || following === "<" || following === ">"))
       return { kind: "unary", operator: "-n", word: left };
     words.take();
-    return { kind: "binary", operator: following, left, right: following === "=~" ? words.regular() : next() };
+    return { kind: "binary", operator: following, left, right: following === "=~" ? words.readRegex() : next() };
   };
-  const test = either();
-  if (unquotedText(words.peek()) !== "]]") throw words.fault();
+  const test = parseLogical();
+  if (unquotedText(words.peek()) !== "]]") throw words.syntaxError();
   words.take();
   return test;
 }

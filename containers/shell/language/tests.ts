@@ -8,7 +8,7 @@ import { Regex, RegexError } from "../text/regex.js";
 import { decode, encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
 import { joinedOf, keyIn, numberOf, patternTextOf } from "./expansion.js";
-import { isLike } from "./extglob.js";
+import { matchesPattern } from "./extglob.js";
 import type { Shell } from "./shell.js";
 import type { Steps } from "./steps.js";
 import type { ShellWord, TestExpression } from "./tree.js";
@@ -78,7 +78,7 @@ export const NUMBER_COMPARISONS: Readonly<Record<string, (left: bigint, right: b
   "-ge": (left, right) => left >= right,
 };
 
-function known<T>(tests: Readonly<Record<string, T>>, operator: string): T {
+function lookUpOperator<T>(tests: Readonly<Record<string, T>>, operator: string): T {
   if (!Object.hasOwn(tests, operator)) throw new ShellError(`${operator}: unknown operand`);
   return tests[operator];
 }
@@ -104,7 +104,7 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
       const text = yield* joinedOf(shell, test.word);
       if (test.operator === "-v") return isSet(shell, text);
       if (test.operator === "-o") return shell.options.has(text as never);
-      return known(TESTS, test.operator)(shell.process, text);
+      return lookUpOperator(TESTS, test.operator)(shell.process, text);
     }
     case "binary": {
       const { operator, left, right } = test;
@@ -113,8 +113,8 @@ export function* evaluateTest(shell: Shell, test: TestExpression): Steps<boolean
       const text = yield* joinedOf(shell, left);
       if (operator === "=~") return yield* matchesRegex(shell, text, right);
       if (operator === "=" || operator === "==" || operator === "!=")
-        return isLike(shell, yield* patternTextOf(shell, right), text, true) === (operator !== "!=");
-      return known(COMPARISONS, operator)(shell.process, text, yield* joinedOf(shell, right), true);
+        return matchesPattern(shell, yield* patternTextOf(shell, right), text, true) === (operator !== "!=");
+      return lookUpOperator(COMPARISONS, operator)(shell.process, text, yield* joinedOf(shell, right), true);
     }
   }
 }

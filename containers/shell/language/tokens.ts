@@ -160,7 +160,7 @@ export abstract class ShellLexer extends ShellScanner {
   }
 
   /** Refuses a command that bash has and mockube does not. */
-  protected refuse(): void {
+  protected rejectUnsimulated(): void {
     const bare = this.isBash ? this.bare() : undefined;
     if (bare !== undefined && UNSIMULATED.has(bare))
       throw this.syntaxError(unsimulated(bare), false, unsimulated(bare));

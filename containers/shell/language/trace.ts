@@ -9,7 +9,7 @@ const BASH_NEEDS_QUOTES = /[\s'"\\|&;()<>!{}*[\]?^$`]|(?:^|[=:])~|^#|^$/;
 
 const quoted = (text: string, quote: string): string => `'${text.replaceAll("'", `'${quote}'`)}'`;
 
-export function shown(text: string, dialect: Dialect): string {
+export function quoteForTrace(text: string, dialect: Dialect): string {
   if (dialect === "ash") return BUSYBOX_NEEDS_QUOTES.test(text) ? quoted(text, `"'"`) : text;
   return dialect === "bash" && BASH_NEEDS_QUOTES.test(text) ? quoted(text, "\\'") : text;
 }

@@ -24,16 +24,16 @@ export class Traps {
 
   /** Makes ^C interrupt only the current command, for an interactive shell. */
   catchInterrupts(): void {
-    this.catches = true;
+    this.catchesInterrupts = true;
     this.process.on("INT", () => {
       this.isInterrupted = true;
       this.wake?.();
     });
   }
-  private catches = false;
+  private catchesInterrupts = false;
 
   /** Throws Interrupted if the user has pressed ^C. */
-  check(): void {
+  throwIfInterrupted(): void {
     if (!this.isInterrupted) return;
     this.isInterrupted = false;
     throw new Interrupted();
@@ -56,7 +56,7 @@ export class Traps {
     if (action === undefined) this.actions.delete(event);
     else this.actions.set(event, action);
     if (event === "EXIT" || event === "ERR" || event === "DEBUG" || event === "RETURN") return;
-    if (action === undefined && event === "INT" && this.catches) this.catchInterrupts();
+    if (action === undefined && event === "INT" && this.catchesInterrupts) this.catchInterrupts();
     else if (action === undefined) this.process.on(event, "default");
     else if (action === "") this.process.on(event, "ignore");
     else
@@ -92,7 +92,7 @@ export class Traps {
     });
     try {
       const result = await this.process.until(Promise.race([promise, woken]));
-      this.check();
+      this.throwIfInterrupted();
       return result;
     } finally {
       this.wake = undefined;

@@ -57,7 +57,7 @@ export class ShellVariables {
     return variable?.refersTo === undefined ? variable : this.all.get(this.resolveReference(name));
   }
 
-  refer(name: string, refersTo: string): void {
+  setReference(name: string, refersTo: string): void {
     this.all.set(name, { refersTo });
   }
 
@@ -77,7 +77,7 @@ export class ShellVariables {
   }
 
   /** Returns a variable for modification. Throws ShellError if it is read-only. */
-  change(name: string): Variable {
+  getWritable(name: string): Variable {
     let variable = this.find(name);
     if (variable?.isReadOnly)
       throw new ShellError([`${name}: is read only`, `${name}: is read only`, `${name}: readonly variable`]);
@@ -90,7 +90,7 @@ export class ShellVariables {
   }
 
   set(name: string, text: string): void {
-    const variable = this.change(name);
+    const variable = this.getWritable(name);
     const value = recased(variable, text);
     if (variable.items) {
       this.setItem(name, "0", value);
@@ -102,7 +102,7 @@ export class ShellVariables {
   }
 
   setItem(name: string, key: string, text: string): void {
-    const variable = this.change(name);
+    const variable = this.getWritable(name);
     const value = recased(variable, text);
     if (!variable.items) {
       variable.items = new Map(variable.value === undefined ? [] : [["0", variable.value]]);
@@ -113,7 +113,7 @@ export class ShellVariables {
   }
 
   setItems(name: string, items: Map<string, string>): void {
-    const variable = this.change(name);
+    const variable = this.getWritable(name);
     delete variable.value;
     variable.items = items;
     this.memory.wrote(sizeOf(variable));
@@ -121,7 +121,7 @@ export class ShellVariables {
 
   unset(name: string): void {
     if (!this.find(name)) return;
-    this.change(name);
+    this.getWritable(name);
     this.all.delete(this.resolveReference(name));
   }
 
@@ -143,11 +143,11 @@ export class ShellVariables {
     return this.exported;
   }
 
-  enter(): void {
+  pushScope(): void {
     this.scopes.push(new Map());
   }
 
-  leave(): void {
+  popScope(): void {
     for (const [name, old] of this.scopes.pop() ?? []) {
       if (old) this.all.set(name, old);
       else this.all.delete(name);

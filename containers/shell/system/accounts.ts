@@ -20,11 +20,11 @@ const write = ({ files }: Process, path: string, lines: readonly string[]): void
 export const changeLines = (process: Process, path: string, change: (line: string) => string): void =>
   write(process, path, linesIn(process, path).map(change));
 
-function mustBeRoot({ files }: Process): void {
+function assertRoot({ files }: Process): void {
   if (files.user.uid !== 0) throw new CommandError("permission denied (are you root?)");
 }
 
-function mustBeFree(list: List, kind: string, name: string): void {
+function assertNameUnused(list: List, kind: string, name: string): void {
   if (list.some((account) => account.name === name)) throw new CommandError(`${kind} '${name}' in use`);
 }
 
@@ -54,7 +54,7 @@ export function freeId(lists: readonly List[], { kind, wanted, isSystem, isLast 
   throw new CommandError(`no ${kind}s left`);
 }
 
-export function join(process: Process, user: string, group: string): void {
+export function addToGroup(process: Process, user: string, group: string): void {
   if (!usersOf(process.files).some(({ name }) => name === user)) throw new CommandError(`unknown user ${user}`);
   if (!groupsOf(process.files).some(({ name }) => name === group)) throw new CommandError(`unknown group ${group}`);
   changeLines(process, GROUP, (line) => {
@@ -93,22 +93,22 @@ export const adduser: Program = (process) => {
     process.args,
     "h,home: g,gecos: s,shell: G,ingroup: D,disabled-password,empty-password S,system H,no-create-home u,uid: k,skel: --disabled-login",
   );
-  mustBeRoot(process);
+  assertRoot(process);
   const { files } = process;
   const [name, group] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
   if (group !== undefined) {
-    join(process, name, group);
+    addToGroup(process, name, group);
     return 0;
   }
   const isSystem = options.has("S");
   const named = options.value("G") ?? (isSystem ? "nogroup" : undefined);
   const gid = named === undefined ? undefined : idIn(groupsOf(files), named);
   if (named !== undefined && gid === undefined) throw new CommandError(`unknown group ${named}`);
-  mustBeFree(usersOf(files), "user", name);
+  assertNameUnused(usersOf(files), "user", name);
   const lists = gid === undefined ? [usersOf(files), groupsOf(files)] : [usersOf(files)];
   const uid = freeId(lists, { kind: "uid", wanted: options.value("u"), isSystem });
-  if (gid === undefined) mustBeFree(groupsOf(files), "group", name);
+  if (gid === undefined) assertNameUnused(groupsOf(files), "group", name);
   const shell =
     options.value("s") ??
     (isSystem
@@ -124,20 +124,20 @@ export const adduser: Program = (process) => {
   };
   addUser(process, user);
   if (named === undefined) addGroup(process, name, uid);
-  else join(process, name, named);
+  else addToGroup(process, name, named);
   if (!options.has("H")) makeHome(process, user, 0o2755);
   return 0;
 };
 
 export const addgroup: Program = (process) => {
   const options = readOptions(process.args, "g,gid: S,system");
-  mustBeRoot(process);
+  assertRoot(process);
   const [name, group] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
-  if (group !== undefined) join(process, name, group);
+  if (group !== undefined) addToGroup(process, name, group);
   else {
     const groups = groupsOf(process.files);
-    mustBeFree(groups, "group", name);
+    assertNameUnused(groups, "group", name);
     addGroup(process, name, freeId([groups], { kind: "gid", wanted: options.value("g"), isSystem: options.has("S") }));
   }
   return 0;
@@ -170,7 +170,7 @@ function removeGroup(process: Process, name: string): void {
 
 export const delgroup: Program = (process) => {
   const [name, group] = readOptions(process.args, "").rest;
-  mustBeRoot(process);
+  assertRoot(process);
   if (name === undefined) throw new UsageError("missing operand");
   if (group === undefined) removeGroup(process, name);
   else removeFromGroups(process, name, group);
@@ -179,7 +179,7 @@ export const delgroup: Program = (process) => {
 
 export const deluser: Program = async (process) => {
   const options = readOptions(process.args, "--remove-home");
-  mustBeRoot(process);
+  assertRoot(process);
   const [name] = options.rest;
   if (name === undefined) throw new UsageError("missing operand");
   const { files } = process;

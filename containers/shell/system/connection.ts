@@ -38,7 +38,7 @@ export async function withTimeout<T>(process: Process, ms: number | undefined, w
   return Promise.race([work, late]);
 }
 
-export function connected(process: Process, stream: Duplex, address: string): ClientConnection {
+export function wrapConnection(process: Process, stream: Duplex, address: string): ClientConnection {
   // the program's reads and writes report the error
   stream.on("error", () => {});
   return {
@@ -104,5 +104,5 @@ export async function dialHost(
 /** Like `dialHost`, but returns program streams. */
 export async function connect(...place: Parameters<typeof dialHost>): Promise<ClientConnection> {
   const { stream, address } = await dialHost(...place);
-  return connected(place[0], stream, address);
+  return wrapConnection(place[0], stream, address);
 }

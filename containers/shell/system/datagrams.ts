@@ -9,12 +9,12 @@ interface UdpPeer {
 }
 
 /** Each write is one message, and so is each read. */
-function streamTo(other: UdpPeer, port: () => Datagrams): Duplex {
+function streamTo(peer: UdpPeer, port: () => Datagrams): Duplex {
   const stream: Duplex = new Duplex({
     read() {},
     write(message: Uint8Array, _encoding, done) {
       port()
-        .send(message, other.address, other.port)
+        .send(message, peer.address, peer.port)
         .then((isHeard) => done(isHeard ? null : new SystemError("ECONNREFUSED")), done);
     },
     destroy(error, done) {
@@ -28,22 +28,22 @@ function streamTo(other: UdpPeer, port: () => Datagrams): Duplex {
 }
 
 export function connectUdp({ machine }: Process, address: string, port: number): Duplex {
-  const stream = streamTo({ address, port }, () => own);
-  const own = machine.network.bind(0, (message, from) => void (from.port === port && stream.push(message)));
+  const stream = streamTo({ address, port }, () => socket);
+  const socket = machine.network.bind(0, (message, from) => void (from.port === port && stream.push(message)));
   return stream;
 }
 
 /** Waits for the first message to a port, and returns a stream to its sender. Throws SystemError EADDRINUSE. */
 export function acceptUdp(process: Process, port: number): Promise<Duplex> {
   let stream: Duplex | undefined;
-  let other: UdpPeer | undefined;
+  let peer: UdpPeer | undefined;
   return process.until(
     new Promise((resolve) => {
-      const own = process.machine.network.bind(port, (message, from) => {
-        other ??= from;
-        if (from.address !== other.address || from.port !== other.port) return;
+      const socket = process.machine.network.bind(port, (message, from) => {
+        peer ??= from;
+        if (from.address !== peer.address || from.port !== peer.port) return;
         if (!stream) {
-          stream = streamTo(other, () => own);
+          stream = streamTo(peer, () => socket);
           resolve(stream);
         }
         stream.push(message);

@@ -16,7 +16,7 @@ import { readRequest, recordText, serverFor } from "./dns/request.js";
 import { candidates, query, resolverConfig } from "./dns/resolver.js";
 
 const NO_ANSWER = ";; connection timed out; no servers could be reached\n";
-const dotted = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
+const toFqdn = (name: string): string => (name.endsWith(".") ? name : `${name}.`);
 /** Which fields of a record are names, by its type. */
 const NAMES: Readonly<Record<string, readonly number[]>> = {
   CNAME: [0],
@@ -29,10 +29,10 @@ const NAMES: Readonly<Record<string, readonly number[]>> = {
 
 const dataOf = ({ type, fields }: DnsRecord): string =>
   fields
-    .map((field, i) => (type === "TXT" ? `"${field}"` : NAMES[type]?.includes(i) ? dotted(field) : field))
+    .map((field, i) => (type === "TXT" ? `"${field}"` : NAMES[type]?.includes(i) ? toFqdn(field) : field))
     .join(" ");
 const lineOf = (record: DnsRecord): string =>
-  `${dotted(record.name)}\t${record.ttl}\tIN\t${record.type}\t${dataOf(record)}\n`;
+  `${toFqdn(record.name)}\t${record.ttl}\tIN\t${record.type}\t${dataOf(record)}\n`;
 
 const isType = (word: string): word is RecordType => Object.hasOwn(TYPES, word.toUpperCase());
 
@@ -90,7 +90,7 @@ function section(title: string, records: readonly DnsRecord[]): string {
   return records.length === 0 ? "" : `;; ${title} SECTION:\n${records.map(lineOf).join("")}\n`;
 }
 
-function full(
+function formatDigOutput(
   process: Process,
   [name, type]: readonly [string, RecordType],
   answer: LookupAnswer,
@@ -100,7 +100,7 @@ function full(
   return [
     `\n; <<>> DiG 9.18 <<>> ${process.args.slice(1).join(" ")}\n;; global options: +cmd\n;; Got answer:\n`,
     `;; ->>HEADER<<- opcode: QUERY, status: ${rcodeName(answer.rcode)}, id: ${answer.id}\n;; flags: ${answer.flags.join(" ")}; ${counts}\n\n`,
-    `;; QUESTION SECTION:\n;${dotted(name)}\t\tIN\t${type}\n\n`,
+    `;; QUESTION SECTION:\n;${toFqdn(name)}\t\tIN\t${type}\n\n`,
     section("ANSWER", answer.answers),
     section("AUTHORITY", answer.authorities),
     section("ADDITIONAL", answer.additional),
@@ -123,7 +123,7 @@ export const dig: Program = async (process) => {
       ? answer.answers.map((record) => `${dataOf(record)}\n`).join("")
       : flags.has("noall")
         ? answer.answers.map(lineOf).join("")
-        : full(process, [found?.name ?? name, type], answer, address);
+        : formatDigOutput(process, [found?.name ?? name, type], answer, address);
     await process.stdout.write(text);
   }
   return 0;

@@ -1,5 +1,5 @@
 import { SystemError } from "../../errors.js";
-import { change, type OpenedFile, tryLock, unlock } from "../../kernel/locks.js";
+import { type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.js";
 import { open } from "../../kernel/open.js";
 import { unsimulated } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
@@ -23,7 +23,7 @@ async function lock(process: Process, file: OpenedFile, isShared: boolean, ms: n
   const until = process.now() + ms;
   while (!tryLock(file, isShared)) {
     if (process.now() >= until) return false;
-    const [changed, stop] = change(file);
+    const [changed, stop] = watchLock(file);
     let cancel = (): void => {};
     const late = new Promise<void>((resolve) => {
       if (Number.isFinite(until)) cancel = process.after(until - process.now(), resolve);

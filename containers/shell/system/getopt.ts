@@ -7,46 +7,51 @@ type OptionNames = ReadonlyMap<string, CommandOptionRule>;
 const longNames = (lists: readonly string[]): OptionNames => rulesOf(lists.join(" ").replace(/,?([^,\s]+)/g, " --$1"));
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
-interface Sorted {
+interface GetoptResult {
   readonly options: readonly string[];
   readonly rest: readonly string[];
-  readonly faults: readonly string[];
+  readonly errors: readonly string[];
 }
 
 /** Separates options from operands. `quote` quotes each word so that a shell can parse it again. */
-function sorted(words: readonly string[], letters: string, long: OptionNames, quote: (text: string) => string): Sorted {
+function parseArguments(
+  words: readonly string[],
+  letters: string,
+  long: OptionNames,
+  quote: (text: string) => string,
+): GetoptResult {
   const [, mode, names] = /^([-+]?)(.*)$/s.exec(letters) ?? [];
   const short = rulesOf(names);
   const left = [...words];
-  const [options, rest, faults]: [string[], string[], string[]] = [[], [], []];
+  const [options, rest, errors]: [string[], string[], string[]] = [[], [], []];
 
   const addLong = (word: string): void => {
     const [given = "", value] = word.slice(2).split(/=(.*)/s, 2);
     const close = long.has(given) ? [given] : [...long.keys()].filter((name) => name.startsWith(given));
     const [name] = close;
     if (close.length > 1)
-      faults.push(
+      errors.push(
         `option '${word}' is ambiguous; possibilities:${close.map((candidate) => ` '--${candidate}'`).join("")}`,
       );
-    else if (name === undefined) faults.push(`unrecognized option '--${given}'`);
+    else if (name === undefined) errors.push(`unrecognized option '--${given}'`);
     else if (long.get(name)?.takes === "")
-      value === undefined ? options.push(`--${name}`) : faults.push(`option '--${name}' doesn't allow an argument`);
+      value === undefined ? options.push(`--${name}`) : errors.push(`option '--${name}' doesn't allow an argument`);
     else {
       const argument = value ?? (long.get(name)?.takes === "::" ? "" : left.shift());
       argument === undefined
-        ? faults.push(`option '--${name}' requires an argument`)
+        ? errors.push(`option '--${name}' requires an argument`)
         : options.push(`--${name}`, quote(argument));
     }
   };
   const addShort = (word: string): void => {
     for (let i = 1; i < word.length; i++) {
       const takes = short.get(word[i])?.takes;
-      if (takes === undefined) faults.push(`invalid option -- '${word[i]}'`);
+      if (takes === undefined) errors.push(`invalid option -- '${word[i]}'`);
       else if (takes === "") options.push(`-${word[i]}`);
       else {
         const argument = word.slice(i + 1) || (takes === "::" ? "" : left.shift());
         argument === undefined
-          ? faults.push(`option requires an argument -- '${word[i]}'`)
+          ? errors.push(`option requires an argument -- '${word[i]}'`)
           : options.push(`-${word[i]}`, quote(argument));
         return;
       }
@@ -60,7 +65,7 @@ function sorted(words: readonly string[], letters: string, long: OptionNames, qu
     else if (mode === "-") options.push(quote(word));
     else rest.push(word, ...(mode === "+" ? left.splice(0) : []));
   }
-  return { options, rest: rest.map(quote), faults };
+  return { options, rest: rest.map(quote), errors };
 }
 
 export const getopt: Program = async (process) => {
@@ -76,14 +81,14 @@ export const getopt: Program = async (process) => {
   const letters = own.value("o") ?? words.shift();
   if (letters === undefined) throw new UsageError("missing optstring argument");
   const isPlain = isOld || own.has("u");
-  const { options, rest, faults } = sorted(
+  const { options, rest, errors } = parseArguments(
     words,
     letters,
     longNames(own.values("l")),
     isPlain ? (text) => text : quoted,
   );
   if (!own.has("q"))
-    for (const fault of faults) await process.stderr.write(`${own.value("n") ?? "getopt"}: ${fault}\n`);
+    for (const fault of errors) await process.stderr.write(`${own.value("n") ?? "getopt"}: ${fault}\n`);
   if (!own.has("Q")) await process.stdout.write(` ${[...options, "--", ...rest].join(" ")}\n`);
-  return faults.length > 0 ? 1 : 0;
+  return errors.length > 0 ? 1 : 0;
 };

@@ -3,7 +3,7 @@ import { SystemError } from "../../errors.js";
 import { connectTls, type TlsTrust } from "../../kernel/secure.js";
 import type { Process, ProgramInput } from "../../program.js";
 import { chunksOf, take, takeLine } from "../streams.js";
-import { connected, dialHost } from "./connection.js";
+import { dialHost, wrapConnection } from "./connection.js";
 
 export interface HttpRequest {
   readonly method: string;
@@ -36,12 +36,12 @@ export function urlOf(text: string): URL | undefined {
 
 /** Merges a command's default headers with the user's, which override them. */
 export function joinHeaders(
-  own: Readonly<Record<string, string | undefined>>,
+  defaults: Readonly<Record<string, string | undefined>>,
   given: HttpRequest["headers"],
 ): HttpRequest["headers"] {
   const names = new Set(given.map(([name]) => name.toLowerCase()));
   return [
-    ...Object.entries(own).flatMap(([name, value]) =>
+    ...Object.entries(defaults).flatMap(([name, value]) =>
       value === undefined || names.has(name.toLowerCase()) ? [] : [[name, value] as const],
     ),
     ...given,
@@ -53,7 +53,7 @@ export const portOf = (url: URL): number => Number(url.port) || (url.protocol ==
 /** The response is not valid HTTP. */
 export class HttpProtocolError extends Error {}
 
-const broken = (): never => {
+const throwConnectionReset = (): never => {
   throw new SystemError("ECONNRESET");
 };
 
@@ -63,9 +63,9 @@ const MAX_HEADERS = 1000;
 
 /** Reads a line. Throws HttpProtocolError, or SystemError if the connection is lost. */
 async function lineOf(input: ProgramInput): Promise<string> {
-  const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? broken();
+  const line = (await takeLine(input, MAX_LINE_LENGTH)) ?? throwConnectionReset();
   if (line.length > MAX_LINE_LENGTH) throw new HttpProtocolError("a line without end");
-  return line.at(-1) === 10 ? line.toString("latin1").replace(/\r?\n$/, "") : broken();
+  return line.at(-1) === 10 ? line.toString("latin1").replace(/\r?\n$/, "") : throwConnectionReset();
 }
 
 async function headersOf(input: ProgramInput): Promise<readonly (readonly [string, string])[]> {
@@ -78,13 +78,13 @@ async function headersOf(input: ProgramInput): Promise<readonly (readonly [strin
   return headers;
 }
 
-async function* chunked(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
+async function* readChunkedBody(input: ProgramInput): AsyncGenerator<Uint8Array, void> {
   for (;;) {
     const [size] = (await lineOf(input)).split(";");
     if (!/^[\da-f]{1,12}\s*$/i.test(size)) throw new HttpProtocolError("no size of a chunk");
     const length = Number.parseInt(size, 16);
     if (length === 0) break;
-    yield* take(input, length, broken);
+    yield* take(input, length, throwConnectionReset);
     await lineOf(input);
   }
   await headersOf(input);
@@ -106,7 +106,7 @@ export async function sendRequest(
     url.protocol === "https:"
       ? await process.until(connectTls(stream, url.hostname.replace(/^\[(.*)\]$/, "$1"), trust))
       : stream;
-  const { input, output, end } = connected(process, wire, address);
+  const { input, output, end } = wrapConnection(process, wire, address);
   const head = [
     `${method} ${url.pathname}${url.search} HTTP/${httpVersion}`,
     ...headers.map((pair) => pair.join(": ")),
@@ -125,17 +125,17 @@ export async function sendRequest(
     const bytes = isEmpty
       ? take(input, 0)
       : /\bchunked\b/i.test(header("transfer-encoding") ?? "")
-        ? chunked(input)
+        ? readChunkedBody(input)
         : length === undefined
           ? chunksOf(input)
-          : take(input, Number(length), broken);
-    const whole = async function* (): AsyncGenerator<Uint8Array, void> {
+          : take(input, Number(length), throwConnectionReset);
+    const readBody = async function* (): AsyncGenerator<Uint8Array, void> {
       try {
         yield* bytes;
       } finally {
         end();
       }
     };
-    return { status, reason, version, headers: found, header, address, body: whole() };
+    return { status, reason, version, headers: found, header, address, body: readBody() };
   }
 }

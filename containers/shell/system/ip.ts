@@ -72,7 +72,7 @@ function formatDevice(device: NetworkDevice, { isOneLine, isBrief, family }: IpO
 }
 
 /** The devices that the words after `show` choose. */
-function chosen(process: Process, words: readonly string[]): readonly NetworkDevice[] {
+function selectDevices(process: Process, words: readonly string[]): readonly NetworkDevice[] {
   const all: readonly NetworkDevice[] = [...devicesOf(interfaceOf(process)), ...addedDevices(process)];
   const scope = words.indexOf("scope");
   const left = words.filter(
@@ -117,7 +117,7 @@ export const ip: Program = async (process) => {
   else if (kind === "rule")
     await stdout.write("0:\tfrom all lookup local\n32766:\tfrom all lookup main\n32767:\tfrom all lookup default\n");
   else if (kind !== "neighbour") {
-    const devices = chosen(process, rest);
+    const devices = selectDevices(process, rest);
     // pods have no IPv6 addresses here
     const shown = kind === "address" && options.family === "inet6" ? [] : devices;
     await stdout.write(shown.map((device) => formatDevice(device, options, kind === "address")).join(""));

@@ -72,7 +72,7 @@ async function killWith(process: Process, words: readonly string[]): Promise<num
 
 export const kill: Program = (process) => killWith(process, process.args.slice(1));
 
-const named = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
+const findByName = (process: Process, names: readonly string[]): readonly ProcessInfo[] =>
   process.machine
     .processes()
     .filter(
@@ -87,7 +87,7 @@ export const killall: Program = async (process) => {
   if (rest.length === 0) throw new UsageError("you need to specify whom to kill");
   let code = 0;
   for (const name of rest) {
-    const found = named(process, [name]);
+    const found = findByName(process, [name]);
     for (const { pid } of found) if (signal) process.machine.signal(pid, signal);
     if (found.length > 0) continue;
     if (!isQuiet) await printError(process, `${name}: no process killed`);
@@ -97,7 +97,7 @@ export const killall: Program = async (process) => {
 };
 
 /** Finds processes by name in the node's `/proc`, for commands that run on the node. */
-function onNode({ files }: Process, names: readonly string[]): number[] | undefined {
+function findNodePids({ files }: Process, names: readonly string[]): number[] | undefined {
   if (files.kind("/proc/self") || !files.kind("/proc/1/comm")) return undefined;
   const nameOf = (pid: string): string =>
     Buffer.from(files.read(`/proc/${pid}/comm`))
@@ -110,7 +110,7 @@ function onNode({ files }: Process, names: readonly string[]): number[] | undefi
 export const pidof: Program = async (process) => {
   const words = process.args.slice(1);
   const names = words.filter((word) => !word.startsWith("-"));
-  const found = onNode(process, names) ?? named(process, names).map(({ pid }) => pid);
+  const found = findNodePids(process, names) ?? findByName(process, names).map(({ pid }) => pid);
   const shown = (words.includes("-s") ? found.slice(0, 1) : found).reverse();
   if (shown.length > 0) await process.stdout.write(`${shown.join(" ")}\n`);
   return shown.length > 0 ? 0 : 1;

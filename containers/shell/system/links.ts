@@ -13,7 +13,7 @@ const TYPES: Readonly<Record<string, Readonly<Record<"down" | "up", string>>>> =
     up: "<BROADCAST,NOARP,UP,LOWER_UP> mtu 1500 qdisc noqueue state UNKNOWN qlen 1000",
   },
 };
-const OWN = ["lo", "eth0"];
+const BUILT_IN_LINKS = ["lo", "eth0"];
 
 /** The added interfaces, as `ip link` shows them. */
 export function addedDevices({ machine }: Process) {
@@ -27,15 +27,15 @@ export function addedDevices({ machine }: Process) {
   }));
 }
 
-const answered = (problem: string): string => `RTNETLINK answers: ${problem}`;
+const netlinkError = (problem: string): string => `RTNETLINK answers: ${problem}`;
 const missing = (name: string): string => `can't find device '${name}'`;
 
 function add(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const at = words.indexOf("type");
   const [name = "", type = ""] = [words[0] === "name" ? words[1] : words[0], at < 0 ? "" : words[at + 1]];
-  if (OWN.includes(name) || links.has(name)) return answered("File exists");
-  if (!Object.hasOwn(TYPES, type)) return answered("Operation not supported");
-  const index = Math.max(OWN.length, ...[...links.values()].map((link) => link.index)) + 1;
+  if (BUILT_IN_LINKS.includes(name) || links.has(name)) return netlinkError("File exists");
+  if (!Object.hasOwn(TYPES, type)) return netlinkError("Operation not supported");
+  const index = Math.max(BUILT_IN_LINKS.length, ...[...links.values()].map((link) => link.index)) + 1;
   links.set(name, { index, type, isUp: false });
   return undefined;
 }
@@ -43,20 +43,20 @@ function add(links: Map<string, NetworkLink>, words: readonly string[]): string 
 function set(links: Map<string, NetworkLink>, words: readonly string[]): string | undefined {
   const [name = "", ...settings] = words[0] === "dev" ? words.slice(1) : words;
   const link = links.get(name);
-  if (!link) return OWN.includes(name) ? answered("Operation not supported") : missing(name);
-  if (settings.some((word) => word !== "up" && word !== "down")) return answered("Operation not supported");
+  if (!link) return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : missing(name);
+  if (settings.some((word) => word !== "up" && word !== "down")) return netlinkError("Operation not supported");
   links.set(name, { ...link, isUp: settings.length > 0 ? settings.at(-1) === "up" : link.isUp });
   return undefined;
 }
 
 /** Runs `ip link add`, `del` or `set`. Returns an error message on failure. */
 export function changeLinks(process: Process, command: string, words: readonly string[]): string | undefined {
-  if (!hasCapability(process, "NET_ADMIN")) return answered("Operation not permitted");
+  if (!hasCapability(process, "NET_ADMIN")) return netlinkError("Operation not permitted");
   const { links } = process.machine.network;
   if (/^a(dd?)?$/.test(command)) return add(links, words);
   if (/^set?$/.test(command)) return set(links, words);
-  if (!/^d(el(ete)?)?$/.test(command)) return answered("Operation not supported");
+  if (!/^d(el(ete)?)?$/.test(command)) return netlinkError("Operation not supported");
   const name = (words[0] === "dev" ? words[1] : words[0]) ?? "";
   if (links.delete(name)) return undefined;
-  return OWN.includes(name) ? answered("Operation not supported") : missing(name);
+  return BUILT_IN_LINKS.includes(name) ? netlinkError("Operation not supported") : missing(name);
 }

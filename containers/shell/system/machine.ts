@@ -4,7 +4,7 @@ import type { Process, Program } from "../../program.js";
 import { printing } from "../complain.js";
 import { strftime, zoneOf } from "../dates.js";
 import { readOptions } from "../options.js";
-import { human } from "../sizes.js";
+import { formatHumanSize } from "../sizes.js";
 import { nameIn, usersOf } from "../users.js";
 import { commandOf } from "./ps.js";
 
@@ -67,7 +67,9 @@ export const free = printing((process) => {
   const options = readOptions(process.args, "b,bytes m,mega g,giga h,human k");
   const unit = options.has("b") ? 1 : options.has("m") ? 1024 ** 2 : options.has("g") ? 1024 ** 3 : 1024;
   const row = (...sizes: readonly number[]): string =>
-    sizes.map((size) => (options.has("h") ? human(size) : String(Math.floor(size / unit))).padStart(12)).join("");
+    sizes
+      .map((size) => (options.has("h") ? formatHumanSize(size) : String(Math.floor(size / unit))).padStart(12))
+      .join("");
   const head = ["total", "used", "free", "shared", "buff/cache", "available"].map((word) => word.padStart(12)).join("");
   return `       ${head}\nMem:   ${row(MEMORY, USED, MEMORY - 2 * USED, 0, USED, MEMORY - USED)}\nSwap:  ${row(0, 0, 0)}\n`;
 });

@@ -10,11 +10,11 @@ import { chunksOf } from "../streams.js";
 import {
   type ClientConnection,
   connect,
-  connected,
   NameError,
   OperationTimeoutError,
   Unreachable,
   withTimeout,
+  wrapConnection,
 } from "./connection.js";
 import { acceptUdp, connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
@@ -64,7 +64,7 @@ async function relayUdp(
     return 1;
   }
   const stream = connectUdp(process, address, port);
-  const connection = connected(process, stream, address);
+  const connection = wrapConnection(process, stream, address);
   const limit = options.value("w");
   try {
     if (options.has("v")) await process.stderr.write(`${host} (${address}:${port}) open\n`);
@@ -99,7 +99,7 @@ export async function listen(
   if (options.has("u")) {
     const stream = await acceptUdp(process, port);
     try {
-      const connection = connected(process, stream, "");
+      const connection = wrapConnection(process, stream, "");
       await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
       return 0;
     } finally {
@@ -107,10 +107,10 @@ export async function listen(
     }
   }
   const waiting: Duplex[] = [];
-  let tell = (): void => {};
+  let notify = (): void => {};
   const stop = process.machine.network.listen(port, (stream) => {
     waiting.push(stream);
-    tell();
+    notify();
   });
   if (options.has("v")) await process.stderr.write(`${text}\n`);
   try {
@@ -118,10 +118,10 @@ export async function listen(
       if (waiting.length === 0)
         await process.until(
           new Promise<void>((resolve) => {
-            tell = resolve;
+            notify = resolve;
           }),
         );
-      const connection = connected(process, waiting.shift() as Duplex, "");
+      const connection = wrapConnection(process, waiting.shift() as Duplex, "");
       await (command.length > 0 ? serve(process, connection, command) : relay(process, connection));
     } while (options.has("k") || options.values("l").length > 1);
     return 0;

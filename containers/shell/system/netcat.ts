@@ -5,7 +5,7 @@ import type { Process, Program } from "../../program.js";
 import { withErrorReporting } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
-import { type ClientConnection, connected, dial, OperationTimeoutError, withTimeout } from "./connection.js";
+import { type ClientConnection, dial, OperationTimeoutError, withTimeout, wrapConnection } from "./connection.js";
 import { connectUdp } from "./datagrams.js";
 import { addressesOf } from "./dns/resolver.js";
 import { exchange, listen, portIn } from "./nc.js";
@@ -51,7 +51,7 @@ const isUdpPortOpen = (process: Process, stream: Duplex): Promise<boolean> =>
   process.until(new Promise((resolve) => stream.write("X", (error) => resolve(!error))));
 
 async function connectTo(process: Process, options: CommandOptions, host: string, port: number): Promise<boolean> {
-  const say = async (text: string): Promise<void> => {
+  const logVerbose = async (text: string): Promise<void> => {
     if (options.has("v")) await process.stderr.write(`${text}\n`);
   };
   const wait = options.value("w");
@@ -62,24 +62,28 @@ async function connectTo(process: Process, options: CommandOptions, host: string
       const stream = connectUdp(process, address, port);
       // checks whether the other side reports a closed port
       if (options.has("v") && !(await isUdpPortOpen(process, stream))) return false;
-      await say(`Connection to ${place} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
+      await logVerbose(`Connection to ${place} ${port} port [udp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) stream.destroy();
-      else await relay(process, options, connected(process, stream, address), limit);
+      else await relay(process, options, wrapConnection(process, stream, address), limit);
       return true;
     }
     try {
-      const connection = connected(process, await withTimeout(process, limit, dial(process, address, port)), address);
-      await say(`Connection to ${place} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
+      const connection = wrapConnection(
+        process,
+        await withTimeout(process, limit, dial(process, address, port)),
+        address,
+      );
+      await logVerbose(`Connection to ${place} ${port} port [tcp/${SERVICES[port] ?? "*"}] succeeded!`);
       if (options.has("z")) connection.stream.destroy();
       else await relay(process, options, connection, limit);
       return true;
     } catch (error) {
       if (error instanceof OperationTimeoutError)
-        await say(
+        await logVerbose(
           `nc: connect to ${place} port ${port} (tcp) timed out: ${isGnu(process.files) ? "Operation now in progress" : "Operation in progress"}`,
         );
       else if (error instanceof SystemError)
-        await say(`nc: connect to ${place} port ${port} (tcp) failed: ${error.message}`);
+        await logVerbose(`nc: connect to ${place} port ${port} (tcp) failed: ${error.message}`);
       else throw error;
     }
   }
@@ -99,11 +103,11 @@ export const openNetcat: Program = withErrorReporting(async (process) => {
     await process.stderr.write(`nc: getaddrinfo for host "${host}" port ${ports[0]}: ${reason}\n`);
     return 1;
   }
-  let isWell = false;
+  let hasConnected = false;
   for (const text of ports) {
     const [first, last = first] = text.split("-");
     for (let port = portIn(first); port <= portIn(last); port++)
-      if (await connectTo(process, options, host, port)) isWell = true;
+      if (await connectTo(process, options, host, port)) hasConnected = true;
   }
-  return isWell ? 0 : 1;
+  return hasConnected ? 0 : 1;
 });

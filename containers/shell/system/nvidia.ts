@@ -58,7 +58,7 @@ const UNITS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the lines for `--query-gpu=NAMES --format=csv[,noheader][,nounits]`, or an error message. */
-function queried(
+function formatGpuQuery(
   gpus: readonly ContainerGPU[],
   names: readonly string[],
   format: readonly string[],
@@ -92,7 +92,7 @@ export const createNvidiaSmi =
         : options.length === 1 && (options[0] === "-L" || options[0] === "--list-gpus")
           ? gpus.map(({ model, uuid }, index) => `GPU ${index}: ${model} (UUID: ${uuid})`)
           : query
-            ? queried(gpus, query, valuesOf("--format") ?? [])
+            ? formatGpuQuery(gpus, query, valuesOf("--format") ?? [])
             : unsimulatedOrUnknown(`nvidia-smi ${options.join(" ")}`);
     await stdout.write(typeof lines === "string" ? `${lines}\n` : lines.map((line) => `${line}\n`).join(""));
     return typeof lines === "string" ? 2 : 0;

@@ -9,24 +9,26 @@ import { commandOf, shortName } from "./ps.js";
 
 const OPTIONS = "f,full l,list-name a,list-full x,exact v,inverse n,newest o,oldest c,count u,uid: P,parent: s,signal:";
 
-function found(process: Process, options: CommandOptions): readonly ProcessInfo[] {
+function findProcesses(process: Process, options: CommandOptions): readonly ProcessInfo[] {
   const [pattern] = options.rest;
   if (pattern === undefined && !options.has("u") && !options.has("P"))
     throw new UsageError("no matching criteria specified");
   const regex = new Regex(fromWord(pattern ?? ""), { extended: true, whole: options.has("x") ? "text" : undefined });
   const user = options.value("u");
   const uid = user === undefined ? undefined : idIn(usersOf(process.files), user);
-  const fits = (info: ProcessInfo): boolean =>
+  const matches = (info: ProcessInfo): boolean =>
     regex.test(fromWord(options.has("f") ? commandOf(info) : shortName(info))) &&
     (user === undefined || info.uid === uid) &&
     (!options.has("P") || info.parent === Number(options.value("P")));
-  const all = process.machine.processes().filter((info) => info.pid !== process.pid && fits(info) !== options.has("v"));
+  const all = process.machine
+    .processes()
+    .filter((info) => info.pid !== process.pid && matches(info) !== options.has("v"));
   return options.has("n") ? all.slice(-1) : options.has("o") ? all.slice(0, 1) : all;
 }
 
 export const pgrep: Program = async (process) => {
   const options = readOptions(process.args, OPTIONS);
-  const all = found(process, options);
+  const all = findProcesses(process, options);
   const line = (info: ProcessInfo): string =>
     options.has("a") || (options.has("l") && options.has("f"))
       ? `${info.pid} ${commandOf(info)}`
@@ -43,7 +45,7 @@ export const pkill: Program = async (process) => {
   const options = readOptions(named ? [name, ...rest] : process.args, OPTIONS);
   const signal = named ?? signalOf(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
-  const all = found(process, options);
+  const all = findProcesses(process, options);
   for (const { pid } of all) process.machine.signal(pid, signal);
   return all.length > 0 ? 0 : 1;
 };

@@ -5,16 +5,18 @@ import { strftime } from "../dates.js";
 import { CommandError, readOptions } from "../options.js";
 import { isGnu, nameIn, usersOf } from "../users.js";
 
-const two = (n: number): string => String(n).padStart(2, "0");
+const twoDigits = (n: number): string => String(n).padStart(2, "0");
 /** mockube's programs use almost no processor time. */
 const NO_TIME = "0:00";
 
 /** Formats a duration as busybox does: `3:04`, `5h07` or `2d03`. */
 function elapsed(ms: number): string {
   const seconds = Math.floor(ms / 1000);
-  if (seconds < 3600) return `${Math.floor(seconds / 60)}:${two(seconds % 60)}`;
+  if (seconds < 3600) return `${Math.floor(seconds / 60)}:${twoDigits(seconds % 60)}`;
   const hours = Math.floor(seconds / 3600);
-  return hours < 24 ? `${hours}h${two(Math.floor(seconds / 60) % 60)}` : `${Math.floor(hours / 24)}d${two(hours % 24)}`;
+  return hours < 24
+    ? `${hours}h${twoDigits(Math.floor(seconds / 60) % 60)}`
+    : `${Math.floor(hours / 24)}d${twoDigits(hours % 24)}`;
 }
 
 export const commandOf = ({ args, title }: ProcessInfo): string => title ?? args.join(" ");
@@ -58,7 +60,7 @@ const pad = (text: string | number, width: number): string =>
   width < 0 ? String(text).padStart(-width) : String(text).padEnd(width);
 
 /** The table of `ps aux` and `ps -ef`, for systems without busybox. */
-function full(process: Process, isBsd: boolean): string {
+function formatProcpsTable(process: Process, isBsd: boolean): string {
   const users = usersOf(process.files);
   const rows = process.machine.processes().map((info) => {
     const user = pad(nameIn(users, info.uid) ?? info.uid, 8);
@@ -76,7 +78,7 @@ function full(process: Process, isBsd: boolean): string {
 export const ps = printing((process) => {
   const [, word = ""] = process.args;
   if (isGnu(process.files) && /^-?(aux\w*|ef\w*)$/.test(word)) {
-    return full(process, word.includes("a"));
+    return formatProcpsTable(process, word.includes("a"));
   }
   const options = readOptions(process.args, "o:TaAdefuxwlp:");
   const columns = columnsOf(process);

@@ -2,7 +2,16 @@
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { groupsOf, idIn, usersOf } from "../users.js";
-import { addGroup, addUser, changeLines, freeId, join, makeHome, removeFromGroups, removeLine } from "./accounts.js";
+import {
+  addGroup,
+  addToGroup,
+  addUser,
+  changeLines,
+  freeId,
+  makeHome,
+  removeFromGroups,
+  removeLine,
+} from "./accounts.js";
 
 const ETC = { passwd: "/etc/passwd", group: "/etc/group" } as const;
 
@@ -45,7 +54,7 @@ N,no-user-group U,user-group o,non-unique l,no-log-init",
   const user = { name, uid, gid, comment: options.value("c") ?? "", home, shell: options.value("s") ?? "/bin/sh" };
   addUser(process, user);
   if (hasOwn) addGroup(process, name, gid);
-  for (const group of further) join(process, name, group);
+  for (const group of further) addToGroup(process, name, group);
   if (options.has("m")) makeHome(process, user, 0o755);
   return 0;
 };
@@ -85,7 +94,7 @@ export const usermod: Program = (process) => {
   }
   changeLines(process, ETC.passwd, (line) => (line.startsWith(`${name}:`) ? fields.join(":") : line));
   if (options.has("G") && !options.has("a")) removeFromGroups(process, name);
-  for (const group of wanted) join(process, name, group);
+  for (const group of wanted) addToGroup(process, name, group);
   return 0;
 };
 

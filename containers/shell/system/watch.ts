@@ -8,7 +8,7 @@ import { decode } from "../language/bytes.js";
 import { readOptions, UsageError } from "../options.js";
 import { chunksOf, readerOf } from "../streams.js";
 import { type FullScreen, runFullScreen, type ScreenFrame, terminalIn } from "../terminal/full-screen.js";
-import { fitting, textWidth } from "../terminal/width.js";
+import { prefixWithin, textWidth } from "../terminal/width.js";
 import { rowOf } from "../text/editors/characters.js";
 import { isGnu } from "../users.js";
 import { durationOf } from "./sleep.js";
@@ -61,9 +61,9 @@ class WatchScreen implements FullScreen {
 
   private titleIn(columns: number, title: string): string {
     const room = columns - textWidth(this.date);
-    const left = textWidth(title) < room ? title : `${fitting(title, Math.max(0, room - 4))}...`;
+    const left = textWidth(title) < room ? title : `${prefixWithin(title, Math.max(0, room - 4))}...`;
     return room < 10
-      ? fitting(title, columns)
+      ? prefixWithin(title, columns)
       : `${left}${" ".repeat(Math.max(1, room - textWidth(left)))}${this.date}`;
   }
 }

@@ -24,7 +24,7 @@ const MAX_REDIRECTS = 10;
 /** Host and port as the user has written them, for busybox's messages. */
 const authorityOf = (text: string): string => /^(?:\w+:\/\/)?(?:[^/?#]*@)?([^/?#]*)/.exec(text)?.[1] ?? "";
 
-function buildRequest(process: Process, options: CommandOptions, url: URL, place: string): HttpRequest {
+function buildRequest(process: Process, options: CommandOptions, url: URL, authority: string): HttpRequest {
   const file = options.value("post-file");
   const body = file === undefined ? options.value("post-data") : process.files.read(file);
   const given = options.values("header").map((line) => {
@@ -33,7 +33,7 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, place
   });
   const bytes = body === undefined ? undefined : Buffer.from(body);
   const own = {
-    Host: place,
+    Host: authority,
     "User-Agent": options.value("U") ?? "Wget",
     Connection: "close",
     "Content-Type": bytes && "application/x-www-form-urlencoded",
@@ -66,17 +66,17 @@ async function fetchResponse(
   options: CommandOptions,
   text: string,
   limit: number | undefined,
-  say: (text: string) => Promise<void>,
+  logProgress: (text: string) => Promise<void>,
 ): Promise<{ readonly url: URL; readonly reply: HttpResponse }> {
   const first = urlOf(text);
   if (!first) throw new CommandError(`bad address '${text}'`);
-  let [url, place] = [first, authorityOf(text)];
+  let [url, authority] = [first, authorityOf(text)];
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
     if (url.protocol === "ftp:") throw new CommandError(unsimulated("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
     const trust = url.protocol === "https:" ? trustOf(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
-      await say(`Connecting to ${place} (${address}:${portOf(url)})\n`);
+      await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
       // printed once, even with `-q`
       if (trust?.isOpen && !options.has("no-check-certificate") && i === 0)
         await printError(process, "note: TLS certificate validation not implemented");
@@ -84,10 +84,10 @@ async function fetchResponse(
     const reply = await withTimeout(
       process,
       limit,
-      sendRequest(process, { ...buildRequest(process, options, url, place), trust }, onAttempt),
+      sendRequest(process, { ...buildRequest(process, options, url, authority), trust }, onAttempt),
     ).catch(async (error) => {
       if (error instanceof TlsError && !trust?.isOpen) await process.stderr.write(tlsErrorMessage(error));
-      throw error instanceof NameError ? new CommandError(`bad address '${place}'`) : error;
+      throw error instanceof NameError ? new CommandError(`bad address '${authority}'`) : error;
     });
     if (options.has("S"))
       await process.stderr.write(
@@ -98,12 +98,12 @@ async function fetchResponse(
     const location = reply.header("location");
     if (reply.status < 300 || reply.status >= 400 || location === undefined) return { url, reply };
     url = new URL(location, url);
-    if (/^\w+:/.test(location)) place = authorityOf(location);
+    if (/^\w+:/.test(location)) authority = authorityOf(location);
   }
   throw new CommandError("too many redirections");
 }
 
-const bar = (name: string, size: number): string =>
+const progressBar = (name: string, size: number): string =>
   `${name.slice(0, 20).padEnd(20)} 100% |${"*".repeat(32)}| ${String(size).padStart(5)}  0:00:00 ETA\n`;
 
 async function fetch(
@@ -112,20 +112,20 @@ async function fetch(
   text: string,
   limit: number | undefined,
 ): Promise<void> {
-  const say = async (line: string): Promise<void> => {
+  const logProgress = async (line: string): Promise<void> => {
     if (!options.has("q")) await process.stderr.write(line);
   };
-  const { reply, url: last } = await fetchResponse(process, options, text, limit, say);
+  const { reply, url: last } = await fetchResponse(process, options, text, limit, logProgress);
   if (reply.status >= 400)
     throw new CommandError(`server returned error: HTTP/${reply.version} ${reply.status} ${reply.reason}`);
-  if (options.has("spider")) return say("remote file exists\n");
+  if (options.has("spider")) return logProgress("remote file exists\n");
   const folder = options.value("P");
   const named = last.pathname.endsWith("/") ? "index.html" : baseName(decodeURI(last.pathname));
   const path = options.value("O") ?? (folder === undefined ? named : `${folder}/${named}`);
   if (options.value("O") === undefined && process.files.kind(path))
     throw new CommandError(`can't open '${path}': File exists`);
   const output = outputOf(process, path);
-  await say(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
+  await logProgress(path === "-" ? "writing to stdout\n" : `saving to '${path}'\n`);
   let size = 0;
   try {
     for await (const bytes of reply.body) {
@@ -135,7 +135,7 @@ async function fetch(
   } finally {
     output.close();
   }
-  await say(`${bar(path, size)}${path === "-" ? "written to stdout" : `'${path}' saved`}\n`);
+  await logProgress(`${progressBar(path, size)}${path === "-" ? "written to stdout" : `'${path}' saved`}\n`);
 }
 
 /** busybox's text for an error; undefined when it does not come from the network. */

@@ -35,11 +35,11 @@ export const timeout: Program = async (process) => {
   const ms = durationOf(duration);
   const child = await start(process, args);
   if (typeof child === "number") return child;
-  let isLate = false;
+  let hasTimedOut = false;
   const after = options.value("k");
   const watcher: Program = async (own) => {
     await own.sleep(ms);
-    isLate = true;
+    hasTimedOut = true;
     child.signal(signal);
     if (after !== undefined) await own.sleep(durationOf(after));
     if (after !== undefined) child.signal("KILL");
@@ -50,7 +50,7 @@ export const timeout: Program = async (process) => {
   const code = await process.until(child.exited);
   timer?.signal("KILL");
   // busybox returns the command's exit code after the signal, GNU a code of its own
-  return isLate && isGnu(process.files) && !options.has("p") && code !== 137 ? 124 : code;
+  return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== 137 ? 124 : code;
 };
 
 export const time: Program = async (process) => {

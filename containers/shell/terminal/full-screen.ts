@@ -94,7 +94,7 @@ export async function runFullScreen(
   } finally {
     isOver = true;
     terminal.redraw = undefined;
-    keys.giveBack();
+    keys.unreadBuffered();
     sink.put(encode(`${BRACKETED_PASTE.off}\x1b[?1049l`), () => {});
     terminal.raw = wasRaw;
   }

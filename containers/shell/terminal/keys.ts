@@ -44,17 +44,17 @@ interface TerminalKey {
   readonly text?: string;
 }
 
-function pasted(bytes: Uint8Array): TerminalKey | undefined {
+function parsePaste(bytes: Uint8Array): TerminalKey | undefined {
   const end = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).indexOf(PASTE_END);
   if (end < 0 && bytes.length < MAX_PASTED) return undefined;
   const text = decode(bytes.subarray(PASTE_START.length, end < 0 ? bytes.length : end)).replace(/\r\n?/g, "\n");
   return { length: end < 0 ? bytes.length : end + PASTE_END.length, name: "paste", text };
 }
 
-function escaped(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {
+function parseEscapeSequence(bytes: Uint8Array, hasAlt: boolean): TerminalKey | undefined {
   const text = Buffer.from(bytes.subarray(1, 12)).toString("latin1");
   const [sequence] = /^(?:\[[0-9;?>]*[A-Za-z~]|O[A-Z])/.exec(text) ?? [];
-  if (sequence === "[200~") return pasted(bytes);
+  if (sequence === "[200~") return parsePaste(bytes);
   if (sequence !== undefined)
     return { length: sequence.length + 1, name: Object.hasOwn(NAMES, sequence) ? NAMES[sequence] : "" };
   if (!hasAlt && !/^(?:\[[0-9;?>]*|O)$/.test(text)) return { length: 1, name: "escape" };
@@ -75,7 +75,7 @@ function plain(code: number): string {
  */
 export function keyOf(bytes: Uint8Array, hasAlt = true): TerminalKey | undefined {
   const [first] = bytes;
-  if (first === 27) return escaped(bytes, hasAlt);
+  if (first === 27) return parseEscapeSequence(bytes, hasAlt);
   if (first < 32 || first === 127) return { length: 1, name: plain(first) };
   const length = first < 0x80 ? 1 : first < 0xe0 ? 2 : first < 0xf0 ? 3 : 4;
   return bytes.length < length ? undefined : { length, name: decode(bytes.subarray(0, length)) };

@@ -6,28 +6,28 @@ import { shownChar, widthOf } from "./width.js";
 const visible = (text: string): string => text.replace(/\x1b\[[0-9;?]*[A-Za-z]|\x1b\][^\x07]*\x07/g, "");
 
 /** Rows count from the first row of the prompt's last line. */
-interface LineSpot {
+interface CursorPosition {
   readonly row: number;
   readonly column: number;
 }
 
-const START: LineSpot = { row: 0, column: 0 };
+const START: CursorPosition = { row: 0, column: 0 };
 const WORD = /[\p{L}\p{N}\p{M}]/u;
 
 export class LineEditor {
   private chars: string[] = [];
   private cursor = 0;
   /** Where the text ends on the terminal. */
-  private end: LineSpot | undefined;
+  private end: CursorPosition | undefined;
   /** The row of the terminal's cursor. It cannot be computed after the terminal's width has changed. */
   private row = 0;
-  private readonly lead: readonly string[];
+  private readonly promptChars: readonly string[];
 
   constructor(
     private readonly prompt: string,
     private readonly columns: () => number,
   ) {
-    this.lead = [...visible(prompt.slice(prompt.lastIndexOf("\n") + 1))];
+    this.promptChars = [...visible(prompt.slice(prompt.lastIndexOf("\n") + 1))];
   }
 
   get text(): string {
@@ -48,13 +48,13 @@ export class LineEditor {
 
   insert(text: string): string {
     const added = [...text];
-    const from = this.end ?? this.spot(this.chars.length);
-    const end = this.follow(added, from);
+    const from = this.end ?? this.positionAt(this.chars.length);
+    const end = this.positionAfter(added, from);
     if (this.isAtEnd && end.row === from.row && end.column < this.width) {
       this.chars.push(...added);
       this.cursor = this.chars.length;
       this.end = end;
-      return this.shown(added, from);
+      return this.renderChars(added, from);
     }
     return this.change(() => {
       this.chars.splice(this.cursor, 0, ...added);
@@ -124,7 +124,7 @@ export class LineEditor {
 
   /** Draws the whole line on a new row. */
   draw(): string {
-    const { text, after } = this.drawn();
+    const { text, after } = this.renderLine();
     return this.prompt + text + after;
   }
 
@@ -146,7 +146,7 @@ export class LineEditor {
   }
 
   /** Where the terminal's cursor is after these characters. */
-  private follow(chars: Iterable<string>, from: LineSpot): LineSpot {
+  private positionAfter(chars: Iterable<string>, from: CursorPosition): CursorPosition {
     const { width } = this;
     let { row, column } = from;
     for (const char of chars) {
@@ -164,20 +164,20 @@ export class LineEditor {
     return { row, column };
   }
 
-  private spot(index: number): LineSpot {
-    const { row, column } = this.follow(this.chars.slice(0, index), this.follow(this.lead, START));
+  private positionAt(index: number): CursorPosition {
+    const { row, column } = this.positionAfter(this.chars.slice(0, index), this.positionAfter(this.promptChars, START));
     // a terminal keeps its cursor in the last column until the next character
     return column >= this.width ? { row: row + 1, column: 0 } : { row, column };
   }
 
-  private shown(chars: readonly string[], from: LineSpot): string {
+  private renderChars(chars: readonly string[], from: CursorPosition): string {
     const text = chars.join("");
     if (/^[ -~]*$/.test(text)) return text;
     let at = from;
     return chars
       .map((char) => {
         const { row, column } = at;
-        at = this.follow([char], at);
+        at = this.positionAfter([char], at);
         const isFull = column >= this.width;
         if (char === "\n") return isFull ? char : `\x1b[K${char}`;
         // a wide character leaves the last column empty
@@ -187,13 +187,13 @@ export class LineEditor {
       .join("");
   }
 
-  private drawn(): { readonly text: string; readonly after: string } {
-    const start = this.follow(this.lead, START);
-    const last = this.follow(this.chars, start);
-    const [end, at] = [this.spot(this.chars.length), this.spot(this.cursor)];
+  private renderLine(): { readonly text: string; readonly after: string } {
+    const start = this.positionAfter(this.promptChars, START);
+    const last = this.positionAfter(this.chars, start);
+    const [end, at] = [this.positionAt(this.chars.length), this.positionAt(this.cursor)];
     this.end = end;
     this.row = at.row;
-    const text = this.shown(this.chars, start) + (last.column >= this.width ? "\n" : "");
+    const text = this.renderChars(this.chars, start) + (last.column >= this.width ? "\n" : "");
     if (this.isAtEnd) return { text, after: "" };
     const up = end.row - at.row;
     return { text, after: `${up > 0 ? `\x1b[${up}A` : ""}\r${at.column > 0 ? `\x1b[${at.column}C` : ""}` };
@@ -202,7 +202,7 @@ export class LineEditor {
   private change(run: () => void): string {
     const { row } = this;
     run();
-    const { text, after } = this.drawn();
+    const { text, after } = this.renderLine();
     return `${row > 0 ? `\x1b[${row}A` : ""}\r${this.prompt.slice(this.prompt.lastIndexOf("\n") + 1)}${text}\x1b[J${after}`;
   }
 }

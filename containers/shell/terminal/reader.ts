@@ -8,7 +8,7 @@ const INTERRUPT = 3;
 
 export class KeyReader {
   /** Typed bytes that are not used yet. */
-  private left: Uint8Array = new Uint8Array();
+  private buffered: Uint8Array = new Uint8Array();
 
   constructor(
     private readonly process: Process,
@@ -18,7 +18,7 @@ export class KeyReader {
 
   /** The next key, if it has been typed already. */
   get ahead(): ReturnType<typeof keyOf> {
-    return this.left.length > 0 ? keyOf(this.left, this.hasAlt) : undefined;
+    return this.buffered.length > 0 ? keyOf(this.buffered, this.hasAlt) : undefined;
   }
 
   /** The next key, which `skip` removes; undefined at the end. */
@@ -28,12 +28,12 @@ export class KeyReader {
       if (key) return key;
       const bytes = await takeNext(this.process, this.source);
       if (!bytes) return undefined;
-      this.left = this.left.length > 0 ? Buffer.concat([this.left, bytes]) : bytes;
+      this.buffered = this.buffered.length > 0 ? Buffer.concat([this.buffered, bytes]) : bytes;
     }
   }
 
   skip({ length }: { readonly length: number }): void {
-    this.left = this.left.subarray(length);
+    this.buffered = this.buffered.subarray(length);
   }
 
   async next(): Promise<ReturnType<typeof keyOf>> {
@@ -43,9 +43,9 @@ export class KeyReader {
   }
 
   /** Pushes unread input back for the next program. */
-  giveBack(): void {
-    this.source.untake(this.left);
-    this.left = new Uint8Array();
+  unreadBuffered(): void {
+    this.source.untake(this.buffered);
+    this.buffered = new Uint8Array();
   }
 
   /** Waits for the promise. Resolves to undefined if the user types ^C; other keys stay buffered. */
@@ -55,7 +55,7 @@ export class KeyReader {
       const listen = (): void => {
         const take = (bytes: Uint8Array | undefined): void => {
           const at = bytes?.indexOf(INTERRUPT) ?? 0;
-          if (bytes) this.left = at < 0 ? Buffer.concat([this.left, bytes]) : bytes.subarray(at + 1);
+          if (bytes) this.buffered = at < 0 ? Buffer.concat([this.buffered, bytes]) : bytes.subarray(at + 1);
           if (at < 0) listen();
           else resolve(undefined);
         };

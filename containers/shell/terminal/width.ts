@@ -17,7 +17,7 @@ export function textWidth(text: string): number {
 }
 
 /** The longest prefix that fits into the given width. */
-export function fitting(text: string, columns: number): string {
+export function prefixWithin(text: string, columns: number): string {
   let [width, length] = [0, 0];
   for (const char of text) {
     width += widthOf(char);
@@ -28,7 +28,7 @@ export function fitting(text: string, columns: number): string {
 }
 
 /** The longest suffix that fits into the given width. */
-export function endFitting(text: string, columns: number): string {
+export function suffixWithin(text: string, columns: number): string {
   const chars = [...text];
   let width = 0;
   let from = chars.length;

@@ -22,7 +22,7 @@ export interface Lines {
   /** The lines without newlines. */
   readonly lines: readonly string[];
   /** False when the last line has no newline. */
-  readonly isWhole: boolean;
+  readonly endsWithNewline: boolean;
 }
 
 /** Yields non-empty batches of lines as they arrive. */
@@ -37,7 +37,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, end = 
         const lines = (left.join("") + text.slice(0, last)).split(end);
         left = [];
         memory.free();
-        yield { lines, isWhole: true };
+        yield { lines, endsWithNewline: true };
       }
       const rest = text.slice(last + 1);
       if (rest === "") continue;
@@ -45,7 +45,7 @@ export async function* lineBatches(process: Process, input: ProgramInput, end = 
       memory.grow(rest.length);
       if (memory.size > MAX_VALUE_LENGTH) throw new OutOfMemory();
     }
-    if (left.length > 0) yield { lines: [left.join("")], isWhole: false };
+    if (left.length > 0) yield { lines: [left.join("")], endsWithNewline: false };
   } finally {
     memory.free();
   }
@@ -73,8 +73,8 @@ export async function mapLines(
   change: (line: string) => string,
 ): Promise<number> {
   return eachFile(process, paths, async (input) => {
-    for await (const { lines, isWhole } of lineBatches(process, input))
-      await process.stdout.write(toBytes(lines.map(change).join("\n") + (isWhole ? "\n" : "")));
+    for await (const { lines, endsWithNewline } of lineBatches(process, input))
+      await process.stdout.write(toBytes(lines.map(change).join("\n") + (endsWithNewline ? "\n" : "")));
   });
 }
 
@@ -86,13 +86,13 @@ export async function readLines(
   memory = new Allocation(process),
 ): Promise<Lines & { lines: string[] }> {
   const lines: string[] = [];
-  let isWhole = true;
+  let endsWithNewline = true;
   for await (const group of lineBatches(process, input, end)) {
     memory.grow(group.lines.reduce((sum, line) => sum + line.length + STRING_OVERHEAD, 0));
     for (const line of group.lines) lines.push(line);
-    ({ isWhole } = group);
+    ({ endsWithNewline } = group);
   }
-  return { lines, isWhole };
+  return { lines, endsWithNewline };
 }
 
 export const allLines = async (process: Process, input: ProgramInput, end?: string): Promise<string[]> =>

@@ -4,7 +4,7 @@ import { chunksOf, eachInput } from "../streams.js";
 import { BufferedOutput, lineBatches } from "./bytes.js";
 
 /** `-v`: shows invisible characters as `^A` and `M-x`. */
-function visible(line: string, withTabs: boolean): string {
+function showNonPrinting(line: string, withTabs: boolean): string {
   let text = "";
   for (let i = 0; i < line.length; i++) {
     const code = line.charCodeAt(i);
@@ -18,19 +18,23 @@ function visible(line: string, withTabs: boolean): string {
   return text;
 }
 
-async function showing(process: Process, paths: readonly string[], has: (letter: string) => boolean): Promise<number> {
+async function printFormatted(
+  process: Process,
+  paths: readonly string[],
+  has: (letter: string) => boolean,
+): Promise<number> {
   const out = new BufferedOutput(process.stdout);
   const [ends, tabs] = [has("e") || has("E") || has("A"), has("t") || has("T") || has("A")];
   const isVisible = has("v") || has("e") || has("t") || has("A");
   let number = 0;
   let isEmpty = false;
   const code = await eachInput(process, paths, async (input) => {
-    for await (const { lines, isWhole } of lineBatches(process, input)) {
+    for await (const { lines, endsWithNewline: isWhole } of lineBatches(process, input)) {
       for (const line of lines) {
         if (has("s") && line === "" && isEmpty) continue;
         isEmpty = line === "";
         const prefix = has("b") ? line !== "" : has("n");
-        const text = isVisible ? visible(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
+        const text = isVisible ? showNonPrinting(line, tabs) : tabs ? line.replaceAll("\t", "^I") : line;
         await out.add(
           `${prefix ? `${String(++number).padStart(6)}\t` : ""}${text}${isWhole ? `${ends ? "$" : ""}\n` : ""}`,
         );
@@ -49,6 +53,6 @@ export const printFiles = (process: Process, paths: readonly string[]): Promise<
 
 export const cat: Program = async (process) => {
   const options = readOptions(process.args, "n,number b,number-nonblank A,show-all s,squeeze-blank vteETu");
-  if ([..."nbvteAETs"].some(options.has)) return showing(process, options.rest, options.has);
+  if ([..."nbvteAETs"].some(options.has)) return printFormatted(process, options.rest, options.has);
   return printFiles(process, options.rest);
 };

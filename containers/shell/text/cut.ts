@@ -19,7 +19,7 @@ function readList(text: string): readonly CutRange[] {
 }
 
 /** The indexes that the ranges select among `count` items, in input order or in list order. */
-function chosen(ranges: readonly CutRange[], count: number, isOrdered: boolean, isInverse: boolean): number[] {
+function selectIndexes(ranges: readonly CutRange[], count: number, isOrdered: boolean, isInverse: boolean): number[] {
   const all = Array.from({ length: count }, (_, i) => i);
   const isIn = (i: number): boolean => ranges.some(([first, last]) => i + 1 >= first && i < last);
   if (!isOrdered) return all.filter((i) => isIn(i) !== isInverse);
@@ -44,7 +44,7 @@ export const cut: Program = async (process) => {
     if (isSimple) return line.slice(ranges[0][0] - 1, ranges[0][1]);
     if (inFields && !line.includes(between)) return options.has("s") ? undefined : line;
     const parts = inFields ? line.split(between) : [...line];
-    return chosen(ranges, parts.length, options.has("D"), options.has("complement"))
+    return selectIndexes(ranges, parts.length, options.has("D"), options.has("complement"))
       .map((i) => parts[i])
       .join(joint);
   };

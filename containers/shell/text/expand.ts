@@ -3,7 +3,7 @@ import { readOptions } from "../options.js";
 import { mapLines } from "./bytes.js";
 import { checkedWidth, count } from "./numbers.js";
 
-const changing =
+const tabCommand =
   (known: string, change: (line: string, stop: number, has: (letter: string) => boolean) => string): Program =>
   (process) => {
     const options = readOptions(process.args, known);
@@ -12,7 +12,7 @@ const changing =
   };
 
 /** Replaces tabs with spaces. */
-export const expand = changing("i,initial t,tabs:", (line, stop, has) => {
+export const expand = tabCommand("i,initial t,tabs:", (line, stop, has) => {
   let text = "";
   const first = has("i") ? (/[^ \t]/.exec(line)?.index ?? line.length) : line.length;
   for (const char of line.slice(0, first)) text += char === "\t" ? " ".repeat(stop - (text.length % stop)) : char;
@@ -20,7 +20,7 @@ export const expand = changing("i,initial t,tabs:", (line, stop, has) => {
 });
 
 /** Replaces spaces with tabs: at the beginning of a line, or at every tab stop. */
-export const unexpand = changing("a,all f,first-only t,tabs:", (line, stop, has) => {
+export const unexpand = tabCommand("a,all f,first-only t,tabs:", (line, stop, has) => {
   const isAll = (has("a") || has("t")) && !has("f");
   let [text, column, blanks] = ["", 0, 0];
   for (let at = 0; at < line.length; at++) {

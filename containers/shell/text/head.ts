@@ -17,7 +17,7 @@ function endOf(bytes: Uint8Array, lines: number): number | undefined {
 }
 
 /** Prints the first lines or bytes, and leaves the rest for the next reader. */
-async function first(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
+async function printFirst(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   let left = amount;
   while (left > 0) {
     const bytes = await input.read();
@@ -33,7 +33,7 @@ async function first(process: Process, input: ProgramInput, amount: number, inBy
 }
 
 /** Prints all but the last lines or bytes. */
-async function allBut(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
+async function printAllButLast(process: Process, input: ProgramInput, amount: number, inBytes: boolean): Promise<void> {
   const size = (bytes: Uint8Array): number => (inBytes ? bytes.length : countLines(bytes));
   const kept: Uint8Array[] = [];
   const memory = new Allocation(process);
@@ -70,6 +70,6 @@ export const head: Program = async (process) => {
     if (hasTitles)
       await process.stdout.write(`${isFirst ? "" : "\n"}==> ${path === "-" ? "standard input" : path} <==\n`);
     isFirst = false;
-    await (isRest ? allBut : first)(process, input, amount, inBytes);
+    await (isRest ? printAllButLast : printFirst)(process, input, amount, inBytes);
   });
 };

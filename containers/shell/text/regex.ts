@@ -5,7 +5,7 @@
  */
 import { getTextLimit, isAmbiguous, partsOf, size } from "./regex/cost.js";
 import { javascript } from "./regex/javascript.js";
-import { Linear } from "./regex/linear.js";
+import { PikeVm } from "./regex/linear.js";
 import { RegexError, type RegexNode, RegexParser, type Syntax } from "./regex/parse.js";
 import { ANY } from "./regex/sets.js";
 
@@ -42,11 +42,11 @@ export class Regex {
   /** The number of groups. */
   readonly groups: number;
   private readonly expression: RegExp;
-  private readonly reach: number;
+  private readonly maxFastLength: number;
   private readonly isAmbiguous: boolean;
   private readonly node: RegexNode;
   private readonly hasBackReference: boolean;
-  private linear: Linear | undefined;
+  private linear: PikeVm | undefined;
 
   /** Throws RegexError. */
   constructor(source: string, syntax: Syntax = {}) {
@@ -62,7 +62,7 @@ export class Regex {
     this.hasBackReference = hasBackReference(this.node);
     this.isAmbiguous = !this.hasBackReference && isAmbiguous(this.node);
     const isAnchored = !this.hasBackReference && startsWithDotStar(this.node);
-    this.reach = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
+    this.maxFastLength = getTextLimit(this.node, isAnchored, MAX_ATTEMPTS);
     this.expression = new RegExp(
       javascript(this.node),
       `${isAnchored ? "y" : "g"}${this.hasBackReference && syntax.ignoreCase ? "i" : ""}`,
@@ -70,7 +70,7 @@ export class Regex {
   }
 
   test(text: string): boolean {
-    if (this.isSlow(text)) return this.slowly().find(text, 0) !== undefined;
+    if (this.isSlow(text)) return this.linearMatcher().find(text, 0) !== undefined;
     this.expression.lastIndex = 0;
     return this.expression.test(text);
   }
@@ -78,7 +78,7 @@ export class Regex {
   /** The leftmost match from `from` on, and the longest one there. `^` matches only at the beginning of the text. */
   find(text: string, from = 0): RegexMatch | undefined {
     if (this.isAmbiguous || this.isSlow(text)) {
-      const found = this.slowly().find(text, from);
+      const found = this.linearMatcher().find(text, from);
       if (!found) return undefined;
       const groups = Array.from({ length: this.groups + 1 }, (_, i) =>
         found[2 * i + 1] < 0 ? undefined : text.slice(found[2 * i], found[2 * i + 1]),
@@ -91,13 +91,13 @@ export class Regex {
   }
 
   private isSlow(text: string): boolean {
-    if (text.length <= this.reach) return false;
+    if (text.length <= this.maxFastLength) return false;
     if (this.hasBackReference) throw new RegexError("Regular expression too big");
     return true;
   }
 
-  private slowly(): Linear {
-    this.linear ??= new Linear(this.node, this.groups);
+  private linearMatcher(): PikeVm {
+    this.linear ??= new PikeVm(this.node, this.groups);
     return this.linear;
   }
 }

@@ -26,7 +26,7 @@ interface TailFile {
   position: number;
 }
 
-async function from(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
+async function printFrom(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
   let skip = Math.max(0, amount - 1);
   for (let bytes = await input.read(); bytes; bytes = await input.read()) {
     let at = 0;
@@ -43,7 +43,7 @@ async function from(input: ProgramInput, process: Process, { amount, inBytes }: 
   }
 }
 
-async function last(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
+async function printLast(input: ProgramInput, process: Process, { amount, inBytes }: TailRange): Promise<void> {
   const kept: { readonly bytes: Uint8Array; readonly size: number }[] = [];
   const memory = new Allocation(process);
   let total = 0;
@@ -89,7 +89,7 @@ const reading = (process: Process, file: TailFile): ProgramInput => ({
 });
 
 /** `-F`: reopens the file if it has been replaced. */
-async function renew(process: Process, file: TailFile): Promise<void> {
+async function reopenIfReplaced(process: Process, file: TailFile): Promise<void> {
   let handle: Handle | undefined;
   try {
     if (file.handle && process.files.stat(file.path).inode === file.handle.stat().inode) return;
@@ -122,7 +122,7 @@ async function follow(
     await process.sleep(wait);
     let hasGrown = false;
     for (const file of files) {
-      if (isByName) await renew(process, file);
+      if (isByName) await reopenIfReplaced(process, file);
       if (!file.handle) continue;
       if (file.handle.stat().size < file.position) {
         file.handle.seek(0);
@@ -161,7 +161,7 @@ export const tail: Program = async (process) => {
       const input = file.handle ? reading(process, file) : inputOf(process, path);
       await process.stdout.write(files.length === 0 ? title(path).slice(1) : title(path));
       files.push(file);
-      await (wanted.isFrom ? from : last)(input, process, wanted);
+      await (wanted.isFrom ? printFrom : printLast)(input, process, wanted);
     } catch (error) {
       if (!(error instanceof SystemError) || error.code === "EPIPE") throw error;
       await printError(process, readingError(process, path, error));

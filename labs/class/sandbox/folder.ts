@@ -11,7 +11,7 @@ const { O_DIRECTORY = 0, O_NOFOLLOW = 0 } = constants;
 const MAX_SYMLINKS = 40;
 
 /** Opens a subfolder and returns its descriptor. For a symbolic link, returns its target instead. */
-function enter(parent: number, name: string): number | string {
+function openChild(parent: number, name: string): number | string {
   const file = `/proc/self/fd/${parent}/${name}`;
   try {
     return openSync(file, O_DIRECTORY | O_NOFOLLOW);
@@ -31,7 +31,7 @@ function walk(root: string, folder: string): number | string {
   for (const [i, name] of names.entries()) {
     const parent = opened;
     try {
-      const next = enter(parent, name);
+      const next = openChild(parent, name);
       if (typeof next === "string") return path.posix.resolve("/", ...names.slice(0, i), next, ...names.slice(i + 1));
       opened = next;
     } finally {

@@ -49,24 +49,24 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
   let opened: Promise<OpenedSandbox> | undefined;
   let isClosed = false;
 
-  function begin(): Promise<OpenedSandbox> {
+  function startOpening(): Promise<OpenedSandbox> {
     if (isClosed) return Promise.reject(new SandboxBusy("the class has ended"));
     const opening = open(tools, options);
-    const forget = (): void => {
+    const clearOpened = (): void => {
       if (opened === opening) opened = undefined;
     };
     // If the sandbox dies, the next command creates a new one.
     opening.then(async ({ namespaces, broker, servers }) => {
       await namespaces.ended;
-      forget();
+      clearOpened();
       broker.close();
       for (const server of servers) server.close();
-    }, forget);
+    }, clearOpened);
     return opening;
   }
 
   async function start({ args, folder, env, terminal }: SandboxedCommand, nice: number): Promise<SandboxedProcess> {
-    opened ??= begin();
+    opened ??= startOpening();
     const { namespaces } = await opened;
     const descriptor = openFolder(`/proc/${namespaces.owner}/root`, folder);
     const command = {
@@ -101,7 +101,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
       }
     },
     async connect(port) {
-      opened ??= begin();
+      opened ??= startOpening();
       return prepare(await (await opened).broker.connect(port));
     },
     async close() {

@@ -18,7 +18,7 @@ export interface EditorBridge {
   /** The port in the sandbox. */
   readonly port: number;
   /** Takes a connection from the sandbox. */
-  enter(connection: Duplex): void;
+  accept(connection: Duplex): void;
   /** Lets kubectl open editors on the terminal of a process. */
   open(process: Process): EditorSession;
   close(): void;
@@ -47,7 +47,7 @@ export function createEditorBridge(port: number, folder: string): EditorBridge {
 
   return {
     port,
-    enter: (connection) => void server.emit("connection", connection),
+    accept: (connection) => void server.emit("connection", connection),
     open(process) {
       const id = String(++last);
       const { files } = process;

@@ -123,7 +123,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
         home: { source: folder, path: home },
         ports: {
           [cluster.port]: (connection) => proxyTo(connection, host, cluster.port),
-          [EDITOR_PORT]: (connection) => editors.enter(connection),
+          [EDITOR_PORT]: (connection) => editors.accept(connection),
         },
       });
       return sandbox;

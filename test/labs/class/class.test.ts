@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { type LabClass, openClass } from "../../../labs/class/class.js";
 import { writeHandouts } from "../../../labs/class/handouts.js";
-import { forget } from "../../../labs/engine/forget.js";
+import { clearClusterState } from "../../../labs/engine/forget.js";
 import { createPageApi, type PageApi } from "../../../ui/api.js";
 import type { Board, Kit } from "../../../ui/class/state.js";
 import type { CheckResult, LabCourse } from "../../../ui/lab/state.js";
@@ -201,7 +201,7 @@ describe("mockube class", () => {
     const second = mockube(flags);
     expect((await second.shows(ready)).slice(1)).toEqual(before);
     expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1, isLanguageSet: true });
-    await expect(forget(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
+    await expect(clearClusterState(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
     expect(await at(before[1]).ask<Board>("/board")).toMatchObject({
       learners: [{ name: "ana", step: 1, hasCome: true }],
     });

@@ -9,7 +9,7 @@ import { failuresOf } from "../../../labs/engine/check.js";
 import { restartStep } from "../../../labs/engine/course.js";
 import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { firstStep } from "../../../labs/engine/progress.js";
-import { begin, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
+import { beginStep, type LabSession, scoreNow, waitForStep } from "../../../labs/engine/steps.js";
 import { dailyTime } from "../../../labs/engine/variables/index.js";
 import { addedPermissions } from "../../../labs/engine/variables/permissions.js";
 
@@ -175,7 +175,7 @@ describe("the check variable `before`", () => {
 
   it("tells a recreated object from the original, after a restart and a reset too", async () => {
     await recreate("a");
-    const begun = await begin(sessionFor([kept("a")]), 0);
+    const begun = await beginStep(sessionFor([kept("a")]), 0);
     expect(await waitForStep(begun, 0)).toEqual([]);
     await recreate("a");
     await cluster.stop();
@@ -186,9 +186,9 @@ describe("the check variable `before`", () => {
   });
   it("is recorded once for each task of an exam", async () => {
     for (const name of ["b", "c"]) await recreate(name);
-    let session = await begin(sessionFor([kept("b"), kept("c")], { pass: 50 }), 1);
+    let session = await beginStep(sessionFor([kept("b"), kept("c")], { pass: 50 }), 1);
     await recreate("c");
-    session = await begin(await begin(session, 0), 1);
+    session = await beginStep(await beginStep(session, 0), 1);
     expect(await scoreNow(session)).toEqual([[], [0]]);
   });
   it("does not block a step that began without a record", async () => {

@@ -136,7 +136,7 @@ class Mongosh implements ShellServer {
     if (value !== undefined) await this.process.stdout.write(`${await this.text(value)}\n`);
   }
 
-  private async tell(error: unknown): Promise<void> {
+  private async printError(error: unknown): Promise<void> {
     if (error instanceof ScriptSyntaxError) await this.process.stderr.write(`SyntaxError: ${error.message}\n`);
     else if (error instanceof ScriptError) await this.process.stderr.write(`${error.title}: ${error.message}\n`);
     else throw error;
@@ -148,13 +148,13 @@ class Mongosh implements ShellServer {
       await this.run(text);
       return 0;
     } catch (error) {
-      await this.tell(error);
+      await this.printError(error);
       return 1;
     }
   }
 
   /** Runs input line by line. An incomplete statement continues on the next line. */
-  async lines(next: (isOpen: boolean) => Promise<string | undefined>): Promise<void> {
+  async runLines(next: (isOpen: boolean) => Promise<string | undefined>): Promise<void> {
     let text = "";
     for (let line = await next(false); line !== undefined; line = await next(text !== "")) {
       text += `${line}\n`;
@@ -163,16 +163,16 @@ class Mongosh implements ShellServer {
         if (text.trim() !== "") await this.run(text);
       } catch (error) {
         if (error instanceof ScriptSyntaxError && error.isOpen) continue;
-        await this.tell(error);
+        await this.printError(error);
       }
       text = "";
     }
     if (text.trim() !== "") await this.script(text);
   }
 
-  async typed(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
+  async runInteractive(terminal: Descriptor & { readonly terminal: Terminal }): Promise<void> {
     const editor = new Editor(this.process, terminal);
-    await this.lines(async (isOpen) => {
+    await this.runLines(async (isOpen) => {
       const { setName, isWritablePrimary, secondary } = await this.client.runCommand("admin", { hello: 1 });
       const role = isWritablePrimary ? "primary" : secondary ? "secondary" : "other";
       const line = await editor.read(
@@ -185,7 +185,7 @@ class Mongosh implements ShellServer {
   }
 }
 
-async function work(process: Process, options: MongoshOptions, client: MongoClient): Promise<number> {
+async function runShell(process: Process, options: MongoshOptions, client: MongoClient): Promise<number> {
   const shell = new Mongosh(process, client, options);
   const scripts = [
     ...options.scripts,
@@ -197,10 +197,10 @@ async function work(process: Process, options: MongoshOptions, client: MongoClie
   }
   const input = process.descriptors.get(0);
   if (scripts.length > 0) return 0;
-  if (input?.terminal) await shell.typed(input as Descriptor & { readonly terminal: Terminal });
+  if (input?.terminal) await shell.runInteractive(input as Descriptor & { readonly terminal: Terminal });
   else {
-    const lines = (await readAll(process, process.stdin)).toString().split("\n");
-    await shell.lines(async () => lines.shift());
+    const runLines = (await readAll(process, process.stdin)).toString().split("\n");
+    await shell.runLines(async () => runLines.shift());
   }
   return 0;
 }
@@ -223,7 +223,7 @@ export const mongosh =
         options = { ...options, hosts: records.map(({ fields: [, , port, host] }) => `${host}:${port}`) };
       }
       client = await connectToPrimary(process, options);
-      return await work(process, options, client);
+      return await runShell(process, options, client);
     } catch (error) {
       if (error instanceof Quit) return error.exitCode;
       if (error instanceof NameError)

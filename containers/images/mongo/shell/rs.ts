@@ -11,11 +11,12 @@ export class ReplicaSetHelper extends ShellObject {
   }
 
   value = (): string => "Replica Set class";
-  private ask = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
-  private config = async (): Promise<MongoDocument> => documentOf((await this.ask({ replSetGetConfig: 1 })).config);
+  private adminCommand = (command: MongoDocument): Promise<MongoDocument> => this.server.runCommand("admin", command);
+  private config = async (): Promise<MongoDocument> =>
+    documentOf((await this.adminCommand({ replSetGetConfig: 1 })).config);
   private reconfigure = async (config: ScriptValue, options?: ScriptValue): Promise<MongoDocument> => {
     const version = Number((await this.config()).version) + 1;
-    return this.ask({
+    return this.adminCommand({
       replSetReconfig: { ...documentOf(config), version },
       ...(documentOf(options).force === true ? { force: true } : {}),
     });
@@ -50,15 +51,15 @@ export class ReplicaSetHelper extends ShellObject {
     addArb: (member) => this.add(member, true),
     conf: this.config,
     config: this.config,
-    hello: () => this.ask({ hello: 1 }),
-    initiate: (config) => this.ask({ replSetInitiate: documentOf(config) }),
-    isMaster: () => this.ask({ isMaster: 1 }),
+    hello: () => this.adminCommand({ hello: 1 }),
+    initiate: (config) => this.adminCommand({ replSetInitiate: documentOf(config) }),
+    isMaster: () => this.adminCommand({ isMaster: 1 }),
     reconfig: this.reconfigure,
     remove: this.remove,
     // a no-op, because every member serves reads
     secondaryOk: () => undefined,
     slaveOk: () => undefined,
-    status: () => this.ask({ replSetGetStatus: 1 }),
-    stepDown: (seconds) => this.ask({ replSetStepDown: (seconds ?? 60) as number }),
+    status: () => this.adminCommand({ replSetGetStatus: 1 }),
+    stepDown: (seconds) => this.adminCommand({ replSetStepDown: (seconds ?? 60) as number }),
   };
 }

@@ -34,14 +34,14 @@ function isMessage(value: unknown): value is ClusterMessage {
 export class ClusterBus implements PeerHandler {
   readonly view: ClusterView;
   private readonly links: PeerLinks;
-  private isOver = false;
+  private isClosed = false;
   /** Counts messages. */
   sent = 0;
   received = 0;
   /** The state as last broadcast, and as last saved. */
   private lastBroadcast = "";
   private saved = "";
-  private readonly next: NextDecision;
+  private readonly decisionTimer: NextDecision;
 
   constructor(private readonly server: RedisServer) {
     const { config, process, log } = server;
@@ -66,7 +66,7 @@ export class ClusterBus implements PeerHandler {
     );
     log("*", stored ? `Node configuration loaded, I'm ${own.id}` : `No cluster configuration found, I'm ${own.id}`);
     this.links = new PeerLinks(process, this);
-    this.next = new NextDecision(process, () => this.onChange());
+    this.decisionTimer = new NextDecision(process, () => this.onChange());
     for (const node of stored?.nodes ?? []) {
       if (!node.isMe) this.view.add(node, process.now(), "fail?");
       for (const [from, to] of node.slots)
@@ -74,7 +74,7 @@ export class ClusterBus implements PeerHandler {
     }
     if (!stored) return;
     this.view.epoch = stored.epoch;
-    this.view.change(own.id, { vote: { epoch: stored.lastVote, id: "" } });
+    this.view.updateNode(own.id, { vote: { epoch: stored.lastVote, id: "" } });
   }
 
   private get port(): number {
@@ -101,7 +101,7 @@ export class ClusterBus implements PeerHandler {
     const close = acceptConnections(this.server.process, this.port, (connection) => this.links.accept(connection));
     this.onChange();
     return () => {
-      this.isOver = true;
+      this.isClosed = true;
       close();
       this.links.close();
     };
@@ -138,11 +138,11 @@ export class ClusterBus implements PeerHandler {
   onChange(): void {
     const { view, links } = this;
     const { process, stream } = this.server;
-    if (this.isOver) return;
-    view.change(view.me.id, { offset: stream.offset });
+    if (this.isClosed) return;
+    view.updateNode(view.me.id, { offset: stream.offset });
     view.evaluate(process.now());
-    this.follow(view.master);
-    for (const { id, host, busPort, isLinked } of view.others) if (!isLinked) links.dial(host, busPort, id);
+    this.replicateFrom(view.master);
+    for (const { id, host, busPort, isLinked } of view.peers) if (!isLinked) links.dial(host, busPort, id);
     const message = view.gossip();
     // each master announces only its own slot changes; a rejoining node gets all slots
     const text = JSON.stringify({
@@ -154,7 +154,7 @@ export class ClusterBus implements PeerHandler {
       links.broadcast();
     }
     this.save();
-    this.next.schedule(view.nextDeadline());
+    this.decisionTimer.schedule(view.nextDeadline());
   }
 
   private save(): void {
@@ -171,11 +171,11 @@ export class ClusterBus implements PeerHandler {
     }
   }
 
-  private follow(main: RedisNodeInfo | undefined): void {
+  private replicateFrom(main: RedisNodeInfo | undefined): void {
     const { link, stream } = this.server;
     if (main?.host === link.master?.host && main?.port === link.master?.port) return;
     if (main && !link.master) stream.hasBacklog = true;
-    link.follow(main && { host: main.host, port: main.port });
-    if (!main) stream.rename();
+    link.setMaster(main && { host: main.host, port: main.port });
+    if (!main) stream.rotateId();
   }
 }

@@ -39,7 +39,7 @@ const shardsOf = (view: ClusterView): readonly (readonly RedisNode[])[] => {
 };
 
 export function clusterSlots(view: ClusterView): RedisReply {
-  const shown = ({ host, port, id, hostname }: RedisNode): RedisReply => [
+  const nodeReply = ({ host, port, id, hostname }: RedisNode): RedisReply => [
     host,
     port,
     id,
@@ -49,7 +49,7 @@ export function clusterSlots(view: ClusterView): RedisReply {
     view.slots.of(main.id).map(([from, to]) => ({
       from,
       to,
-      nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(shown),
+      nodes: [main, ...replicas.filter(({ health }) => health !== "fail")].map(nodeReply),
     })),
   );
   return found.sort((a, b) => a.from - b.from).map(({ from, to, nodes }) => [from, to, ...nodes]);

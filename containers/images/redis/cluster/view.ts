@@ -51,7 +51,7 @@ export class ClusterView {
   get me(): RedisNode {
     return this.nodes.get(this.myId) as RedisNode;
   }
-  get others(): readonly RedisNode[] {
+  get peers(): readonly RedisNode[] {
     return [...this.nodes.values()].filter(({ id }) => id !== this.myId);
   }
   /** The master that this node follows. */
@@ -63,16 +63,16 @@ export class ClusterView {
     return [...this.nodes.values()].filter(({ id, main }) => !main && this.slots.of(id).length > 0);
   }
 
-  change(id: string, facts: Partial<RedisNode>): void {
+  updateNode(id: string, info: Partial<RedisNode>): void {
     const node = this.nodes.get(id);
-    if (node) this.nodes.set(id, { ...node, ...facts });
+    if (node) this.nodes.set(id, { ...node, ...info });
   }
 
   ownerOf = (slot: number): RedisNode | undefined => this.nodes.get(this.slots.ownerOf(slot) ?? "");
 
   /** Adds a node from `nodes.conf` or from gossip. */
-  add(facts: RedisNodeInfo, now: number, health: RedisNode["health"] = ""): void {
-    this.nodes.set(facts.id, { ...nodeInfoOf(facts), health, isLinked: false, since: now, offset: 0, missing: [] });
+  add(info: RedisNodeInfo, now: number, health: RedisNode["health"] = ""): void {
+    this.nodes.set(info.id, { ...nodeInfoOf(info), health, isLinked: false, since: now, offset: 0, missing: [] });
   }
 
   forget(id: string, now: number): void {
@@ -102,7 +102,7 @@ export class ClusterView {
     });
     const { epoch, isForced } = this.election ?? {};
     const candidacy = epoch === undefined ? undefined : { epoch, ...(isForced ? { isForced } : {}) };
-    return { epoch: this.epoch, nodes: [this.me, ...this.others].map(report), candidacy, vote: this.me.vote };
+    return { epoch: this.epoch, nodes: [this.me, ...this.peers].map(report), candidacy, vote: this.me.vote };
   }
 
   /** Whether the sender may be in this cluster. */
@@ -112,7 +112,7 @@ export class ClusterView {
   }
 
   /** Merges the view that another node has sent. */
-  onGossip({ epoch, nodes: [sender, ...others], candidacy, vote, offset }: ClusterMessage, now: number): void {
+  onGossip({ epoch, nodes: [sender, ...peers], candidacy, vote, offset }: ClusterMessage, now: number): void {
     this.epoch = Math.max(this.epoch, epoch, sender.epoch);
     const known = this.nodes.get(sender.id);
     if (known && (known.host !== sender.host || known.port !== sender.port))
@@ -122,8 +122,8 @@ export class ClusterView {
       this.rules.log(
         `Clear FAIL state for node ${sender.id} ():${sender.main ? "replica" : "master"} is reachable again.`,
       );
-    const missing = others.filter(({ health }) => health !== "").map(({ id }) => id);
-    this.change(sender.id, {
+    const missing = peers.filter(({ health }) => health !== "").map(({ id }) => id);
+    this.updateNode(sender.id, {
       ...nodeInfoOf(sender),
       health: "",
       isLinked: true,
@@ -133,31 +133,31 @@ export class ClusterView {
       missing,
       ...(known?.isLinked ? {} : { since: now }),
     });
-    this.claim(sender);
-    for (const report of others) this.learn(report, now);
+    this.applySlotClaims(sender);
+    for (const report of peers) this.applyGossip(report, now);
     // resolves epoch collisions, which would leave slot conflicts undecided
     const { me } = this;
     if (!me.main && !sender.main && sender.epoch === me.epoch && me.id < sender.id) this.bumpEpoch();
   }
 
   /** Applies gossip about a third node. */
-  private learn(report: RedisNodeReport, now: number): void {
+  private applyGossip(report: RedisNodeReport, now: number): void {
     const { id, isLinked, health } = report;
     if (id === this.myId) return;
     const known = this.nodes.get(id);
     if (!known) {
       if (!isLinked || (this.forgotten.get(id) ?? 0) > now) return;
       this.add(report, now);
-    } else if (!known.isLinked && isLinked) this.change(id, nodeInfoOf(report));
+    } else if (!known.isLinked && isLinked) this.updateNode(id, nodeInfoOf(report));
     else if (!known.isLinked && health === "fail" && known.health !== "fail") {
       this.rules.log(`FAIL message received about ${id} ()`);
-      this.change(id, { health });
+      this.updateNode(id, { health });
     }
-    this.claim(report);
+    this.applySlotClaims(report);
   }
 
   /** Records the slots that a master claims. Source: clusterUpdateSlotsConfigWith. */
-  private claim({ id, main, epoch, slots }: RedisNodeReport): void {
+  private applySlotClaims({ id, main, epoch, slots }: RedisNodeReport): void {
     if (main) return;
     const ours = this.me.main ?? this.myId;
     let isOurs = false;
@@ -170,28 +170,28 @@ export class ClusterView {
         this.slots.assign(slot, id);
       }
     const grandmain = this.master?.main;
-    if (isOurs && this.slots.of(ours).length === 0) this.follow(id);
-    else if (grandmain && grandmain !== this.myId) this.follow(grandmain);
+    if (isOurs && this.slots.of(ours).length === 0) this.becomeReplicaOf(id);
+    else if (grandmain && grandmain !== this.myId) this.becomeReplicaOf(grandmain);
   }
 
-  private follow(id: string): void {
+  private becomeReplicaOf(id: string): void {
     this.rules.log(`Configuration change detected. Reconfiguring myself as a replica of ${id} ()`);
-    this.change(this.myId, { main: id });
+    this.updateNode(this.myId, { main: id });
   }
 
   /** Bumps this node's epoch above all others. Returns false if it is already the highest. */
   bumpEpoch(): boolean {
     const highest = Math.max(this.epoch, ...[...this.nodes.values()].map(({ epoch }) => epoch));
     const { epoch } = this.me;
-    const isAlone = this.others.every((node) => node.epoch < highest);
+    const isAlone = this.peers.every((node) => node.epoch < highest);
     if (epoch > 0 && epoch === highest && isAlone) return false;
     this.epoch = highest + 1;
-    this.change(this.myId, { epoch: this.epoch });
+    this.updateNode(this.myId, { epoch: this.epoch });
     return true;
   }
 
   onDisconnect(id: string, now: number): void {
-    this.change(id, { isLinked: false, since: now });
+    this.updateNode(id, { isLinked: false, since: now });
   }
 
   /** Runs failure detection and elections on the current view. */
@@ -199,15 +199,15 @@ export class ClusterView {
     const { timeout, log } = this.rules;
     const { voters } = this;
     const quorum = Math.floor(voters.length / 2) + 1;
-    for (const { id, isLinked, since, health } of this.others) {
+    for (const { id, isLinked, since, health } of this.peers) {
       if (isLinked || health === "fail" || (health === "" && now < since + timeout)) continue;
-      this.change(id, { health: "fail?" });
+      this.updateNode(id, { health: "fail?" });
       const witnesses = voters.filter(
         (voter) => voter.id === this.myId || (voter.isLinked && voter.missing.includes(id)),
       );
       if (witnesses.length < quorum) continue;
       log(`Marking node ${id} () as failing (quorum reached).`);
-      this.change(id, { health: "fail" });
+      this.updateNode(id, { health: "fail" });
     }
     this.vote();
     this.elect(now, quorum);
@@ -221,7 +221,7 @@ export class ClusterView {
 
   /** Votes for a replica whose master fails. Source: clusterSendFailoverAuthIfNeeded. */
   private vote(): void {
-    for (const { id, main, candidacy } of this.others) {
+    for (const { id, main, candidacy } of this.peers) {
       const { me } = this;
       if (!candidacy || me.main || this.slots.of(me.id).length === 0) continue;
       const isDue = candidacy.isForced || this.nodes.get(main ?? "")?.health === "fail";
@@ -233,7 +233,7 @@ export class ClusterView {
       )
         continue;
       this.rules.log(`Failover auth granted to ${id} () for epoch ${candidacy.epoch}`);
-      this.change(me.id, { vote: { epoch: candidacy.epoch, id } });
+      this.updateNode(me.id, { vote: { epoch: candidacy.epoch, id } });
     }
   }
 
@@ -251,7 +251,7 @@ export class ClusterView {
       this.election = undefined;
     if (!isDue) return;
     if (!this.election) {
-      const rank = this.others.filter(
+      const rank = this.peers.filter(
         (node) => node.main === master.id && node.isLinked && node.offset > me.offset,
       ).length;
       const wait = 500 + Math.floor(rules.delay() * 500) + rank * 1000;
@@ -278,13 +278,13 @@ export class ClusterView {
   promote(epoch: number): void {
     const { master } = this;
     this.election = undefined;
-    this.change(this.myId, { main: undefined, epoch });
+    this.updateNode(this.myId, { main: undefined, epoch });
     if (master) this.slots.reassign(master.id, this.myId);
   }
 
   /** The next time at which a timeout can change the view. */
   nextDeadline(): number {
-    const waits = this.others
+    const waits = this.peers
       .filter(({ isLinked, health }) => !isLinked && health === "")
       .map(({ since }) => since + this.rules.timeout);
     const { election } = this;

@@ -84,7 +84,7 @@ const setSlot: ClusterHandler = (call, text, action = "", id = "") => {
     view.migrating.delete(number);
     view.slots.assign(number, id);
     if (node === me && view.importing.delete(number)) view.bumpEpoch();
-    if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.change(me.id, { main: id });
+    if (isOurs && node !== me && view.slots.of(me.id).length === 0) view.updateNode(me.id, { main: id });
   }
   return OK;
 };
@@ -96,7 +96,7 @@ const replicate: ClusterHandler = ({ view, db }, id) => {
   if (node.main) throw new RedisError("ERR I can only replicate a master, not a replica.");
   if (!me.main && (view.slots.of(me.id).length > 0 || db.entries().size > 0))
     throw new RedisError("ERR To set a master the node must be empty and without assigned slots.");
-  view.change(me.id, { main: id });
+  view.updateNode(me.id, { main: id });
   return OK;
 };
 
@@ -120,7 +120,7 @@ const setEpoch: ClusterHandler = ({ view }, text) => {
   if (view.nodes.size > 1)
     throw new RedisError("ERR The user can assign a config epoch only when the node does not know any other node.");
   if (view.me.epoch !== 0) throw new RedisError("ERR Node config epoch is already non-zero");
-  view.change(view.me.id, { epoch });
+  view.updateNode(view.me.id, { epoch });
   view.epoch = Math.max(view.epoch, epoch);
   return OK;
 };
@@ -138,7 +138,7 @@ const reset: ClusterHandler = ({ view, db, server }, word = "soft") => {
   if (!/^(?:soft|hard)$/i.test(word)) throw syntaxError();
   if (!view.me.main && db.entries().size > 0)
     throw new RedisError("ERR CLUSTER RESET can't be called with master nodes containing keys");
-  const others = view.others.map(({ id }) => id);
+  const others = view.peers.map(({ id }) => id);
   if (view.me.main) db.clear();
   view.reset(/^hard$/i.test(word) ? newId() : view.me.id);
   for (const id of others) server.cluster?.disconnect(id);

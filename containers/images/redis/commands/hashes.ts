@@ -12,10 +12,10 @@ import { OK } from "../protocol.js";
 
 /** Returns whether the field is new. */
 function put(db: RedisKeyspace, key: string, field: string, value: string): boolean {
-  const hash = db.hash(key) ?? db.make(key, new Hash());
+  const hash = db.hash(key) ?? db.createCollection(key, new Hash());
   const old = hash.get(field);
   hash.set(field, value);
-  db.changed(key, old === undefined ? estimateBytes([field, value]) : value.length - old.length);
+  db.recordChange(key, old === undefined ? estimateBytes([field, value]) : value.length - old.length);
   return old === undefined;
 }
 
@@ -45,7 +45,7 @@ export const HASHES: CommandGroup = {
         const value = hash?.get(field);
         if (value === undefined) continue;
         hash?.delete(field);
-        db.changed(key, -estimateBytes([field, value]));
+        db.recordChange(key, -estimateBytes([field, value]));
         gone++;
       }
       return gone;

@@ -4,8 +4,8 @@ import {
   parseInteger,
   type RedisCall,
   type RedisHandler,
-  span,
   syntaxError,
+  toSliceRange,
 } from "../command.js";
 import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
@@ -15,14 +15,14 @@ type ListEnd = "LEFT" | "RIGHT";
 /** Stays below JavaScript's limit on function arguments. */
 const MAX_SPREAD_ARGUMENTS = 10_000;
 
-function endOf(word: string): ListEnd {
+function parseListEnd(word: string): ListEnd {
   const end = word.toUpperCase();
   if (end !== "LEFT" && end !== "RIGHT") throw syntaxError();
   return end;
 }
 
 function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly string[]): number {
-  const list = db.list(key) ?? db.make<string[]>(key, []);
+  const list = db.list(key) ?? db.createCollection<string[]>(key, []);
   const isMany = values.length > MAX_SPREAD_ARGUMENTS;
   if (end === "LEFT" && !isMany) list.unshift(...values.toReversed());
   else {
@@ -30,7 +30,7 @@ function push(db: RedisKeyspace, key: string, end: ListEnd, values: readonly str
     for (const value of values) list.push(value);
     if (end === "LEFT") list.reverse();
   }
-  db.changed(key, estimateBytes(values));
+  db.recordChange(key, estimateBytes(values));
   return list.length;
 }
 
@@ -38,16 +38,16 @@ function pop(db: RedisKeyspace, key: string, end: ListEnd): string | null {
   const list = db.list(key);
   const value = end === "LEFT" ? list?.shift() : list?.pop();
   if (value === undefined) return null;
-  db.changed(key, -estimateBytes([value]));
+  db.recordChange(key, -estimateBytes([value]));
   return value;
 }
 
-const pushing =
+const pushCommand =
   (end: ListEnd, isOnlyThere = false): RedisHandler =>
   ({ db }, key, ...values) =>
     isOnlyThere && !db.list(key) ? 0 : push(db, key, end, values);
 
-const popping =
+const popCommand =
   (end: ListEnd): RedisHandler =>
   ({ db }, key, ...words) => {
     if (words.length === 0) return pop(db, key, end);
@@ -70,7 +70,7 @@ const blockingPop =
   ({ db, server, session }, ...words) => {
     const seconds = float(words.pop() ?? "", "ERR timeout is not a float or out of range");
     if (seconds < 0) throw new RedisError("ERR timeout is negative");
-    return server.waiting.until(session, seconds * 1000, () => {
+    return server.blockedClients.block(session, seconds * 1000, () => {
       const key = words.find((candidate) => db.list(candidate));
       return key === undefined
         ? undefined
@@ -88,7 +88,7 @@ function remove({ db }: RedisCall, key: string, count: string, value: string): n
   list.length = 0;
   for (const element of kept) list.push(element);
   if (max < 0) list.reverse();
-  if (removed > 0) db.changed(key, -removed * estimateBytes([value]));
+  if (removed > 0) db.recordChange(key, -removed * estimateBytes([value]));
   return removed;
 }
 
@@ -99,7 +99,7 @@ function insert({ db }: RedisCall, key: string, place: string, pivot: string, va
   const at = list?.indexOf(pivot) ?? -1;
   if (!list || at < 0) return list ? -1 : 0;
   list.splice(at + where, 0, value);
-  db.changed(key, estimateBytes([value]));
+  db.recordChange(key, estimateBytes([value]));
   return list.length;
 }
 
@@ -111,15 +111,16 @@ export const LISTS: CommandGroup = {
     "LLEN key": ({ db }, key) => db.list(key)?.length ?? 0,
     "LRANGE key start stop": ({ db }, key, start, stop) => {
       const list = db.list(key) ?? [];
-      return list.slice(...span(list.length, start, stop));
+      return list.slice(...toSliceRange(list.length, start, stop));
     },
   },
   writes: {
     "LINSERT key place pivot element": insert,
-    "LMOVE source destination from to": (call, from, to, out, into) => move(call, from, to, endOf(out), endOf(into)),
-    "LPOP key ...": popping("LEFT"),
-    "LPUSH key element ...": pushing("LEFT"),
-    "LPUSHX key element ...": pushing("LEFT", true),
+    "LMOVE source destination from to": (call, from, to, out, into) =>
+      move(call, from, to, parseListEnd(out), parseListEnd(into)),
+    "LPOP key ...": popCommand("LEFT"),
+    "LPUSH key element ...": pushCommand("LEFT"),
+    "LPUSHX key element ...": pushCommand("LEFT", true),
     "LREM key count element": remove,
     "LSET key index element": ({ db }, key, index, element) => {
       const list = db.list(key);
@@ -128,20 +129,20 @@ export const LISTS: CommandGroup = {
       const old = list[at];
       if (old === undefined) throw new RedisError("ERR index out of range");
       list[at] = element;
-      db.changed(key, element.length - old.length);
+      db.recordChange(key, element.length - old.length);
       return OK;
     },
     "LTRIM key start stop": ({ db }, key, start, stop) => {
       const list = db.list(key);
       if (!list) return OK;
-      const [from, to] = span(list.length, start, stop);
+      const [from, to] = toSliceRange(list.length, start, stop);
       const gone = [...list.splice(Math.max(from, to)), ...list.splice(0, from)];
-      db.changed(key, -estimateBytes(gone));
+      db.recordChange(key, -estimateBytes(gone));
       return OK;
     },
-    "RPOP key ...": popping("RIGHT"),
+    "RPOP key ...": popCommand("RIGHT"),
     "RPOPLPUSH source destination": (call, from, to) => move(call, from, to, "RIGHT", "LEFT"),
-    "RPUSH key element ...": pushing("RIGHT"),
-    "RPUSHX key element ...": pushing("RIGHT", true),
+    "RPUSH key element ...": pushCommand("RIGHT"),
+    "RPUSHX key element ...": pushCommand("RIGHT", true),
   },
 };

@@ -89,7 +89,7 @@ export function migrate(call: RedisCall, ...args: string[]): RedisReply | Promis
     if (error) return error;
     if (options.has("COPY")) return OK;
     for (const name of keys) call.db.drop(name);
-    call.server.propagate(call.server.stream.textOf(call.session.db, ["DEL", ...keys]));
+    call.server.propagate(call.server.stream.encodeCommand(call.session.db, ["DEL", ...keys]));
     return OK;
   });
 }

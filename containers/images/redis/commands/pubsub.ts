@@ -18,17 +18,17 @@ const subscriptionCommand =
   };
 
 function publish({ server }: RedisCall, channel: string, message: string): number {
-  let heard = 0;
+  let receivers = 0;
   const send = (session: { send(text: string): void }, ...words: string[]): void => {
     session.send(encode(words));
-    heard++;
+    receivers++;
   };
   for (const session of server.sessions) {
     if (session.channels.has(channel)) send(session, "message", channel, message);
     for (const pattern of session.patterns)
       if (wildcard(pattern)(channel)) send(session, "pmessage", pattern, channel, message);
   }
-  return heard;
+  return receivers;
 }
 
 export const PUBSUB: CommandGroup = {
@@ -37,7 +37,9 @@ export const PUBSUB: CommandGroup = {
     "PUBLISH channel message": (call, channel, message) => {
       // subscribers of replicas get the message too
       if (!call.server.link.master)
-        call.server.replicas.propagate(call.server.stream.textOf(call.session.db, ["PUBLISH", channel, message]));
+        call.server.replicas.propagate(
+          call.server.stream.encodeCommand(call.session.db, ["PUBLISH", channel, message]),
+        );
       return publish(call, channel, message);
     },
     "PUNSUBSCRIBE ...": subscriptionCommand("punsubscribe", "patterns", false),

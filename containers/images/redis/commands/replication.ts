@@ -9,8 +9,8 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
   const by = `(user request from '${describe(session, call)}')`;
   if (host.toUpperCase() === "NO" && port.toUpperCase() === "ONE") {
     if (!link.master) return OK;
-    link.follow(undefined);
-    stream.rename();
+    link.setMaster(undefined);
+    stream.rotateId();
     log(
       "*",
       `Setting secondary replication ID to ${stream.formerId}, valid up to offset: ${stream.formerEnd}. New replication ID is ${stream.id}`,
@@ -32,7 +32,7 @@ function replicaOf(call: RedisCall, host: string, port: string): RedisReply {
     const reason = "I may be able to synchronize with the new master with just a partial transfer.";
     log("*", `Before turning into a replica, using my own master parameters to synthesize a cached master: ${reason}`);
   }
-  link.follow({ host, port: number });
+  link.setMaster({ host, port: number });
   log("*", `REPLICAOF ${host}:${number} enabled ${by}`);
   return OK;
 }
@@ -55,7 +55,7 @@ export const REPLICATION: CommandGroup = {
     "PSYNC replicationid offset": ({ server, session }, id, offset) => {
       if (server.link.master && server.link.state !== "connected")
         throw new RedisError("NOMASTERLINK Can't SYNC while not connected with my master");
-      server.replicas.join(session, id, parseInteger(offset));
+      server.replicas.handlePsync(session, id, parseInteger(offset));
       return undefined;
     },
     "REPLCONF ...": replconf,

@@ -40,7 +40,7 @@ function config({ server }: RedisCall, word: string, ...words: string[]): RedisR
   }
 }
 
-const saving = ({ server }: RedisCall): void => {
+const assertNotSaving = ({ server }: RedisCall): void => {
   if (server.disk.isSaving) throw new RedisError("ERR Background save already in progress");
 };
 
@@ -51,7 +51,7 @@ export const SERVER: CommandGroup = {
       return new StatusReply("Background append only file rewriting started");
     },
     "BGSAVE ...": (call) => {
-      saving(call);
+      assertNotSaving(call);
       call.server.disk.backgroundSave();
       return new StatusReply("Background saving started");
     },
@@ -61,7 +61,7 @@ export const SERVER: CommandGroup = {
     "INFO ...": ({ server }, ...sections) => info(server, sections) || unknownError(`INFO ${sections.join(" ")}`),
     LASTSAVE: ({ server }) => server.disk.savedAt,
     SAVE: (call) => {
-      saving(call);
+      assertNotSaving(call);
       if (!call.server.disk.save()) throw new RedisError("ERR");
       return OK;
     },

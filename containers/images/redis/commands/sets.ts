@@ -3,12 +3,12 @@ import { estimateBytes, type RedisKeyspace } from "../keyspace.js";
 import { RedisError } from "../protocol.js";
 
 function add(db: RedisKeyspace, key: string, members: readonly string[]): number {
-  const set = db.set(key) ?? db.make(key, new Set<string>());
+  const set = db.set(key) ?? db.createCollection(key, new Set<string>());
   const before = set.size;
   for (const member of members) {
     if (set.has(member)) continue;
     set.add(member);
-    db.changed(key, estimateBytes([member]));
+    db.recordChange(key, estimateBytes([member]));
   }
   return set.size - before;
 }
@@ -16,7 +16,7 @@ function add(db: RedisKeyspace, key: string, members: readonly string[]): number
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const set = db.set(key);
   const gone = members.filter((member) => set?.delete(member));
-  if (gone.length > 0) db.changed(key, -estimateBytes(gone));
+  if (gone.length > 0) db.recordChange(key, -estimateBytes(gone));
   return gone.length;
 }
 
@@ -44,12 +44,12 @@ const combined = (db: RedisKeyspace, combine: Combine, keys: readonly string[]):
   return combine(first, others);
 };
 
-const showing =
+const combineCommand =
   (combine: Combine): RedisHandler =>
   ({ db }, ...keys) =>
     combined(db, combine, keys);
 
-const storing =
+const combineAndStoreCommand =
   (combine: Combine): RedisHandler =>
   ({ db }, target, ...keys) => {
     const members = combined(db, combine, keys);
@@ -71,8 +71,8 @@ function pop(call: RedisCall, key: string, ...words: string[]): string | null | 
 export const SETS: CommandGroup = {
   reads: {
     "SCARD key": ({ db }, key) => db.set(key)?.size ?? 0,
-    "SDIFF key ...": showing(diff),
-    "SINTER key ...": showing(inter),
+    "SDIFF key ...": combineCommand(diff),
+    "SINTER key ...": combineCommand(inter),
     "SISMEMBER key member": ({ db }, key, member) => Number(db.set(key)?.has(member) ?? false),
     "SMEMBERS key": ({ db }, key) => [...(db.set(key) ?? [])],
     "SMISMEMBER key member ...": ({ db }, key, ...members) =>
@@ -90,12 +90,12 @@ export const SETS: CommandGroup = {
       "0",
       [...(db.set(key) ?? [])].filter(scanFilter(cursor, words)),
     ],
-    "SUNION key ...": showing(union),
+    "SUNION key ...": combineCommand(union),
   },
   writes: {
     "SADD key member ...": ({ db }, key, ...members) => add(db, key, members),
-    "SDIFFSTORE destination key ...": storing(diff),
-    "SINTERSTORE destination key ...": storing(inter),
+    "SDIFFSTORE destination key ...": combineAndStoreCommand(diff),
+    "SINTERSTORE destination key ...": combineAndStoreCommand(inter),
     "SMOVE source destination member": ({ db }, from, to, member) => {
       db.set(to);
       if (remove(db, from, [member]) === 0) return 0;
@@ -104,6 +104,6 @@ export const SETS: CommandGroup = {
     },
     "SPOP key ...": pop,
     "SREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
-    "SUNIONSTORE destination key ...": storing(union),
+    "SUNIONSTORE destination key ...": combineAndStoreCommand(union),
   },
 };

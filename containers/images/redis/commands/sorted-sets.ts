@@ -6,8 +6,8 @@ import {
   parseInteger,
   type RedisCall,
   type RedisHandler,
-  span,
   syntaxError,
+  toSliceRange,
 } from "../command.js";
 import { estimateBytes, type RedisKeyspace, Scores } from "../keyspace.js";
 import { RedisError, type RedisReply } from "../protocol.js";
@@ -18,15 +18,15 @@ type ScoredMember = readonly [member: string, score: number];
 const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
   [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
 
-const shown = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
+const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
   withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
 
 /** Returns whether the member is new. */
 function put(db: RedisKeyspace, key: string, member: string, score: number): boolean {
-  const scores = db.scores(key) ?? db.make(key, new Scores());
+  const scores = db.scores(key) ?? db.createCollection(key, new Scores());
   const isNew = !scores.has(member);
   scores.set(member, score);
-  db.changed(key, isNew ? estimateBytes([member, score]) : 0);
+  db.recordChange(key, isNew ? estimateBytes([member, score]) : 0);
   return isNew;
 }
 
@@ -61,12 +61,12 @@ function add({ db }: RedisCall, key: string, ...words: string[]): RedisReply {
 
 /** Parses a score bound. `(5` is exclusive. */
 function limit(word: string): (score: number) => number {
-  const isOpen = word.startsWith("(");
-  const at = float(word.slice(Number(isOpen)), "ERR min or max is not a float");
-  return (score) => (score === at && isOpen ? Number.NaN : score - at);
+  const isExclusive = word.startsWith("(");
+  const at = float(word.slice(Number(isExclusive)), "ERR min or max is not a float");
+  return (score) => (score === at && isExclusive ? Number.NaN : score - at);
 }
 
-function within(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
+function membersInScoreRange(db: RedisKeyspace, key: string, min: string, max: string): ScoredMember[] {
   const [from, to] = [limit(min), limit(max)];
   return sorted(db, key).filter(([, score]) => from(score) >= 0 && to(score) <= 0);
 }
@@ -75,9 +75,11 @@ const byScore =
   (isReversed: boolean): RedisHandler =>
   ({ db }, key, first, last, ...words) => {
     const options = optionsOf(words, { WITHSCORES: 0, LIMIT: 2 });
-    const entries = isReversed ? within(db, key, last, first).reverse() : within(db, key, first, last);
+    const entries = isReversed
+      ? membersInScoreRange(db, key, last, first).reverse()
+      : membersInScoreRange(db, key, first, last);
     const [offset, count] = (options.get("LIMIT") ?? ["0", "-1"]).map((word) => parseInteger(word));
-    return shown(entries.slice(offset, count < 0 ? undefined : offset + count), options.has("WITHSCORES"));
+    return formatMembers(entries.slice(offset, count < 0 ? undefined : offset + count), options.has("WITHSCORES"));
   };
 
 const byRank = (
@@ -89,7 +91,7 @@ const byRank = (
 ): string[] => {
   const entries = sorted(db, key);
   if (how.isReversed) entries.reverse();
-  return shown(entries.slice(...span(entries.length, first, last)), how.withScores);
+  return formatMembers(entries.slice(...toSliceRange(entries.length, first, last)), how.withScores);
 };
 
 const rank =
@@ -108,21 +110,21 @@ const pop =
     if (count < 0) throw new RedisError("ERR value is out of range, must be positive");
     const entries = sorted(db, key);
     const chosen = (isMost ? entries.reverse() : entries).slice(0, count);
-    remove(db, key, shown(chosen, false));
-    return shown(chosen, true);
+    remove(db, key, formatMembers(chosen, false));
+    return formatMembers(chosen, true);
   };
 
 function remove(db: RedisKeyspace, key: string, members: readonly string[]): number {
   const scores = db.scores(key);
   const gone = members.filter((member) => scores?.delete(member));
-  if (gone.length > 0) db.changed(key, -estimateBytes(gone.flatMap((member) => [member, 0])));
+  if (gone.length > 0) db.recordChange(key, -estimateBytes(gone.flatMap((member) => [member, 0])));
   return gone.length;
 }
 
 export const SORTED_SETS: CommandGroup = {
   reads: {
     "ZCARD key": ({ db }, key) => db.scores(key)?.size ?? 0,
-    "ZCOUNT key min max": ({ db }, key, min, max) => within(db, key, min, max).length,
+    "ZCOUNT key min max": ({ db }, key, min, max) => membersInScoreRange(db, key, min, max).length,
     "ZRANGE key start stop ...": (call, key, first, last, ...words) => {
       const options = optionsOf(words, { REV: 0, WITHSCORES: 0, BYSCORE: 0, LIMIT: 2 });
       if (!options.has("BYSCORE"))
@@ -162,6 +164,7 @@ export const SORTED_SETS: CommandGroup = {
     "ZPOPMAX key ...": pop(true),
     "ZPOPMIN key ...": pop(false),
     "ZREM key member ...": ({ db }, key, ...members) => remove(db, key, members),
-    "ZREMRANGEBYSCORE key min max": ({ db }, key, min, max) => remove(db, key, shown(within(db, key, min, max), false)),
+    "ZREMRANGEBYSCORE key min max": ({ db }, key, min, max) =>
+      remove(db, key, formatMembers(membersInScoreRange(db, key, min, max), false)),
   },
 };

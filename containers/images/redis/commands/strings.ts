@@ -6,8 +6,8 @@ import {
   pairsOf,
   parseInteger,
   type RedisCall,
-  span,
   syntaxError,
+  toSliceRange,
 } from "../command.js";
 import type { RedisKeyspace } from "../keyspace.js";
 import { OK, RedisError, type RedisReply } from "../protocol.js";
@@ -57,7 +57,7 @@ function add(db: RedisKeyspace, key: string, by: number): RedisReply {
   return sum;
 }
 
-function later(unit: ExpiryUnit, command: string) {
+function setWithExpiry(unit: ExpiryUnit, command: string) {
   return (call: RedisCall, key: string, time: string, value: string): RedisReply => {
     put(call, key, value, expiryOf(call.db, new Map([[unit, [time]]]), command));
     return OK;
@@ -69,7 +69,7 @@ export const STRINGS: CommandGroup = {
     "GET key": ({ db }, key) => db.text(key) ?? null,
     "GETRANGE key start end": ({ db }, key, start, end) => {
       const text = db.text(key) ?? "";
-      return text.slice(...span(text.length, start, end));
+      return text.slice(...toSliceRange(text.length, start, end));
     },
     "MGET key ...": ({ db }, ...keys) =>
       keys.map((key) => {
@@ -122,9 +122,9 @@ export const STRINGS: CommandGroup = {
       for (const [key, value] of pairs) db.put(key, value);
       return 1;
     },
-    "PSETEX key milliseconds value": later("PX", "psetex"),
+    "PSETEX key milliseconds value": setWithExpiry("PX", "psetex"),
     "SET key value ...": set,
-    "SETEX key seconds value": later("EX", "setex"),
+    "SETEX key seconds value": setWithExpiry("EX", "setex"),
     "SETNX key value": ({ db }, key, value) => {
       if (db.find(key)) return 0;
       db.put(key, value);

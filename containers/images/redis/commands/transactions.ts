@@ -17,7 +17,7 @@ export const TRANSACTIONS: CommandGroup = {
       if (hasQueueError) throw new RedisError("EXECABORT Transaction discarded because of previous errors.");
       session.isInTransaction = true;
       // blocking commands return immediately in a transaction
-      const replies = queue.map((words) => (server.answer(session, words) ?? null) as RedisReply);
+      const replies = queue.map((words) => (server.handleCommand(session, words) ?? null) as RedisReply);
       session.isInTransaction = false;
       return replies;
     },

@@ -3,7 +3,7 @@
  * clusterManagerShowClusterInfo.
  */
 import { SLOTS } from "../cluster/slots.js";
-import { type ClusterManager, placeOf } from "./nodes.js";
+import { type ClusterManager, hostPortOf } from "./nodes.js";
 
 export async function showSummary(manager: ClusterManager): Promise<void> {
   let keys = 0;
@@ -11,7 +11,7 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
     const count = Number(await manager.request(node, "DBSIZE"));
     keys += count;
     const facts = `${count} keys | ${node.slots.size} slots | ${manager.replicasOf(node.id)} slaves.`;
-    await manager.print(`${placeOf(node)} (${node.id.slice(0, 8)}...) -> ${facts}\n`);
+    await manager.print(`${hostPortOf(node)} (${node.id.slice(0, 8)}...) -> ${facts}\n`);
   }
   await manager.log("ok", `[OK] ${keys} keys in ${manager.masters.length} masters.`);
   await manager.print(`${(keys / SLOTS).toFixed(2)} keys per slot on average.\n`);
@@ -21,9 +21,9 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
 export async function check(manager: ClusterManager, isQuiet = false): Promise<boolean> {
   const { nodes } = manager;
   const before = manager.errors;
-  await manager.log("info", `>>> Performing Cluster Check (using node ${placeOf(nodes[0])})`);
+  await manager.log("info", `>>> Performing Cluster Check (using node ${hostPortOf(nodes[0])})`);
   if (!isQuiet) await manager.print(nodes.map((node) => manager.describe(node)).join(""));
-  if (await manager.agree()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
+  if (await manager.isConsistent()) await manager.log("ok", "[OK] All nodes agree about slots configuration.");
   else await manager.report("[ERR] Nodes don't agree about configuration!");
   await manager.log("info", ">>> Check for open slots...");
   const open = new Set<string>();
@@ -35,7 +35,7 @@ export async function check(manager: ClusterManager, isQuiet = false): Promise<b
       const slots = node.moves.filter((move) => move.includes(sign)).map((move) => move.slice(1, move.indexOf(sign)));
       for (const slot of slots) open.add(slot);
       if (slots.length > 0)
-        await manager.report(`[WARNING] Node ${placeOf(node)} has slots in ${state} state ${slots.join()}.`);
+        await manager.report(`[WARNING] Node ${hostPortOf(node)} has slots in ${state} state ${slots.join()}.`);
     }
   if (open.size > 0) await manager.log("error", `[WARNING] The following slots are open: ${[...open].join()}.`);
   await manager.log("info", ">>> Check slots coverage...");

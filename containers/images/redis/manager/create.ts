@@ -3,7 +3,7 @@ import { addressesOf } from "../../../shell/system/dns/resolver.js";
 import { SLOTS } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
-import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
+import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
 
 /** Divides the slots evenly between the masters. */
 export function shareSlots(masters: number): readonly (readonly [from: number, to: number])[] {
@@ -39,7 +39,7 @@ async function allocate(
     for (let slot = from; slot <= to; slot++) masters[i].slots.add(slot);
   }
   const left = [...others.slice(1), ...others.slice(0, 1)];
-  const follow = async (main: ManagedNode): Promise<void> => {
+  const assignReplica = async (main: ManagedNode): Promise<void> => {
     const at = Math.max(
       0,
       left.findIndex(({ host }) => host !== main.host),
@@ -47,11 +47,11 @@ async function allocate(
     const [replica] = left.splice(at, 1);
     if (!replica) return;
     replica.main = main.id;
-    await manager.print(`Adding replica ${placeOf(replica)} to ${placeOf(main)}\n`);
+    await manager.print(`Adding replica ${hostPortOf(replica)} to ${hostPortOf(main)}\n`);
   };
-  for (const main of masters) for (let i = 0; i < replicas; i++) await follow(main);
+  for (const main of masters) for (let i = 0; i < replicas; i++) await assignReplica(main);
   if (left.length > 0) await manager.print("Adding extra replicas...\n");
-  while (left.length > 0) for (const main of masters) await follow(main);
+  while (left.length > 0) for (const main of masters) await assignReplica(main);
 }
 
 const addressOf = async ({ process }: ClusterManager, host: string): Promise<string> => {
@@ -60,9 +60,9 @@ const addressOf = async ({ process }: ClusterManager, host: string): Promise<str
   return address;
 };
 
-export async function create(manager: ClusterManager, places: readonly string[]): Promise<boolean> {
-  for (const place of places)
-    manager.nodes.push(await manager.loadEmpty(...parseAddress([place], `Invalid address format: ${place}\n`)));
+export async function create(manager: ClusterManager, endpoints: readonly string[]): Promise<boolean> {
+  for (const endpoint of endpoints)
+    manager.nodes.push(await manager.loadEmpty(...parseAddress([endpoint], `Invalid address format: ${endpoint}\n`)));
   const { nodes } = manager;
   const replicas = Number(manager.option("replicas") ?? 0);
   const count = Math.floor(nodes.length / (replicas + 1));
@@ -91,15 +91,15 @@ export async function create(manager: ClusterManager, places: readonly string[])
   const [first, ...rest] = nodes;
   const address = await addressOf(manager, first.host);
   for (const node of rest) await manager.request(node, "CLUSTER", "MEET", address, first.port);
-  await manager.join();
+  await manager.waitForJoin();
   for (const node of nodes) if (node.main) await manager.request(node, "CLUSTER", "REPLICATE", node.main);
   await manager.load(first.host, first.port);
   await check(manager);
   return true;
 }
 
-export async function addNode(manager: ClusterManager, [place, ...existing]: readonly string[]): Promise<boolean> {
-  const [host, port] = parseAddress([place]);
+export async function addNode(manager: ClusterManager, [endpoint, ...existing]: readonly string[]): Promise<boolean> {
+  const [host, port] = parseAddress([endpoint]);
   const known = parseAddress(existing);
   await manager.log("info", `>>> Adding node ${host}:${port} to cluster ${known.join(":")}`);
   await manager.load(...known);
@@ -111,29 +111,29 @@ export async function addNode(manager: ClusterManager, [place, ...existing]: rea
     await manager.log("error", `[ERR] No such master ID ${wanted}`);
     return false;
   }
-  if (main && wanted === undefined) await manager.print(`Automatically selected master ${placeOf(main)}\n`);
+  if (main && wanted === undefined) await manager.print(`Automatically selected master ${hostPortOf(main)}\n`);
   const [first] = manager.nodes;
   const node = await manager.loadEmpty(host, port);
   manager.nodes.push(node);
-  await manager.log("info", `>>> Send CLUSTER MEET to node ${placeOf(node)} to make it join the cluster.`);
+  await manager.log("info", `>>> Send CLUSTER MEET to node ${hostPortOf(node)} to make it join the cluster.`);
   await manager.request(node, "CLUSTER", "MEET", await addressOf(manager, first.host), first.port);
   if (main) {
-    await manager.join();
-    await manager.log("info", `>>> Configure node as replica of ${placeOf(main)}.`);
+    await manager.waitForJoin();
+    await manager.log("info", `>>> Configure node as replica of ${hostPortOf(main)}.`);
     await manager.request(node, "CLUSTER", "REPLICATE", main.id);
   }
   await manager.log("ok", "[OK] New node added correctly.");
   return true;
 }
 
-export async function deleteNode(manager: ClusterManager, [place, id]: readonly string[]): Promise<boolean> {
-  const known = parseAddress([place]);
+export async function deleteNode(manager: ClusterManager, [endpoint, id]: readonly string[]): Promise<boolean> {
+  const known = parseAddress([endpoint]);
   await manager.log("info", `>>> Removing node ${id} from cluster ${known.join(":")}`);
   await manager.load(...known);
   const node = manager.find(id);
   if (!node || node.slots.size > 0) {
     const reason = node
-      ? `Node ${placeOf(node)} is not empty! Reshard data away and try again.`
+      ? `Node ${hostPortOf(node)} is not empty! Reshard data away and try again.`
       : `No such node ID ${id}`;
     await manager.log("error", `[ERR] ${reason}`);
     return false;
@@ -143,7 +143,7 @@ export async function deleteNode(manager: ClusterManager, [place, id]: readonly 
   for (const peer of manager.nodes) {
     if (peer.main === id) {
       const main = manager.masterWithFewestReplicas;
-      await manager.log("info", `>>> ${placeOf(peer)} as replica of ${placeOf(main)}`);
+      await manager.log("info", `>>> ${hostPortOf(peer)} as replica of ${hostPortOf(main)}`);
       await manager.request(peer, "CLUSTER", "REPLICATE", main.id);
       peer.main = main.id;
     }

@@ -3,12 +3,12 @@ import { unsimulated } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { finish } from "../../write.js";
 import { RedisConnectionError } from "../client.js";
-import { raw } from "../format.js";
+import { formatRawReply } from "../format.js";
 import type { RedisOptions } from "../options.js";
 import { parseAddress } from "./address.js";
 import { check, showSummary } from "./check.js";
 import { addNode, create, deleteNode } from "./create.js";
-import { ClusterManager, ManagerError, placeOf } from "./nodes.js";
+import { ClusterManager, hostPortOf, ManagerError } from "./nodes.js";
 import { rebalance, reshard } from "./reshard.js";
 
 interface ManagerCommand {
@@ -23,7 +23,7 @@ async function call(manager: ClusterManager, [place, ...words]: readonly string[
   await manager.print(`>>> Calling ${words.join(" ")}\n`);
   for (const node of manager.nodes) {
     if (manager.option(node.main ? "only-masters" : "only-replicas") !== undefined) continue;
-    await manager.print(`${placeOf(node)}: ${raw(await node.client.request(words))}\n`);
+    await manager.print(`${hostPortOf(node)}: ${formatRawReply(await node.client.request(words))}\n`);
   }
   return true;
 }

@@ -28,7 +28,7 @@ const COLOURS = { info: "29;1m", warning: "33;1m", error: "31;1m", ok: "32;1m" }
 /** Ends the command with exit code 1. The message, if any, goes to standard error. */
 export class ManagerError extends Error {}
 
-export const placeOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): string => `${host}:${port}`;
+export const hostPortOf = ({ host, port }: Pick<ManagedNode, "host" | "port">): string => `${host}:${port}`;
 
 const numbersOf = ({ slots }: StoredNode): Set<number> =>
   new Set(slots.flatMap(([from, to]) => Array.from({ length: to - from + 1 }, (_, i) => from + i)));
@@ -80,7 +80,7 @@ export class ClusterManager {
   ): Promise<RedisReply> {
     const reply = await node.client.request(words.map(String));
     if (!(reply instanceof RedisError)) return reply;
-    await this.log("error", `Node ${placeOf(node)} replied with error:\n${reply.message}`);
+    await this.log("error", `Node ${hostPortOf(node)} replied with error:\n${reply.message}`);
     throw new ManagerError("");
   }
 
@@ -120,7 +120,7 @@ export class ClusterManager {
     }
     for (const { main, ...peer } of this.nodes)
       if (main && !this.find(main))
-        await this.log("warning", `*** WARNING: ${placeOf(peer)} claims to be slave of unknown node ID ${main}.`);
+        await this.log("warning", `*** WARNING: ${hostPortOf(peer)} claims to be slave of unknown node ID ${main}.`);
   }
 
   /** Loads a node that must have no data and no peers. */
@@ -129,7 +129,7 @@ export class ClusterManager {
     if (peers.length === 0 && (await this.request(node, "DBSIZE")) === 0) return node;
     const reason =
       "Either the node already knows other nodes (check with CLUSTER NODES) or contains some key in database 0.";
-    await this.log("error", `[ERR] Node ${placeOf(node)} is not empty. ${reason}`);
+    await this.log("error", `[ERR] Node ${hostPortOf(node)} is not empty. ${reason}`);
     throw new ManagerError("");
   }
 
@@ -144,7 +144,7 @@ export class ClusterManager {
 
   /** Source: clusterManagerNodeInfo. `isPlanned`: it does not follow its master yet. */
   describe({ id, slots, flags, main, ...node }: ManagedNode, indent = "", isPlanned = false): string {
-    if (isPlanned && main) return `${indent}S: ${id} ${placeOf(node)}\n${indent}   replicates ${main}\n`;
+    if (isPlanned && main) return `${indent}S: ${id} ${hostPortOf(node)}\n${indent}   replicates ${main}\n`;
     const ranges =
       rangesByOwner(Array.from({ length: SLOTS }, (_, slot) => (slots.has(slot) ? id : undefined))).get(id) ?? [];
     const shown = ranges.map(([from, to]) => (from === to ? `[${from}]` : `[${from}-${to}]`)).join(",");
@@ -154,11 +154,11 @@ export class ClusterManager {
       : replicas > 0 && !isPlanned
         ? `${indent}   ${replicas} additional replica(s)\n`
         : "";
-    return `${indent}${main ? "S" : "M"}: ${id} ${placeOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
+    return `${indent}${main ? "S" : "M"}: ${id} ${hostPortOf(node)}\n${indent}   slots:${shown} (${slots.size} slots) ${flags.join(",")}\n${more}`;
   }
 
   /** Whether all nodes know the same masters for the same slots. */
-  async agree(): Promise<boolean> {
+  async isConsistent(): Promise<boolean> {
     const views = new Set<string>();
     for (const node of this.nodes) {
       const stored = readNodesFile(String(await this.request(node, "CLUSTER", "NODES")))?.nodes ?? [];
@@ -169,11 +169,11 @@ export class ClusterManager {
   }
 
   /** Source: clusterManagerWaitForClusterJoin. */
-  async join(): Promise<void> {
+  async waitForJoin(): Promise<void> {
     // at first the nodes agree trivially, because none knows any slot
     await this.process.sleep(1000);
     await this.print("Waiting for the cluster to join\n");
-    while (!(await this.agree())) {
+    while (!(await this.isConsistent())) {
       await this.print(".");
       await this.process.sleep(1000);
     }

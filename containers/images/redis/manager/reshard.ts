@@ -5,7 +5,7 @@
 import { SLOTS } from "../cluster/slots.js";
 import { parseAddress } from "./address.js";
 import { check } from "./check.js";
-import { type ClusterManager, type ManagedNode, ManagerError, placeOf } from "./nodes.js";
+import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from "./nodes.js";
 
 /** How many keys move at a time. */
 const PIPELINE = 10;
@@ -38,7 +38,7 @@ async function move(
 ): Promise<void> {
   const set = (node: ManagedNode, ...words: readonly string[]): Promise<unknown> =>
     manager.request(node, "CLUSTER", "SETSLOT", slot, ...words);
-  if (!isQuiet) await manager.print(`Moving slot ${slot} from ${placeOf(source)} to ${placeOf(target)}: `);
+  if (!isQuiet) await manager.print(`Moving slot ${slot} from ${hostPortOf(source)} to ${hostPortOf(target)}: `);
   await set(target, "importing", source.id);
   await set(source, "migrating", target.id);
   const password = manager.password === undefined ? [] : ["AUTH", manager.password];
@@ -104,9 +104,9 @@ export async function reshard(manager: ClusterManager, words: readonly string[])
   );
   const sources = await sourcesOf(manager, target);
   if (sources.length === 0) throw new ManagerError("*** No source nodes given, operation aborted.\n");
-  const shown = (node: ManagedNode): string => manager.describe(node, "    ");
+  const describeNode = (node: ManagedNode): string => manager.describe(node, "    ");
   await manager.print(
-    `\nReady to move ${count} slots.\n  Source nodes:\n${sources.map(shown).join("")}  Destination node:\n${shown(target)}`,
+    `\nReady to move ${count} slots.\n  Source nodes:\n${sources.map(describeNode).join("")}  Destination node:\n${describeNode(target)}`,
   );
   const moves = planMoves(sources, count);
   await manager.print(
@@ -132,9 +132,9 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
   }
   const expected = Math.floor(SLOTS / involved.length);
   const threshold = Number(manager.option("threshold") ?? THRESHOLD);
-  const isOver = ({ slots }: ManagedNode): boolean =>
+  const exceedsThreshold = ({ slots }: ManagedNode): boolean =>
     slots.size > 0 ? Math.abs(100 - (100 * expected) / slots.size) > threshold : expected > 1;
-  if (!involved.some(isOver)) {
+  if (!involved.some(exceedsThreshold)) {
     await manager.log(
       "warning",
       `*** No rebalancing needed! All nodes are within the ${threshold.toFixed(2)}% threshold.`,
@@ -153,7 +153,7 @@ export async function rebalance(manager: ClusterManager, words: readonly string[
     const [target, source] = [balances[to], balances[from]];
     const count = Math.min(Math.abs(target.more), Math.abs(source.more));
     if (count > 0) {
-      await manager.print(`Moving ${count} slots from ${placeOf(source.node)} to ${placeOf(target.node)}\n`);
+      await manager.print(`Moving ${count} slots from ${hostPortOf(source.node)} to ${hostPortOf(target.node)}\n`);
       for (const slotMove of planMoves([source.node], count)) {
         if (manager.option("simulate") === undefined) await move(manager, slotMove, target.node, true);
         await manager.print("#");

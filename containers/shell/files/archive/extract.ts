@@ -19,14 +19,14 @@ interface ExtractOptions {
 
 type Bytes = AsyncIterable<Uint8Array>;
 
-const without = (name: string, strip: number): string =>
+const stripComponents = (name: string, strip: number): string =>
   name
     .split("/")
     .filter((part) => part !== "" && part !== ".")
     .slice(strip)
     .join("/");
 
-async function make(files: ProcessFiles, path: string, member: Member, bytes: Bytes): Promise<void> {
+async function createMember(files: ProcessFiles, path: string, member: Member, bytes: Bytes): Promise<void> {
   const old = findFile(files, path);
   if (member.kind === "directory") {
     if (old?.kind !== "directory" && files.kind(path) !== "directory") makeFolders(files, path);
@@ -48,11 +48,14 @@ async function make(files: ProcessFiles, path: string, member: Member, bytes: By
  * Unpacks members below the working directory. The returned function unpacks one; it returns false after an error,
  * which it has printed.
  */
-export function extractor(process: Process, how: ExtractOptions): (member: Member, bytes: Bytes) => Promise<boolean> {
+export function createExtractor(
+  process: Process,
+  how: ExtractOptions,
+): (member: Member, bytes: Bytes) => Promise<boolean> {
   const { files } = process;
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const isRoot = files.user.uid === 0;
-  const settle = (path: string, member: Member): void => {
+  const restoreAttributes = (path: string, member: Member): void => {
     if (member.kind === "link" || member.kind === "join") return;
     if (isRoot && how.keepOwner)
       files.setOwner(path, idIn(users, member.user) ?? member.uid, idIn(groups, member.group) ?? member.gid);
@@ -60,7 +63,7 @@ export function extractor(process: Process, how: ExtractOptions): (member: Membe
     if (how.keepTime) files.setTime(path, member.modified);
   };
   return async (member, bytes) => {
-    const path = without(member.name, how.strip);
+    const path = stripComponents(member.name, how.strip);
     if (path === "" || (how.keepOld && findFile(files, path))) return true;
     const done = await attempt(
       process,
@@ -70,9 +73,9 @@ export function extractor(process: Process, how: ExtractOptions): (member: Membe
         if (path.includes("/")) makeFolders(files, path.replace(/\/[^/]*$/, ""));
         if (member.kind === "join") {
           if (findFile(files, path)) files.remove(path);
-          files.hardLink(path, without(member.target, how.strip));
-        } else await make(files, path, member, bytes);
-        settle(path, member);
+          files.hardLink(path, stripComponents(member.target, how.strip));
+        } else await createMember(files, path, member, bytes);
+        restoreAttributes(path, member);
         return true;
       },
     );

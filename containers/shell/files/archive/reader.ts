@@ -11,7 +11,7 @@ const MAX_EXTENDED_HEADER_BYTES = 1024 * 1024;
 const throwTruncated = (): never => {
   throw new ArchiveError("short read");
 };
-async function whole(input: ProgramInput, length: number): Promise<Buffer> {
+async function readExactly(input: ProgramInput, length: number): Promise<Buffer> {
   const chunks: Uint8Array[] = [];
   for await (const bytes of take(input, length, throwTruncated)) chunks.push(bytes);
   return Buffer.concat(chunks);
@@ -70,7 +70,7 @@ export async function readArchive(
     const first = await input.read();
     if (!first) return isFirst ? throwTruncated() : undefined;
     input.unread(first);
-    const block = await whole(input, BLOCK);
+    const block = await readExactly(input, BLOCK);
     // a block of zeros is the end; the padding after it is read too, so that the writer does not fail
     if (block.every((byte) => byte === 0)) {
       while (await input.read());
@@ -80,7 +80,7 @@ export async function readArchive(
     if (!header) throw new ArchiveError("invalid tar magic");
     if ("LKxg".includes(header.flag)) {
       if (header.size > MAX_EXTENDED_HEADER_BYTES) throw new ArchiveError("invalid tar header");
-      const bytes = await whole(input, header.size);
+      const bytes = await readExactly(input, header.size);
       const text = bytes.toString("utf8").replace(/\0.*$/s, "");
       if (header.flag === "L") extra = { ...extra, name: text };
       else if (header.flag === "K") extra = { ...extra, target: text };

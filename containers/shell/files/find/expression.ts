@@ -4,8 +4,8 @@ import type { Process } from "../../../program.js";
 import { attempt } from "../../complain.js";
 import { UsageError } from "../../options.js";
 import { isGnu } from "../../users.js";
-import { listing, printing } from "./format.js";
-import { wholePath } from "./regex.js";
+import { compileLs, compilePrintf } from "./format.js";
+import { compilePathRegex } from "./regex.js";
 import { type FindEntry, testOf } from "./tests.js";
 
 /** The state that the expression and the walk share. */
@@ -16,7 +16,7 @@ export interface FindWalk {
   isDepthFirst: boolean;
   /** Set by `-prune`: the current folder is not entered. */
   isPruned: boolean;
-  isOver: boolean;
+  shouldQuit: boolean;
   isOneDevice: boolean;
   code: number;
   /** Work after the last file: `-exec … +`. */
@@ -42,7 +42,7 @@ class FindParser {
     private readonly walk: FindWalk,
   ) {}
 
-  whole(): FindPredicate {
+  parse(): FindPredicate {
     const step = this.words.length > 0 ? this.parseOr() : () => true;
     if (this.words.length > 0) throw new UsageError(`unrecognized: ${this.words[0]}`);
     return this.hasAction ? step : async (file) => (await step(file)) && this.print("\n")(file);
@@ -97,16 +97,16 @@ class FindParser {
       return text;
     };
     const step =
-      this.option(word, value) ??
-      this.action(word) ??
+      this.parseOption(word, value) ??
+      this.parseAction(word) ??
       this.regex(word, value) ??
-      this.printed(word, value) ??
+      this.parsePrintAction(word, value) ??
       testOf(this.process, word, value);
     if (!step) throw new UsageError(word.startsWith("-") ? unsimulatedOrUnknown(word) : `unrecognized: ${word}`);
     return step;
   }
 
-  private option(word: string, value: () => string): FindPredicate | undefined {
+  private parseOption(word: string, value: () => string): FindPredicate | undefined {
     const { walk } = this;
     if (word === "-maxdepth") walk.maxDepth = Number(value());
     else if (word === "-mindepth") walk.minDepth = Number(value());
@@ -119,7 +119,7 @@ class FindParser {
 
   private regex(word: string, value: () => string): FindPredicate | undefined {
     if (word !== "-regex" && word !== "-iregex") return undefined;
-    const fits = wholePath(value(), {
+    const fits = compilePathRegex(value(), {
       ignoreCase: word === "-iregex",
       type: this.regexType,
       isGnu: isGnu(this.process.files),
@@ -128,17 +128,17 @@ class FindParser {
   }
 
   /** GNU's actions that print, which busybox does not have. */
-  private printed(word: string, value: () => string): FindPredicate | undefined {
+  private parsePrintAction(word: string, value: () => string): FindPredicate | undefined {
     if (!isGnu(this.process.files) || !/^-(?:printf|ls)$/.test(word)) return undefined;
     this.hasAction = true;
-    const text = word === "-ls" ? listing(this.process) : printing(this.process, value());
+    const text = word === "-ls" ? compileLs(this.process) : compilePrintf(this.process, value());
     return async (file) => {
       await this.process.stdout.write(text(file));
       return true;
     };
   }
 
-  private action(word: string): FindPredicate | undefined {
+  private parseAction(word: string): FindPredicate | undefined {
     const { walk } = this;
     if (word === "-prune")
       return () => {
@@ -147,7 +147,7 @@ class FindParser {
       };
     if (word === "-quit")
       return () => {
-        walk.isOver = true;
+        walk.shouldQuit = true;
         // false: later actions do not run for this file
         return false;
       };
@@ -155,13 +155,13 @@ class FindParser {
     this.hasAction = true;
     if (word === "-delete") walk.isDepthFirst = true;
     return word === "-delete"
-      ? this.deletion()
+      ? this.deleteAction()
       : word.startsWith("-print")
         ? this.print(word === "-print" ? "\n" : "\0")
-        : this.command();
+        : this.parseExec();
   }
 
-  private deletion(): FindPredicate {
+  private deleteAction(): FindPredicate {
     const { files } = this.process;
     return async ({ path, stat }) => {
       if (path === ".") return true;
@@ -175,7 +175,7 @@ class FindParser {
     };
   }
 
-  private command(): FindPredicate {
+  private parseExec(): FindPredicate {
     const { process, walk } = this;
     const end = this.words.findIndex((word, i) => word === ";" || (word === "+" && this.words[i - 1] === "{}"));
     if (end < 1) throw new UsageError("missing argument to '-exec'");
@@ -203,4 +203,4 @@ class FindParser {
 
 /** Compiles a `find` expression into a predicate. Throws UsageError. */
 export const readExpression = (process: Process, words: readonly string[], walk: FindWalk): FindPredicate =>
-  new FindParser(process, [...words], walk).whole();
+  new FindParser(process, [...words], walk).parse();

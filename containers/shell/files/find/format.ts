@@ -29,7 +29,7 @@ const seconds = (ms: number): string =>
   `${Math.floor(ms / 1000)}.${String(Math.floor(ms % 1000)).padStart(3, "0")}0000000`;
 
 /** Source: GNU findutils, find/print.c. */
-export function printing(process: Process, format: string): (file: FindEntry) => string {
+export function compilePrintf(process: Process, format: string): (file: FindEntry) => string {
   const { files } = process;
   const zone = zoneOf(process.env.get("TZ"));
   const [users, groups] = [usersOf(files), groupsOf(files)];
@@ -79,8 +79,8 @@ export function printing(process: Process, format: string): (file: FindEntry) =>
 }
 
 /** `-ls`, in the widths of findutils' lib/listfile.c. */
-export function listing(process: Process): (file: FindEntry) => string {
-  const print = printing(process, "%9i %6k %M %3n %-8u %-8g %8s ");
+export function compileLs(process: Process): (file: FindEntry) => string {
+  const print = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
   const zone = zoneOf(process.env.get("TZ"));
   return (file) => {
     const { stat, path } = file;

@@ -5,7 +5,7 @@ import { Regex } from "../../text/regex.js";
  * Translates Emacs' syntax, GNU's default here, into POSIX's extended one: Emacs has a backslash before groups and `|`,
  * but none before `+` and `?`.
  */
-const extended = (emacs: string): string =>
+const emacsToExtended = (emacs: string): string =>
   emacs.replace(/\[\^?\]?[^\]]*\]|\\[(|)]|\\.|[(|){}]/gs, (part) =>
     /^\\[(|)]$/.test(part) ? part[1] : part.length === 1 ? `\\${part}` : part,
   );
@@ -18,9 +18,9 @@ interface RegexOptions {
 }
 
 /** Whether an expression matches a whole path. Throws RegexError. */
-export function wholePath(source: string, { ignoreCase, type, isGnu }: RegexOptions): (path: string) => boolean {
+export function compilePathRegex(source: string, { ignoreCase, type, isGnu }: RegexOptions): (path: string) => boolean {
   const isEmacs = isGnu && (type === undefined || type === "emacs" || type === "findutils-default");
-  const regex = new Regex(isEmacs ? extended(fromWord(source)) : fromWord(source), {
+  const regex = new Regex(isEmacs ? emacsToExtended(fromWord(source)) : fromWord(source), {
     extended: isEmacs || /extended|egrep|awk/.test(type ?? ""),
     ignoreCase,
     whole: "text",

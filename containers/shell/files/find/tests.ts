@@ -20,7 +20,7 @@ export interface FindEntry {
 type FindTest = (file: FindEntry) => boolean;
 
 /** Parses a numeric comparison: `+5` (more than), `-5` (less than) or `5` (equal). */
-function compared(text: string, option: string): (value: number) => boolean {
+function parseComparison(text: string, option: string): (value: number) => boolean {
   const [, sign, digits] = /^([-+]?)(\d+)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}' for ${option}`);
   const wanted = Number(digits);
@@ -35,10 +35,10 @@ function bySize(text: string, { files }: Process): FindTest {
   const [, sign, digits, unit = ""] = /^([-+]?)(\d+)([bcwkMG]?)$/.exec(text) ?? [];
   if (digits === undefined) throw new UsageError(`invalid number '${text}'`);
   if (!isGnu(files)) {
-    const fits = compared(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
+    const fits = parseComparison(`${sign}${Number(digits) * SIZES[unit]}`, "-size");
     return ({ stat }) => fits(stat.size);
   }
-  const fits = compared(sign + digits, "-size");
+  const fits = parseComparison(sign + digits, "-size");
   return ({ stat }) => fits(Math.ceil(stat.size / SIZES[unit]));
 }
 
@@ -52,26 +52,26 @@ function byPermissions(text: string): FindTest {
 
 type ValuedTest = (text: string, process: Process) => FindTest;
 
-const matching =
+const patternTest =
   (textOf: (path: string) => string, ignoreCase: boolean): ValuedTest =>
   (text) => {
     const fits = wildcard(text, { ignoreCase });
     return ({ path }) => fits(textOf(path));
   };
-const counting =
+const numericTest =
   (option: string, numberOf: (stat: Stat, process: Process) => number): ValuedTest =>
   (text, process) => {
-    const fits = compared(text, option);
+    const fits = parseComparison(text, option);
     return ({ stat }) => fits(numberOf(stat, process));
   };
 const wholePath = (path: string): string => path;
 
 /** Tests that take an argument. */
-const VALUED: Readonly<Record<string, ValuedTest>> = {
-  name: matching(baseName, false),
-  iname: matching(baseName, true),
-  path: matching(wholePath, false),
-  ipath: matching(wholePath, true),
+const TESTS_WITH_ARGUMENT: Readonly<Record<string, ValuedTest>> = {
+  name: patternTest(baseName, false),
+  iname: patternTest(baseName, true),
+  path: patternTest(wholePath, false),
+  ipath: patternTest(wholePath, true),
   type: (text) => {
     const letters = text.split(",");
     const wrong = letters.find((letter) => !/^[bcdflps]$/.test(letter));
@@ -81,10 +81,10 @@ const VALUED: Readonly<Record<string, ValuedTest>> = {
   },
   size: bySize,
   perm: byPermissions,
-  mtime: counting("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
-  mmin: counting("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
-  links: counting("-links", ({ links }) => links),
-  inum: counting("-inum", ({ inode }) => inode),
+  mtime: numericTest("-mtime", ({ modified }, process) => Math.floor((process.now() - modified) / 86_400_000)),
+  mmin: numericTest("-mmin", ({ modified }, process) => Math.floor((process.now() - modified) / 60_000)),
+  links: numericTest("-links", ({ links }) => links),
+  inum: numericTest("-inum", ({ inode }) => inode),
   newer: (text, { files }) => {
     const { modified } = files.stat(text);
     return ({ stat }) => stat.modified > modified;
@@ -105,7 +105,7 @@ const VALUED: Readonly<Record<string, ValuedTest>> = {
     return ({ stat }) => stat.gid === gid;
   },
 };
-const SAME: Readonly<Record<string, string>> = {
+const TEST_ALIASES: Readonly<Record<string, string>> = {
   wholename: "path",
   iwholename: "ipath",
   atime: "mtime",
@@ -116,7 +116,7 @@ const SAME: Readonly<Record<string, string>> = {
   gid: "group",
 };
 
-const allowed =
+const accessTest =
   (right: "read" | "write" | "execute") =>
   ({ files }: Process): FindTest =>
   ({ path }) =>
@@ -129,9 +129,9 @@ const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
       stat.kind === "directory" ? files.names(path).length === 0 : stat.kind === "file" && stat.size === 0,
   true: () => () => true,
   false: () => () => false,
-  executable: allowed("execute"),
-  readable: allowed("read"),
-  writable: allowed("write"),
+  executable: accessTest("execute"),
+  readable: accessTest("read"),
+  writable: accessTest("write"),
   nouser: ({ files }) => {
     const users = usersOf(files);
     return ({ stat }) => nameIn(users, stat.uid) === undefined;
@@ -145,7 +145,7 @@ const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
 /** Returns undefined for an unknown test. Calls `value` to read the test's argument, if it has one. */
 export function testOf(process: Process, word: string, value: () => string): FindTest | undefined {
   const name = word.slice(1);
-  const known = Object.hasOwn(SAME, name) ? SAME[name] : name;
-  if (Object.hasOwn(VALUED, known)) return VALUED[known](value(), process);
+  const known = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;
+  if (Object.hasOwn(TESTS_WITH_ARGUMENT, known)) return TESTS_WITH_ARGUMENT[known](value(), process);
   return Object.hasOwn(PLAIN, known) ? PLAIN[known](process) : undefined;
 }

@@ -6,7 +6,7 @@ import { unescaped } from "../escapes.js";
  * The output of `echo`. Options may contain only the letters `n`, `e` and `E`; dash knows only `-n`, and always
  * interprets backslashes.
  */
-export function echoed(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
+export function formatEcho(args: readonly string[], dialect: Dialect = "ash"): Uint8Array {
   const isDash = dialect === "dash";
   const options = isDash ? /^-n$/ : /^-[neE]+$/;
   let [from, hasEnd, isEscaped] = [1, true, isDash];

@@ -6,14 +6,14 @@ import { unsimulatedError } from "../errors.js";
 import type { Shell } from "../shell.js";
 import { isSet } from "../tests.js";
 import { complete } from "./complete.js";
-import { echoed } from "./echo.js";
+import { formatEcho } from "./echo.js";
 import { breakBuiltin, continueBuiltin, evalBuiltin, exit, returnBuiltin, source, times, trap } from "./flow.js";
 import { cd, pwd } from "./folders.js";
 import { history } from "./history.js";
 import { background, disown, foreground, jobs, kill, wait } from "./jobs.js";
 import { mapfile } from "./mapfile.js";
 import { alias, builtin, command, hash, replace, type, unalias } from "./names.js";
-import { printed, printf } from "./printf.js";
+import { formatPrintf, printf } from "./printf.js";
 import { read } from "./read.js";
 import { getopts, set, shift, ulimit, umask } from "./settings.js";
 import { shopt } from "./shopt.js";
@@ -27,7 +27,7 @@ import { declare, exportBuiltin, letBuiltin, readonly, setElement, unset } from 
 export type ShellBuiltin = (shell: Shell, args: readonly string[]) => number | Promise<number>;
 
 const echo: ShellBuiltin = async ({ process, dialect }, args) => {
-  await process.stdout.write(echoed(args, dialect));
+  await process.stdout.write(formatEcho(args, dialect));
   return 0;
 };
 const testBuiltin: ShellBuiltin = (shell, args) => {
@@ -37,7 +37,7 @@ const testBuiltin: ShellBuiltin = (shell, args) => {
 };
 const printfBuiltin: ShellBuiltin = async (shell, args) => {
   if (args[1] === "-v" && shell.isBash) {
-    const { bytes } = printed(args[3] ?? "", args.slice(4), "bash", shell.process);
+    const { bytes } = formatPrintf(args[3] ?? "", args.slice(4), "bash", shell.process);
     setElement(shell, args[2], decode(bytes));
     return 0;
   }

@@ -1,7 +1,7 @@
 import { Allocation, ENTRY_OVERHEAD } from "../../memory.js";
 import { decode } from "../bytes.js";
 import { ShellError } from "../errors.js";
-import { shown } from "../trace.js";
+import { quoteForTrace } from "../trace.js";
 import type { ShellBuiltin } from "./index.js";
 import { optionsOf, readUpTo } from "./read.js";
 
@@ -35,7 +35,7 @@ export const mapfile: ShellBuiltin = async (shell, args) => {
     if (at < 0) continue;
     const line = options.has("t") || status !== 0 ? text : text + decode(Uint8Array.of(end));
     if (call !== undefined && (at + 1) % quantum === 0)
-      await shell.evaluate(`${call} ${origin + at} ${shown(line, "bash")}`);
+      await shell.evaluate(`${call} ${origin + at} ${quoteForTrace(line, "bash")}`);
     memory.grow(ENTRY_OVERHEAD + line.length);
     lines.set(String(origin + at), line);
     if (status !== 0) break;

@@ -22,7 +22,7 @@ function lookUpCommand(shell: Shell, name: string): CommandMeaning | undefined {
   return path === undefined ? undefined : { kind: "file", text: path };
 }
 
-function described({ isBash, isDash }: Shell, { kind, text }: CommandMeaning): string {
+function describeCommand({ isBash, isDash }: Shell, { kind, text }: CommandMeaning): string {
   const texts: Readonly<Record<CommandMeaning["kind"], string>> = {
     alias: isBash ? `aliased to \`${text}'` : `an alias for ${text}`,
     keyword: "a shell keyword",
@@ -44,7 +44,7 @@ export const type: ShellBuiltin = async (shell, args) => {
       if (shell.isBash && !isShort && !isPath) await shell.printError(`${name}: not found`);
       else if (!isShort && !isPath) await shell.process.stdout.write(`${name}: not found\n`);
     } else if (isPath) await shell.process.stdout.write(found.kind === "file" ? `${found.text}\n` : "");
-    else await shell.process.stdout.write(`${isShort ? found.kind : `${name} is ${described(shell, found)}`}\n`);
+    else await shell.process.stdout.write(`${isShort ? found.kind : `${name} is ${describeCommand(shell, found)}`}\n`);
   }
   return status;
 };
@@ -101,22 +101,22 @@ export const hash: ShellBuiltin = async (shell, args) => {
 };
 
 export const alias: ShellBuiltin = async (shell, args) => {
-  const shown = (name: string): string => `${shell.isBash ? "alias " : ""}${name}='${shell.aliases.get(name)}'\n`;
-  if (args.length === 1) await shell.process.stdout.write([...shell.aliases.keys()].sort().map(shown).join(""));
+  const formatAlias = (name: string): string => `${shell.isBash ? "alias " : ""}${name}='${shell.aliases.get(name)}'\n`;
+  if (args.length === 1) await shell.process.stdout.write([...shell.aliases.keys()].sort().map(formatAlias).join(""));
   let status = 0;
   for (const word of args.slice(1)) {
     const [, name, text] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
     if (name !== undefined) shell.aliases.set(name, text);
-    else if (shell.aliases.has(word)) await shell.process.stdout.write(shown(word));
+    else if (shell.aliases.has(word)) await shell.process.stdout.write(formatAlias(word));
     else {
-      await missing(shell, "alias", word);
+      await reportNotFound(shell, "alias", word);
       status = 1;
     }
   }
   return status;
 };
 
-const missing = (shell: Shell, command: string, name: string): Promise<void> =>
+const reportNotFound = (shell: Shell, command: string, name: string): Promise<void> =>
   shell.isBash ? shell.printError(`${name}: not found`) : shell.print(`${command}: ${name} not found\n`);
 
 export const unalias: ShellBuiltin = async (shell, args) => {
@@ -124,7 +124,7 @@ export const unalias: ShellBuiltin = async (shell, args) => {
   let status = 0;
   for (const name of args.slice(1)) {
     if (name === "-a" || shell.aliases.delete(name)) continue;
-    await missing(shell, "unalias", name);
+    await reportNotFound(shell, "unalias", name);
     status = 1;
   }
   return status;

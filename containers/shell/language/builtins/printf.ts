@@ -9,7 +9,7 @@ import { unescaped } from "../escapes.js";
 const DIRECTIVE =
   /%(?:%|(\(([^)]*)\)T)|([-+ #0]*)(\*|\d+)?(?:\.(\*|-?\d*))?(?:hh|h|ll|l|j|z|t|L|q(?=[diouxX]))*([diouxXeEfFgGaAcsbq])?)/g;
 
-interface Printed {
+interface PrintfResult {
   readonly bytes: Uint8Array;
   readonly errors: readonly PerDialect<string>[];
   readonly status: number;
@@ -31,7 +31,7 @@ export async function printf(
     ]);
     return 2;
   }
-  const { bytes, errors, status } = printed(format, values, dialect, process);
+  const { bytes, errors, status } = formatPrintf(format, values, dialect, process);
   if (bytes.length > 0) await process.stdout.write(bytes);
   for (const error of errors) await printError(error);
   return status;
@@ -51,7 +51,12 @@ function formatDate(format: string, value: string | undefined, process: PrintfCo
   return strftime(format || "%X", seconds < 0 ? process.now() : seconds * 1000, zoneOf(process.env.get("TZ")));
 }
 
-export function printed(format: string, args: readonly string[], dialect: Dialect, process: PrintfContext): Printed {
+export function formatPrintf(
+  format: string,
+  args: readonly string[],
+  dialect: Dialect,
+  process: PrintfContext,
+): PrintfResult {
   const errors: PerDialect<string>[] = [];
   let status = 0;
   const left = [...args];

@@ -22,7 +22,7 @@ const UNSIMULATED =
 /** The shell stores only the options that differ from their defaults. */
 const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== DEFAULT_ON.has(name);
 
-function put(shell: Shell, name: string, wanted: boolean): void {
+function setShopt(shell: Shell, name: string, wanted: boolean): void {
   if (wanted === DEFAULT_ON.has(name)) shell.extras.delete(name);
   else shell.extras.add(name);
 }
@@ -37,7 +37,7 @@ export const shopt: ShellBuiltin = async (shell, args) => {
     for (const name of names) setOptions(shell, [wanted ? "-o" : "+o", name], 0);
     return 0;
   }
-  const isThere = (name: string): boolean =>
+  const isEnabled = (name: string): boolean =>
     letters.includes("o") ? shell.options.has(name as never) : isOn(shell, name);
   let status = 0;
   for (const name of letters.includes("o") ? [] : names) {
@@ -48,15 +48,15 @@ export const shopt: ShellBuiltin = async (shell, args) => {
   }
   const known = names.filter((name) => KNOWN.has(name) || letters.includes("o"));
   if (wanted !== undefined && names.length > 0) {
-    for (const name of known) put(shell, name, wanted);
+    for (const name of known) setShopt(shell, name, wanted);
     return status;
   }
   const shown =
     names.length > 0 ? known : [...KNOWN].filter((name) => wanted === undefined || isOn(shell, name) === wanted);
   const lineOf = (name: string): string =>
     letters.includes("p")
-      ? `shopt ${isThere(name) ? "-s" : "-u"} ${name}\n`
-      : `${name.padEnd(15)}\t${isThere(name) ? "on" : "off"}\n`;
+      ? `shopt ${isEnabled(name) ? "-s" : "-u"} ${name}\n`
+      : `${name.padEnd(15)}\t${isEnabled(name) ? "on" : "off"}\n`;
   if (!letters.includes("q")) await shell.process.stdout.write(shown.map(lineOf).join(""));
-  return status || (names.every(isThere) ? 0 : 1);
+  return status || (names.every(isEnabled) ? 0 : 1);
 };

@@ -8,7 +8,7 @@ import type { ShellBuiltin } from "./index.js";
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Parses `x`, `x=1` or `x+=1`. Throws ShellError. */
-function split(word: string): { readonly name: string; readonly value?: string; readonly isAdded: boolean } {
+function parseAssignment(word: string): { readonly name: string; readonly value?: string; readonly isAdded: boolean } {
   const [, name = word, plus, value] = /^([^=+]*)(\+?)=(.*)$/s.exec(word) ?? [];
   if (!isName(name))
     throw new ShellError([
@@ -19,8 +19,8 @@ function split(word: string): { readonly name: string; readonly value?: string; 
   return { name, value, isAdded: plus === "+" };
 }
 
-function setTo(shell: Shell, word: string): string {
-  const { name, value, isAdded } = split(word);
+function applyAssignment(shell: Shell, word: string): string {
+  const { name, value, isAdded } = parseAssignment(word);
   if (value === undefined) return name;
   const isNumber = shell.variables.find(name)?.isNumber;
   const text = isAdded ? (shell.get(name) ?? "") + value : value;
@@ -76,14 +76,14 @@ export const exportBuiltin: ShellBuiltin = async (shell, args) => {
   const { letters, words } = wordsOf(args);
   if (letters.includes("f") && shell.isBash) return exportFunctions(shell, words);
   if (words.length === 0) return list(shell, "export", (variable) => variable.isExported);
-  for (const word of words) shell.variables.export(setTo(shell, word), !letters.includes("n"));
+  for (const word of words) shell.variables.export(applyAssignment(shell, word), !letters.includes("n"));
   return 0;
 };
 
 export const readonly: ShellBuiltin = async (shell, args) => {
   const { words } = wordsOf(args);
   if (words.length === 0) return list(shell, "readonly", (variable) => variable.isReadOnly);
-  for (const word of words) shell.variables.change(setTo(shell, word)).isReadOnly = true;
+  for (const word of words) shell.variables.getWritable(applyAssignment(shell, word)).isReadOnly = true;
   return 0;
 };
 
@@ -98,7 +98,7 @@ export const unset: ShellBuiltin = (shell, args) => {
   const { letters, words } = wordsOf(args);
   for (const word of words) {
     const [, name, index] = /^(\w+)\[(.*)\]$/s.exec(word) ?? [];
-    if (name === undefined && !letters.includes("f") && !shell.isBash) split(word);
+    if (name === undefined && !letters.includes("f") && !shell.isBash) parseAssignment(word);
     if (name !== undefined && (index === "@" || index === "*")) shell.variables.find(name)?.items?.clear();
     else if (name !== undefined) shell.variables.find(name)?.items?.delete(keyIn(shell, name, index));
     else if (letters.includes("f") || (!shell.variables.find(word) && !letters.includes("v")))
@@ -129,7 +129,7 @@ const ATTRIBUTES: Readonly<Record<string, (variable: Variable, isOn: boolean) =>
   },
 };
 /** Options that `declare` handles separately. `t` has no effect on variables. */
-const OTHERS = "fFgInprtx";
+const NON_ATTRIBUTE_FLAGS = "fFgInprtx";
 
 /** Prints functions, for `declare -f` and `declare -F`. */
 async function showFunctions(shell: Shell, names: readonly string[], hasBodies: boolean): Promise<number> {
@@ -173,23 +173,23 @@ export const declare: ShellBuiltin = async (shell, args) => {
     .slice(1, args.length - words.length)
     .flatMap((arg) => [...arg.slice(1)].map((letter) => ({ letter, isOn: arg.startsWith("-") })));
   const wrong = signs.find(
-    ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !OTHERS.includes(letter) && letter !== "-",
+    ({ letter }) => !Object.hasOwn(ATTRIBUTES, letter) && !NON_ATTRIBUTE_FLAGS.includes(letter) && letter !== "-",
   );
   if (wrong && shell.isBash) throw new ShellError(`-${wrong.letter}: invalid option`, 2);
   if (/[fF]/.test(letters)) return showFunctions(shell, words, !letters.includes("F"));
   if (words.length === 0 && command === "local") return 0;
   if (words.length === 0 || letters.includes("p")) return showVariables(shell, words, meantBy(letters));
   for (const word of words) {
-    const { name, value } = split(word);
+    const { name, value } = parseAssignment(word);
     if (shell.functionDepth > 0 && !letters.includes("g"))
       shell.variables.makeLocal(name, command === "local" && value === undefined && shell.isDash);
     if (letters.includes("n") && value) {
-      shell.variables.refer(name, value);
+      shell.variables.setReference(name, value);
       continue;
     }
-    const variable = shell.variables.change(name);
+    const variable = shell.variables.getWritable(name);
     for (const { letter, isOn } of signs) if (Object.hasOwn(ATTRIBUTES, letter)) ATTRIBUTES[letter](variable, isOn);
-    setTo(shell, word);
+    applyAssignment(shell, word);
     for (const { letter, isOn } of signs) if (letter === "x") shell.variables.export(name, isOn);
     if (letters.includes("r")) variable.isReadOnly = true;
   }

@@ -1,7 +1,7 @@
 /** TAB: completes the word at the cursor, or lists the candidates. */
 import { inColumns } from "../../files/columns.js";
 import type { LineEditor } from "../../terminal/line.js";
-import { fitting, textWidth } from "../../terminal/width.js";
+import { prefixWithin, textWidth } from "../../terminal/width.js";
 import type { Shell } from "../shell.js";
 import type { Suggestion } from "./cobra.js";
 import type { CompletionUi } from "./editor.js";
@@ -13,13 +13,13 @@ const QUERY_THRESHOLD = 100;
 
 const escaped = (text: string): string => text.replace(/[\s'"\\$&;|<>()`*?[\]#~!{}]/g, "\\$&");
 
-function common(words: readonly string[]): string {
+function commonPrefix(words: readonly string[]): string {
   let length = words[0].length;
   for (const word of words) while (!word.startsWith(words[0].slice(0, length))) length--;
   return words[0].slice(0, length);
 }
 
-function listed(found: readonly Suggestion[], columns: number): string {
+function formatCandidates(found: readonly Suggestion[], columns: number): string {
   const names = found.map(({ text }) => text.slice(text.lastIndexOf("/", text.length - 2) + 1));
   if (!found.some(({ about }) => about))
     return inColumns(names, names.map(textWidth), { width: columns, isByRow: false, isGnu: false });
@@ -27,7 +27,7 @@ function listed(found: readonly Suggestion[], columns: number): string {
   return found
     .map(
       ({ about }, i) =>
-        `${fitting(about ? `${names[i]}${" ".repeat(widest - textWidth(names[i]))}  (${about})` : names[i], columns - 1)}\n`,
+        `${prefixWithin(about ? `${names[i]}${" ".repeat(widest - textWidth(names[i]))}  (${about})` : names[i], columns - 1)}\n`,
     )
     .join("");
 }
@@ -42,7 +42,7 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   const start = quote === "" ? word.slice(word.search(/[^=:]*$/)) : word;
   const { all, isOpen } = await suggest(shell, typed, start, before, ui);
   if (all.length === 0) return "\x07";
-  const full = common(all.map(({ text }) => text));
+  const full = commonPrefix(all.map(({ text }) => text));
   const isOnly = all.length === 1;
   const space = line.near(1) === " " ? "" : " ";
   const end = isOnly && !full.endsWith("/") && !isOpen ? quote + space : "";
@@ -51,5 +51,5 @@ export async function complete(shell: Shell, line: LineEditor, ui: CompletionUi)
   if (more !== "") return line.insert(more);
   if (isOnly || !ui.isAgain) return "\x07";
   const isWanted = all.length < QUERY_THRESHOLD || (await ui.ask(`Display all ${all.length} possibilities? (y or n)`));
-  return `\n${isWanted ? listed(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
+  return `\n${isWanted ? formatCandidates(all, ui.columns > 1 ? ui.columns : 80) : ""}${line.draw()}`;
 }

@@ -4,7 +4,7 @@ import type { Process } from "../../../program.js";
 import { BRACKETED_PASTE } from "../../terminal/keys.js";
 import { LineEditor } from "../../terminal/line.js";
 import { KeyReader } from "../../terminal/reader.js";
-import { fitting } from "../../terminal/width.js";
+import { prefixWithin } from "../../terminal/width.js";
 import { encode } from "../bytes.js";
 import { CommandHistory } from "./history.js";
 
@@ -86,7 +86,7 @@ const isTyped = ({ name }: { readonly name: string }): boolean => [...name].leng
 
 export class Editor {
   private readonly history: CommandHistory;
-  private cut = "";
+  private killBuffer = "";
 
   constructor(
     private readonly process: Process,
@@ -139,7 +139,7 @@ export class Editor {
       if (!key) return undefined;
       const { name, text } = key;
       if (name === "enter" || name === "^C" || (name === "^D" && line.isEmpty)) {
-        keys.giveBack();
+        keys.unreadBuffered();
         if (name === "^D") return undefined;
         await this.show(`${line.isAtEnd ? "" : line.toEnd()}${name === "^C" ? "^C" : ""}\n`);
         return name === "^C" ? "interrupted" : line.text;
@@ -167,13 +167,13 @@ export class Editor {
     if (name === "Alt+<") return this.recall(typing, 0);
     if (name === "Alt+>") return this.recall(typing, typing.entries.length - 1);
     if (name === "Alt+." || name === "Alt+_") return this.lastArgument(typing);
-    if (name === "^Y") return line.insert(this.cut);
+    if (name === "^Y") return line.insert(this.killBuffer);
     if (name === "tab") return this.complete(typing);
     if (Object.hasOwn(KILL_KEYS, name)) {
       const count = KILL_KEYS[name](line);
       const gone = line.near(count);
       const isNext = Object.hasOwn(KILL_KEYS, typing.last);
-      this.cut = !isNext ? gone : count < 0 ? gone + this.cut : this.cut + gone;
+      this.killBuffer = !isNext ? gone : count < 0 ? gone + this.killBuffer : this.killBuffer + gone;
       return line.replace(count);
     }
     if (Object.hasOwn(KEYS, name)) return KEYS[name](line);
@@ -233,7 +233,7 @@ export class Editor {
     const key = await keys.next();
     if (key?.name !== "^E" || !this.options.compose) return false;
     const { terminal } = this.stream;
-    keys.giveBack();
+    keys.unreadBuffered();
     terminal.raw = false;
     const text = await this.options.compose(line.text);
     terminal.raw = true;
@@ -251,7 +251,7 @@ export class Editor {
       const hits = wanted === "" ? [] : this.history.lines.filter((text) => text.includes(wanted)).reverse();
       const hit = hits[Math.min(back, hits.length - 1)];
       const text = `(${wanted !== "" && hit === undefined ? "failed " : ""}reverse-i-search)\`${wanted}': ${hit?.replaceAll("\n", " ") ?? ""}`;
-      await this.show(`\r\x1b[J${fitting(text, Math.max(20, this.stream.terminal.columns - 1))}`);
+      await this.show(`\r\x1b[J${prefixWithin(text, Math.max(20, this.stream.terminal.columns - 1))}`);
       const key = await keys.peek();
       if (!key) return;
       if (key.name === "^R") back++;

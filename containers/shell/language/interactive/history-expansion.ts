@@ -18,7 +18,7 @@ function eventOf(
   return last === undefined && start !== undefined ? lines.findLast((line) => line.startsWith(start)) : lines.at(-1);
 }
 
-function chosen(line: string, [, sign, from, to, rest]: readonly (string | undefined)[]): string | undefined {
+function selectWords(line: string, [, sign, from, to, rest]: readonly (string | undefined)[]): string | undefined {
   const words = wordsOf(line);
   if (sign === "*") return words.slice(1).join(" ");
   if (sign !== undefined) return sign === "$" ? words.at(-1) : words[1];
@@ -27,13 +27,13 @@ function chosen(line: string, [, sign, from, to, rest]: readonly (string | undef
   return Number(from) < words.length && end <= words.length ? words.slice(Number(from), end).join(" ") : undefined;
 }
 
-function modified(text: string, [all, letter, , old = "", fresh = ""]: readonly string[]): string {
+function applyModifier(text: string, [all, letter, , old = "", replacement = ""]: readonly string[]): string {
   if (letter === "h") return text.replace(/\/[^/]*$/, "");
   if (letter === "t") return text.replace(/^.*\//s, "");
   if (letter === "r") return text.replace(/\.[^./]*$/, "");
   if (letter === "e") return /\.[^./]*$/.exec(text)?.[0] ?? "";
   if (letter === "p") return text;
-  return all.startsWith(":g") ? text.replaceAll(old, fresh) : text.replace(old, () => fresh);
+  return all.startsWith(":g") ? text.replaceAll(old, replacement) : text.replace(old, () => replacement);
 }
 
 const match = (pattern: RegExp, text: string, at: number): RegExpExecArray | null => {
@@ -46,11 +46,11 @@ const match = (pattern: RegExp, text: string, at: number): RegExpExecArray | nul
  * history entry.
  */
 export function expandEvents(line: string, lines: readonly string[], first = 1): ExpandedLine | undefined {
-  const [quick, old, fresh] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
+  const [quick, old, replacement] = /^\^([^^\n]+)\^([^^\n]*)\^?$/.exec(line) ?? [];
   if (quick !== undefined) {
     const last = lines.at(-1);
     return last?.includes(old)
-      ? { text: last.replace(old, () => fresh), isOnlyShown: false }
+      ? { text: last.replace(old, () => replacement), isOnlyShown: false }
       : { error: `:s${quick}: substitution failed` };
   }
   if (!line.includes("!")) return undefined;
@@ -74,10 +74,10 @@ export function expandEvents(line: string, lines: readonly string[], first = 1):
     let end = at + event[0].length + words[0].length;
     const found = eventOf(lines, first, event);
     if (found === undefined) return { error: `${line.slice(at, end)}: event not found` };
-    let part = chosen(found, words);
+    let part = selectWords(found, words);
     if (part === undefined) return { error: `${words[0]}: bad word specifier` };
     for (let modifier = match(MODIFIER, line, end); modifier; modifier = match(MODIFIER, line, end)) {
-      part = modified(part, modifier);
+      part = applyModifier(part, modifier);
       isOnlyShown ||= modifier[1] === "p";
       end += modifier[0].length;
     }

@@ -82,7 +82,7 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
       await shell.print(shell.isBash ? "exit\n" : "\n");
       return shell.status;
     }
-    const line = read === "interrupted" ? undefined : await expanded(shell, history, read);
+    const line = read === "interrupted" ? undefined : await expandHistory(shell, history, read);
     if (line === undefined) {
       if (read === "interrupted") {
         text = "";
@@ -96,12 +96,12 @@ async function readCommands(shell: Shell, stream: OpenedTerminal, options: Start
     // added before it runs, because `history` lists itself
     const remember = (): void =>
       rememberLine(shell, history, shell.isBash ? onOneLine(command.trimEnd()) : command.trimEnd());
-    if (await attempt(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";
+    if (await runIfComplete(shell, text, typed + 2 - text.split("\n").length, remember)) text = "";
   }
 }
 
 /** Applies history expansion, and echoes the result as bash does. Returns undefined if the line must not run. */
-async function expanded(shell: Shell, history: CommandHistory, line: string): Promise<string | undefined> {
+async function expandHistory(shell: Shell, history: CommandHistory, line: string): Promise<string | undefined> {
   const result = shell.extras.has("histexpand") ? expandEvents(line, history.lines, history.first) : undefined;
   if (!result) return line;
   if ("error" in result) {
@@ -118,12 +118,12 @@ async function runPromptCommand(shell: Shell): Promise<void> {
   const text = shell.get("PROMPT_COMMAND");
   if (!text) return;
   const { status } = shell;
-  await attempt(shell, `${text}\n`, 1);
+  await runIfComplete(shell, `${text}\n`, 1);
   shell.status = status;
 }
 
 /** Runs the text, calling `begin` first. Returns false if it is an incomplete command. */
-async function attempt(shell: Shell, text: string, line: number, begin = (): void => {}): Promise<boolean> {
+async function runIfComplete(shell: Shell, text: string, line: number, begin = (): void => {}): Promise<boolean> {
   let hasBegun = false;
   const once = (): void => {
     if (!hasBegun) begin();

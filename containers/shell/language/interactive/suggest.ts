@@ -81,7 +81,7 @@ async function runCompleter(
 }
 
 /** The candidates from the command's `complete` rule, or undefined if it has none. */
-async function declared(
+async function suggestFromRule(
   shell: Shell,
   typed: readonly string[],
   line: string,
@@ -121,7 +121,7 @@ export async function suggest(
     return { all: plain(names.map((variableName) => `${sign}${variableName}${sign === "$" ? "" : "}"}`)) };
   }
   if (words.length === 1 && !isTarget && !/[/=]/.test(words[0])) return { all: commands(shell, start) };
-  const found = isTarget || words.length === 1 ? undefined : await declared(shell, words, line, ui);
+  const found = isTarget || words.length === 1 ? undefined : await suggestFromRule(shell, words, line, ui);
   const all = (found?.all ?? []).filter(({ text }) => text.startsWith(start));
   if (all.length > 0) return { ...found, all };
   if (found && !found.hasFiles && !found.hasFolders) return { all };

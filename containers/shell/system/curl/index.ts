@@ -55,7 +55,12 @@ function failureOf(error: unknown, { url }: HttpRequest, stage: CurlStage, ms: n
 }
 
 /** The request for the target of a redirect: most redirects turn a POST into a GET. */
-function redirected(request: HttpRequest, { status }: HttpResponse, location: string, isFixed: boolean): HttpRequest {
+function buildRedirectRequest(
+  request: HttpRequest,
+  { status }: HttpResponse,
+  location: string,
+  isFixed: boolean,
+): HttpRequest {
   const url = new URL(location, request.url);
   const isPlain = request.method === "POST" && status <= 303 && !isFixed;
   const headers = request.headers
@@ -140,7 +145,7 @@ class Curl {
           );
         if (location === undefined || !options.has("L")) break;
         if (++this.redirects > MAX_REDIRECTS) throw new CurlError(47, `Maximum (${MAX_REDIRECTS}) redirects followed`);
-        this.request = redirected(this.request, reply, location, options.has("X"));
+        this.request = buildRedirectRequest(this.request, reply, location, options.has("X"));
       }
       const { status, body } = this.reply;
       const isError = status >= 400 && (options.has("f") || options.has("fail-with-body"));
@@ -158,7 +163,7 @@ class Curl {
 }
 
 /** curl's progress table, for an output that is not a terminal. */
-function meter(size: number): string {
+function formatProgress(size: number): string {
   const text = String(size).padStart(5);
   return [
     "  % Total    % Received % Xferd  Average Speed   Time    Time     Time  Current",
@@ -168,7 +173,7 @@ function meter(size: number): string {
   ].join("\n");
 }
 
-const explain = (process: Process, { code, message }: CurlError): Promise<void> =>
+const printCurlError = (process: Process, { code, message }: CurlError): Promise<void> =>
   process.stderr.write(`curl: (${code}) ${message}\n`);
 
 async function get(process: Process, options: CommandOptions, request: HttpRequest): Promise<number> {
@@ -185,8 +190,8 @@ async function get(process: Process, options: CommandOptions, request: HttpReque
   }
   const { path, size } = curl;
   const isShown = process.descriptors.get(1)?.terminal === undefined || path !== undefined;
-  if (!options.has("s") && isShown && !failure) await process.stderr.write(meter(size));
-  if (failure && (!options.has("s") || options.has("S"))) await explain(process, failure);
+  if (!options.has("s") && isShown && !failure) await process.stderr.write(formatProgress(size));
+  if (failure && (!options.has("s") || options.has("S"))) await printCurlError(process, failure);
   const code = failure?.code ?? 0;
   const format = options.value("w");
   if (format === undefined) return code;
@@ -239,7 +244,7 @@ export const curl: Program = async (process) => {
     return code;
   } catch (error) {
     if (!(error instanceof CurlError)) throw error;
-    await explain(process, error);
+    await printCurlError(process, error);
     return error.code;
   }
 };

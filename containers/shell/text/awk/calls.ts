@@ -13,7 +13,7 @@ import { type AwkValue, arrayOf, InputText, scalarOf } from "./values.js";
 type AwkCall = Extract<AwkExpression, { kind: "call" }>;
 const RECORD: AwkTarget = { kind: "field", of: { kind: "constant", value: 0 } };
 /** Parses a replacement: `&` is the match, `\&` an ampersand. */
-function partsToPut(text: string): ReplacementPart[] {
+function parseReplacement(text: string): ReplacementPart[] {
   const parts: ReplacementPart[] = [];
   for (const piece of text.match(/\\[\\&]|&|[^\\&]+|\\/g) ?? [])
     parts.push(piece === "&" ? { group: 0 } : /^\\./.test(piece) ? piece[1] : piece);
@@ -100,17 +100,17 @@ function substitute(
 ): void {
   const isTarget = target.kind === "name" || target.kind === "element" || target.kind === "field";
   // without a variable as the target, the result is dropped
-  const place = isTarget ? compiler.place(target) : undefined;
-  if (!place) compiler.expression(target);
+  const storage = isTarget ? compiler.compileTarget(target) : undefined;
+  if (!storage) compiler.expression(target);
   compiler.pattern(pattern);
   compiler.expression(text);
   compiler.emit((machine) => {
-    const parts = partsToPut(machine.popText());
+    const parts = parseReplacement(machine.popText());
     const regex = machine.regex(machine.stack.pop());
-    const before = machine.text(place ? place.load(machine) : machine.pop());
+    const before = machine.text(storage ? storage.load(machine) : machine.pop());
     const result = replace(before, regex, { parts, isGlobal, nth: 1 });
-    if (result && place) place.store(machine, result.text);
-    else if (place && target.kind !== "name") machine.pop();
+    if (result && storage) storage.store(machine, result.text);
+    else if (storage && target.kind !== "name") machine.pop();
     machine.push(result?.count ?? 0);
   });
 }

@@ -84,7 +84,7 @@ export class ExpressionCompiler {
         this.emit((machine) => machine.push(node.value));
         return;
       case "regex":
-        this.emit((machine) => machine.push(node.regex.test(machine.record.whole()) ? 1 : 0));
+        this.emit((machine) => machine.push(node.regex.test(machine.record.recordText()) ? 1 : 0));
         return;
       case "name": {
         const cell = this.cellOf(node.name);
@@ -93,9 +93,9 @@ export class ExpressionCompiler {
       }
       case "element":
       case "field": {
-        const place = this.place(node);
+        const compileTarget = this.compileTarget(node);
         this.emit((machine) => {
-          const value = place.load(machine);
+          const value = compileTarget.load(machine);
           machine.stack[machine.stack.length - 1] = value;
         });
         return;
@@ -104,10 +104,10 @@ export class ExpressionCompiler {
         this.assign(node);
         return;
       case "step": {
-        const place = this.place(node.to);
+        const compileTarget = this.compileTarget(node.to);
         this.emit((machine) => {
-          const before = toNumber(place.load(machine));
-          place.store(machine, before + node.by);
+          const before = toNumber(compileTarget.load(machine));
+          compileTarget.store(machine, before + node.by);
           machine.push(node.isBefore ? before + node.by : before);
         });
         return;
@@ -178,7 +178,7 @@ export class ExpressionCompiler {
     else this.expression(node);
   }
 
-  place(node: AwkTarget): AwkStorage {
+  compileTarget(node: AwkTarget): AwkStorage {
     if (node.kind === "name") {
       const cell = this.cellOf(node.name);
       return {
@@ -214,29 +214,29 @@ export class ExpressionCompiler {
   }
 
   private assign({ operator, to, value }: Extract<AwkExpression, { kind: "assign" }>): void {
-    const place = this.place(to);
-    if (operator !== "=") this.emit((machine) => machine.push(place.load(machine)));
+    const compileTarget = this.compileTarget(to);
+    if (operator !== "=") this.emit((machine) => machine.push(compileTarget.load(machine)));
     this.expression(value);
     if (operator !== "=") this.emit(binary(operator.slice(0, -1)));
     this.emit((machine) => {
       const result = machine.pop();
-      place.store(machine, result);
+      compileTarget.store(machine, result);
       machine.push(result);
     });
   }
 
   private getline({ from, to }: Extract<AwkExpression, { kind: "getline" }>): void {
-    const place: AwkStorage = to
-      ? this.place(to)
+    const compileTarget: AwkStorage = to
+      ? this.compileTarget(to)
       : {
-          load: (machine) => machine.record.whole(),
+          load: (machine) => machine.record.recordText(),
           store: (machine, value) => machine.record.set(machine.text(value)),
         };
     const drop = to !== undefined && to.kind !== "name";
     if (from) this.expression(from.source);
     this.emit(async (machine) => {
       const line = await machine.readLine(from?.kind ?? "main", from ? machine.popText() : "");
-      if (typeof line === "object") place.store(machine, line as InputText);
+      if (typeof line === "object") compileTarget.store(machine, line as InputText);
       else if (drop) machine.pop();
       machine.push(typeof line === "object" ? 1 : line);
     });

@@ -17,7 +17,7 @@ export class ExpressionParser {
   private readonly tokens: AwkLexer;
   private depth = 0;
   /** In the items of `print`, outside of parentheses, `>` writes to a file. */
-  private isPrinted = false;
+  private isInPrint = false;
 
   constructor(source: string) {
     this.tokens = new AwkLexer(source);
@@ -79,15 +79,15 @@ export class ExpressionParser {
   }
 
   /** The items of `print`. */
-  protected printed(): readonly AwkExpression[] {
+  protected parsePrintItems(): readonly AwkExpression[] {
     if (this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}", ">", ">>", "|")) return [];
-    this.isPrinted = true;
+    this.isInPrint = true;
     const items: AwkExpression[] = [];
     do {
       this.skipLines();
       items.push(this.expression());
     } while (this.accept(","));
-    this.isPrinted = false;
+    this.isInPrint = false;
     const [only] = items;
     return items.length === 1 && only.kind === "list" ? only.items : items;
   }
@@ -160,14 +160,14 @@ export class ExpressionParser {
   }
 
   private relation(): AwkExpression {
-    const left = this.piped(this.concatenation());
-    if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isPrinted && this.token.text === ">"))
+    const left = this.parsePipedGetline(this.concatenation());
+    if (this.token.kind !== "mark" || !RELATIONS.has(this.token.text) || (this.isInPrint && this.token.text === ">"))
       return left;
-    return { kind: "binary", operator: this.advance().text, left, right: this.piped(this.concatenation()) };
+    return { kind: "binary", operator: this.advance().text, left, right: this.parsePipedGetline(this.concatenation()) };
   }
 
   /** Parses `COMMAND | getline`. */
-  private piped(command: AwkExpression): AwkExpression {
+  private parsePipedGetline(command: AwkExpression): AwkExpression {
     let result = command;
     while (this.isAt("|") && this.follows(/[ \t]*getline\b/y)) {
       this.advance();
@@ -246,7 +246,7 @@ export class ExpressionParser {
     if (token.kind === "function") {
       const name = this.advance().text;
       this.advance();
-      return { kind: "call", name, args: this.inside(() => this.items(")")), line: token.line };
+      return { kind: "call", name, args: this.parenthesized(() => this.items(")")), line: token.line };
     }
     if (this.isAt("/", "/=")) {
       const source = this.tokens.regex(token);
@@ -255,7 +255,7 @@ export class ExpressionParser {
     }
     if (this.accept("$")) return { kind: "field", of: this.isAt("++", "--", "-") ? this.unary() : this.primary() };
     if (this.accept("(")) {
-      const items = this.inside(() => this.items(")"));
+      const items = this.parenthesized(() => this.items(")"));
       if (items.length === 0) this.fail();
       return items.length > 1 ? { kind: "list", items } : items[0];
     }
@@ -271,11 +271,11 @@ export class ExpressionParser {
   }
 
   /** Within parentheses, all operators have their usual meaning. */
-  private inside<T>(read: () => T): T {
-    const before = this.isPrinted;
-    this.isPrinted = false;
+  private parenthesized<T>(read: () => T): T {
+    const before = this.isInPrint;
+    this.isInPrint = false;
     const result = read();
-    this.isPrinted = before;
+    this.isInPrint = before;
     return result;
   }
 }

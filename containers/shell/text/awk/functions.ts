@@ -11,14 +11,14 @@ interface AwkBuiltin {
   run(machine: AwkMachine, values: readonly AwkValue[]): AwkValue | Promise<AwkValue>;
 }
 
-const taking = (min: number, max: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ min, max, run });
-const calculated = (calculate: (...numbers: number[]) => number, count = 1): AwkBuiltin => ({
+const defineBuiltin = (min: number, max: number, run: AwkBuiltin["run"]): AwkBuiltin => ({ min, max, run });
+const mathBuiltin = (calculate: (...numbers: number[]) => number, count = 1): AwkBuiltin => ({
   min: count,
   max: count,
   run: (_, values) => calculate(...values.map(toNumber)),
 });
-const bits = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
-  calculated((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
+const bitwiseBuiltin = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
+  mathBuiltin((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
 
 /** Random numbers from 0 to 1, the same for the same seed. */
 function random(machine: AwkMachine): number {
@@ -36,55 +36,59 @@ function substr(text: string, from: number, length: number): string {
 }
 
 export const BUILTINS: Readonly<Record<string, AwkBuiltin>> = {
-  int: calculated(Math.trunc),
-  sqrt: calculated(Math.sqrt),
-  exp: calculated(Math.exp),
-  log: calculated(Math.log),
-  sin: calculated(Math.sin),
-  cos: calculated(Math.cos),
-  atan2: calculated(Math.atan2, 2),
-  and: bits((a, b) => a & b),
-  or: bits((a, b) => a | b),
-  xor: bits((a, b) => a ^ b),
-  lshift: bits((a, b) => a << b),
-  rshift: bits((a, b) => a >> b),
-  compl: calculated((value) => Number(BigInt.asUintN(64, ~BigInt(Math.trunc(value))))),
-  rand: taking(0, 0, random),
-  srand: taking(0, 1, (machine, [seed]) => {
+  int: mathBuiltin(Math.trunc),
+  sqrt: mathBuiltin(Math.sqrt),
+  exp: mathBuiltin(Math.exp),
+  log: mathBuiltin(Math.log),
+  sin: mathBuiltin(Math.sin),
+  cos: mathBuiltin(Math.cos),
+  atan2: mathBuiltin(Math.atan2, 2),
+  and: bitwiseBuiltin((a, b) => a & b),
+  or: bitwiseBuiltin((a, b) => a | b),
+  xor: bitwiseBuiltin((a, b) => a ^ b),
+  lshift: bitwiseBuiltin((a, b) => a << b),
+  rshift: bitwiseBuiltin((a, b) => a >> b),
+  compl: mathBuiltin((value) => Number(BigInt.asUintN(64, ~BigInt(Math.trunc(value))))),
+  rand: defineBuiltin(0, 0, random),
+  srand: defineBuiltin(0, 1, (machine, [seed]) => {
     const before = machine.seed;
     machine.seed = seed === undefined ? Math.floor(machine.process.now() / 1000) : toNumber(seed);
     machine.random = machine.seed | 0;
     return before;
   }),
-  index: taking(2, 2, (machine, [text, part]) =>
+  index: defineBuiltin(2, 2, (machine, [text, part]) =>
     machine.text(part) === "" ? 0 : machine.text(text).indexOf(machine.text(part)) + 1,
   ),
-  substr: taking(2, 3, (machine, values) =>
+  substr: defineBuiltin(2, 3, (machine, values) =>
     substr(
       machine.text(values[0]),
       toNumber(values[1]),
       values.length > 2 ? toNumber(values[2]) : Number.POSITIVE_INFINITY,
     ),
   ),
-  tolower: taking(1, 1, (machine, [text]) => machine.text(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase())),
-  toupper: taking(1, 1, (machine, [text]) => machine.text(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase())),
-  sprintf: taking(1, 1000, (machine, [format, ...values]) =>
+  tolower: defineBuiltin(1, 1, (machine, [text]) =>
+    machine.text(text).replace(/[A-Z]+/g, (letters) => letters.toLowerCase()),
+  ),
+  toupper: defineBuiltin(1, 1, (machine, [text]) =>
+    machine.text(text).replace(/[a-z]+/g, (letters) => letters.toUpperCase()),
+  ),
+  sprintf: defineBuiltin(1, 1000, (machine, [format, ...values]) =>
     formatValues(machine.text(format), values, (value) => machine.text(value)),
   ),
-  system: taking(1, 1, (machine, [command]) => machine.streams.run(machine.text(command))),
-  close: taking(1, 2, (machine, [name]) => machine.streams.close(machine.text(name))),
-  fflush: taking(0, 1, async (machine) => {
+  system: defineBuiltin(1, 1, (machine, [command]) => machine.streams.run(machine.text(command))),
+  close: defineBuiltin(1, 2, (machine, [name]) => machine.streams.close(machine.text(name))),
+  fflush: defineBuiltin(0, 1, async (machine) => {
     await machine.streams.flush();
     return 0;
   }),
-  systime: taking(0, 0, (machine) => Math.floor(machine.process.now() / 1000)),
-  strftime: taking(0, 3, (machine, [format, seconds]) =>
+  systime: defineBuiltin(0, 0, (machine) => Math.floor(machine.process.now() / 1000)),
+  strftime: defineBuiltin(0, 3, (machine, [format, seconds]) =>
     strftime(
       format === undefined ? "%a %b %e %H:%M:%S %Z %Y" : machine.text(format),
       seconds === undefined ? machine.process.now() : toNumber(seconds) * 1000,
     ),
   ),
-  mktime: taking(1, 1, (machine, [text]) => {
+  mktime: defineBuiltin(1, 1, (machine, [text]) => {
     const [year, month, day, hour = 0, minute = 0, second = 0] = machine.text(text).trim().split(/\s+/).map(Number);
     const time = Date.UTC(year, month - 1, day, hour, minute, second) / 1000;
     return Number.isNaN(time) ? -1 : time;

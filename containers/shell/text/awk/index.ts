@@ -18,7 +18,7 @@ const ASSIGNMENT = /^([A-Za-z_]\w*)=([\s\S]*)$/;
 /** Reads the files in ARGV in order. Operands such as `a=b` assign variables between files. */
 class Operands implements MainInput {
   hasFailed = false;
-  private next_ = 1;
+  private argIndex = 1;
   private hasRead = false;
   private reader: RecordReader | undefined;
   private close = (): void => {};
@@ -27,7 +27,7 @@ class Operands implements MainInput {
 
   /** The next record, if it is already buffered. */
   take(): string | undefined {
-    return this.counted(this.reader?.take(this.separator));
+    return this.countRecord(this.reader?.take(this.separator));
   }
 
   async next(): Promise<string | undefined> {
@@ -39,7 +39,7 @@ class Operands implements MainInput {
       await this.machine.streams.stdout.flush();
       try {
         const record = await this.reader?.next(this.separator);
-        if (record !== undefined) return this.counted(record);
+        if (record !== undefined) return this.countRecord(record);
       } catch (error) {
         if (!(error instanceof SystemError)) throw error;
         await printError(this.machine.process, error.message);
@@ -59,7 +59,7 @@ class Operands implements MainInput {
     return this.machine.text(this.machine.cell("RS").value as AwkValue);
   }
 
-  private counted(record: string | undefined): string | undefined {
+  private countRecord(record: string | undefined): string | undefined {
     if (record === undefined) return undefined;
     this.machine.count("NR");
     this.machine.count("FNR");
@@ -69,19 +69,19 @@ class Operands implements MainInput {
   private async open(): Promise<boolean> {
     const { machine } = this;
     const words = machine.cell("ARGV").value as Map<string, AwkValue>;
-    while (this.next_ < toNumber(machine.cell("ARGC").value as AwkValue)) {
-      const word = machine.text(words.get(String(this.next_++)));
+    while (this.argIndex < toNumber(machine.cell("ARGC").value as AwkValue)) {
+      const word = machine.text(words.get(String(this.argIndex++)));
       if (word === "") continue;
       if (assign(machine, word)) continue;
       this.hasRead = true;
-      if (await this.use(Buffer.from(word, "latin1").toString())) return true;
+      if (await this.openFile(Buffer.from(word, "latin1").toString())) return true;
     }
     if (this.hasRead) return false;
     this.hasRead = true;
-    return this.use("-");
+    return this.openFile("-");
   }
 
-  private async use(path: string): Promise<boolean> {
+  private async openFile(path: string): Promise<boolean> {
     const input = await attempt(this.machine.process, path, () => inputOf(this.machine.process, path));
     this.hasFailed ||= !input;
     if (!input) return false;

@@ -57,7 +57,7 @@ export class AwkMachine {
   private readonly subsep: AwkVariable;
   private readonly frames: AwkFrame[] = [];
   readonly memory: VariableMemory;
-  private left = STEPS;
+  private stepsLeft = STEPS;
 
   constructor(
     readonly process: Process,
@@ -127,7 +127,7 @@ export class AwkMachine {
     this.at = from;
     this.stack.length = 0;
     this.frames.length = 0;
-    const wait = this.go();
+    const wait = this.runUntilBlocked();
     return wait && this.resume(wait);
   }
 
@@ -143,7 +143,7 @@ export class AwkMachine {
     this.at = from;
   }
 
-  leave(): void {
+  popFrame(): void {
     const frame = this.frames.pop();
     if (!frame) throw new CommandError("return outside of a function");
     this.cells = frame.cells;
@@ -213,15 +213,15 @@ export class AwkMachine {
   }
 
   private async resume(first: Promise<void>): Promise<void> {
-    for (let wait: Promise<void> | undefined = first; wait; wait = this.go()) await wait;
+    for (let wait: Promise<void> | undefined = first; wait; wait = this.runUntilBlocked()) await wait;
   }
 
-  private go(): Promise<void> | undefined {
+  private runUntilBlocked(): Promise<void> | undefined {
     while (this.at >= 0) {
       const wait = this.steps[this.at++](this);
       if (wait) return wait;
-      if (--this.left > 0) continue;
-      this.left = STEPS;
+      if (--this.stepsLeft > 0) continue;
+      this.stepsLeft = STEPS;
       const turn = this.process.turn();
       if (turn) return turn;
     }

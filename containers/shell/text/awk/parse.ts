@@ -11,7 +11,7 @@ export class AwkParser extends ExpressionParser {
   private readonly functions = new Map<string, AwkFunction>();
 
   parse(): AwkProgram {
-    for (this.skipEnds(); this.token.kind !== "end"; this.skipEnds()) {
+    for (this.skipTerminators(); this.token.kind !== "end"; this.skipTerminators()) {
       if (this.accept("BEGIN")) this.begin.push(this.block());
       else if (this.accept("END")) this.end.push(this.block());
       else if (this.accept("function", "func")) this.function();
@@ -21,7 +21,7 @@ export class AwkParser extends ExpressionParser {
     return { begin, rules, end, functions };
   }
 
-  private skipEnds(): void {
+  private skipTerminators(): void {
     while (this.token.kind === "newline" || this.isAt(";")) this.advance();
   }
 
@@ -52,7 +52,7 @@ export class AwkParser extends ExpressionParser {
   private block(): AwkStatement {
     this.expect("{");
     const statements: AwkStatement[] = [];
-    for (this.skipEnds(); !this.accept("}"); this.skipEnds()) statements.push(this.statement());
+    for (this.skipTerminators(); !this.accept("}"); this.skipTerminators()) statements.push(this.statement());
     return { kind: "block", statements };
   }
 
@@ -60,26 +60,26 @@ export class AwkParser extends ExpressionParser {
   private statement(): AwkStatement {
     if (this.isAt("{")) return this.block();
     if (this.accept(";")) return { kind: "block", statements: [] };
-    if (this.accept("if")) return this.choices();
+    if (this.accept("if")) return this.parseIf();
     if (this.accept("while")) {
       const condition = this.condition();
       return { kind: "loop", condition, body: this.accept(";") ? { kind: "block", statements: [] } : this.body() };
     }
     if (this.accept("do")) {
       const body = this.body();
-      this.skipEnds();
+      this.skipTerminators();
       this.expect("while");
       const condition = this.condition();
-      this.close();
+      this.endStatement();
       return { kind: "loop", condition, body, isAfter: true };
     }
     if (this.accept("for")) return this.loop();
     const statement = this.simple();
-    this.close();
+    this.endStatement();
     return statement;
   }
 
-  private close(): void {
+  private endStatement(): void {
     if (this.token.kind === "newline" || this.isAt(";")) this.advance();
     else if (this.token.kind !== "end" && !this.isAt("}")) this.fail();
   }
@@ -96,11 +96,11 @@ export class AwkParser extends ExpressionParser {
     return this.statement();
   }
 
-  private choices(): AwkStatement {
+  private parseIf(): AwkStatement {
     const condition = this.condition();
     const yes = this.body();
     // an `else` may be on a later line
-    this.skipEnds();
+    this.skipTerminators();
     if (!this.accept("else")) return { kind: "if", condition, yes };
     return { kind: "if", condition, yes, no: this.body() };
   }
@@ -135,7 +135,7 @@ export class AwkParser extends ExpressionParser {
   private simple(): AwkStatement {
     if (this.isAt("print", "printf")) {
       const kind = this.advance().text as "print" | "printf";
-      const items = this.printed();
+      const items = this.parsePrintItems();
       if (!this.isAt(">", ">>", "|")) return { kind, items };
       return { kind, items, to: { how: this.advance().text as ">", target: this.destination() } };
     }

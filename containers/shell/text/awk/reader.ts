@@ -8,7 +8,7 @@ import { toRegex } from "./values.js";
 export class RecordReader {
   private text = "";
   private at = 0;
-  private isOver = false;
+  private isAtEof = false;
   private readonly memory: Allocation;
 
   constructor(
@@ -30,10 +30,10 @@ export class RecordReader {
       const rest = this.text.slice(this.at);
       const match = toRegex(isParagraph ? "\n\n+" : separator).find(rest);
       // a separator at the end of the buffer may continue in the next chunk
-      if (match && match.end > match.start && (match.end < rest.length || this.isOver))
+      if (match && match.end > match.start && (match.end < rest.length || this.isAtEof))
         return this.cut(this.at + match.start, this.at + match.end);
     }
-    if (!this.isOver || this.at >= this.text.length) return undefined;
+    if (!this.isAtEof || this.at >= this.text.length) return undefined;
     const end = separator === "" && this.text.endsWith("\n") ? this.text.length - 1 : this.text.length;
     return this.cut(Math.max(this.at, end), this.text.length);
   }
@@ -41,12 +41,12 @@ export class RecordReader {
   async next(separator: string): Promise<string | undefined> {
     for (;;) {
       const record = this.take(separator);
-      if (record !== undefined || this.isOver) {
+      if (record !== undefined || this.isAtEof) {
         this.memory.free();
         return record;
       }
       const bytes = await this.input.read();
-      if (!bytes) this.isOver = true;
+      if (!bytes) this.isAtEof = true;
       else {
         this.text = this.text.slice(this.at) + fromBytes(bytes);
         this.at = 0;

@@ -48,7 +48,7 @@ export class RecordFields {
     this.isStale = false;
   }
 
-  whole(): string {
+  recordText(): string {
     if (this.isStale) {
       const { OFS, CONVFMT } = this.variables;
       const format = toText(CONVFMT.value as AwkValue, "");
@@ -62,7 +62,7 @@ export class RecordFields {
   }
 
   get(index: number): AwkValue {
-    return index === 0 ? new InputText(this.whole()) : this.split()[index - 1];
+    return index === 0 ? new InputText(this.recordText()) : this.split()[index - 1];
   }
 
   put(index: number, value: AwkValue): void {

@@ -31,7 +31,7 @@ export class Compiler extends ExpressionCompiler {
       this.size.at = parameters.length;
       this.statement(body);
       this.emit((machine) => {
-        machine.leave();
+        machine.popFrame();
         machine.push(undefined);
       });
     }
@@ -107,7 +107,7 @@ export class Compiler extends ExpressionCompiler {
         this.loop(node);
         return;
       case "each":
-        this.each(node);
+        this.compileForIn(node);
         return;
       case "delete": {
         const cell = this.cellOf(node.name);
@@ -123,7 +123,7 @@ export class Compiler extends ExpressionCompiler {
       case "return":
         if (node.value) this.expression(node.value);
         else this.emit((machine) => machine.push(undefined));
-        this.emit((machine) => machine.leave());
+        this.emit((machine) => machine.popFrame());
         return;
       case "exit":
         if (node.value) this.expression(node.value);
@@ -167,10 +167,10 @@ export class Compiler extends ExpressionCompiler {
   }
 
   /** Iterates over the keys that exist at the start. */
-  private each({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
+  private compileForIn({ name, array, body }: Extract<AwkStatement, { kind: "each" }>): void {
     const [again, out] = [{ at: 0 }, { at: 0 }];
     const [cell, source] = [this.cellOf(name), this.cellOf(array)];
-    const keys = this.hidden();
+    const keys = this.temporaryVariable();
     this.emit((machine) => {
       keys(machine).value = [...arrayOf(source(machine)).keys()].reverse() as unknown as AwkValue;
     });
@@ -187,7 +187,7 @@ export class Compiler extends ExpressionCompiler {
   }
 
   /** Allocates an anonymous temporary variable. */
-  private hidden(): (machine: AwkMachine) => AwkVariable {
+  private temporaryVariable(): (machine: AwkMachine) => AwkVariable {
     if (this.size === undefined) return this.cellOf(`keys ${this.ranges++}`);
     const index = this.size.at++;
     return (machine) => machine.cells[index];
@@ -211,7 +211,8 @@ export class Compiler extends ExpressionCompiler {
       const [format, between, end] = ["OFMT", "OFS", "ORS"].map((name) =>
         machine.text(machine.cell(name).value as AwkValue),
       );
-      const text = count === 0 ? machine.record.whole() : values.map((value) => toText(value, format)).join(between);
+      const text =
+        count === 0 ? machine.record.recordText() : values.map((value) => toText(value, format)).join(between);
       return out.add(text + end);
     });
   }

@@ -2,7 +2,7 @@
  * The functions of `bc -l`, computed as power series in fixed point: values are multiplied by `unit`, which has more
  * digits than the result.
  */
-import { type Decimal, integerRoot, rescaled, whole } from "./number.js";
+import { type Decimal, fromInteger, integerRoot, rescaled } from "./number.js";
 
 type Series = (x: bigint, unit: bigint) => bigint;
 const GUARD_DIGITS = 20;
@@ -72,7 +72,7 @@ const precisely =
 export const LIBRARY: Readonly<Record<string, (value: Decimal, scale: number) => Decimal>> = {
   e: precisely(exponential),
   l: (value, scale) =>
-    value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(whole(1n - 10n ** BigInt(scale)), scale),
+    value.digits > 0n ? precisely(logarithm)(value, scale) : rescaled(fromInteger(1n - 10n ** BigInt(scale)), scale),
   s: precisely(sineOrCosine(true)),
   c: precisely(sineOrCosine(false)),
   a: precisely(arctangent),

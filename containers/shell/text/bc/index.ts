@@ -5,13 +5,22 @@ import { readAll } from "../../streams.js";
 import { requireInput, toBytes } from "../bytes.js";
 import { RELATIONS } from "../order.js";
 import { LIBRARY } from "./functions.js";
-import { calculate, compare, type Decimal, formatDecimal, read, root, toNumber, whole } from "./number.js";
+import {
+  calculate,
+  compare,
+  type Decimal,
+  formatDecimal,
+  fromInteger,
+  parseDecimal,
+  squareRoot,
+  toNumber,
+} from "./number.js";
 import { type BcExpression, BcParser, type BcStatement } from "./parse.js";
 
 type BcVariable = Extract<BcExpression, { kind: "name" }>;
 type BcJump = "break" | "continue" | "quit" | { readonly value: Decimal } | undefined;
 
-const ZERO = whole(0);
+const ZERO = fromInteger(0);
 const MAX_CALLS = 500;
 const isTrue = (value: Decimal): boolean => value.digits !== 0n;
 
@@ -24,7 +33,7 @@ class Bc {
     private readonly process: Process,
     private readonly hasLibrary: boolean,
   ) {
-    if (hasLibrary) this.variables.set("scale", whole(20));
+    if (hasLibrary) this.variables.set("scale", fromInteger(20));
   }
 
   /** Returns whether the program has ended. */
@@ -36,7 +45,7 @@ class Bc {
   }
 
   private setting(name: string, otherwise: number): number {
-    return toNumber(this.variables.get(name) ?? whole(otherwise));
+    return toNumber(this.variables.get(name) ?? fromInteger(otherwise));
   }
 
   private show(value: Decimal): string {
@@ -97,9 +106,9 @@ class Bc {
     const scale = this.setting("scale", 0);
     switch (node.kind) {
       case "number":
-        return read(node.text, this.setting("ibase", 10));
+        return parseDecimal(node.text, this.setting("ibase", 10));
       case "name":
-        return this.variables.get(await this.keyOf(node)) ?? whole(/^[io]base$/.test(node.name) ? 10 : 0);
+        return this.variables.get(await this.keyOf(node)) ?? fromInteger(/^[io]base$/.test(node.name) ? 10 : 0);
       case "assign": {
         const key = await this.keyOf(node.to);
         const right = await this.value(node.value);
@@ -111,13 +120,13 @@ class Bc {
       case "step": {
         const key = await this.keyOf(node.to);
         const before = this.variables.get(key) ?? ZERO;
-        const after = calculate("+", before, whole(node.by), scale);
+        const after = calculate("+", before, fromInteger(node.by), scale);
         this.variables.set(key, after);
         return node.isBefore ? after : before;
       }
       case "unary": {
         const value = await this.value(node.of);
-        return node.operator === "-" ? { ...value, digits: -value.digits } : whole(isTrue(value) ? 0 : 1);
+        return node.operator === "-" ? { ...value, digits: -value.digits } : fromInteger(isTrue(value) ? 0 : 1);
       }
       case "binary":
         return this.binary(node.operator, await this.value(node.left), await this.value(node.right), scale);
@@ -134,29 +143,29 @@ class Bc {
 
   private binary(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
     if (/^[-+*/%^]$/.test(operator)) return calculate(operator, left, right, scale);
-    if (operator === "&&") return whole(isTrue(left) && isTrue(right) ? 1 : 0);
-    if (operator === "||") return whole(isTrue(left) || isTrue(right) ? 1 : 0);
-    return whole(RELATIONS[operator](compare(left, right)) ? 1 : 0);
+    if (operator === "&&") return fromInteger(isTrue(left) && isTrue(right) ? 1 : 0);
+    if (operator === "||") return fromInteger(isTrue(left) || isTrue(right) ? 1 : 0);
+    return fromInteger(RELATIONS[operator](compare(left, right)) ? 1 : 0);
   }
 
   private async call(name: string, args: readonly Decimal[], scale: number): Promise<Decimal> {
     const [first = ZERO] = args;
     const called = this.functions.get(name);
     if (!called) {
-      if (name === "sqrt") return root(first, scale);
-      if (name === "length") return whole(String(first.digits).replace("-", "").length);
-      if (name === "scale") return whole(first.scale);
+      if (name === "sqrt") return squareRoot(first, scale);
+      if (name === "length") return fromInteger(String(first.digits).replace("-", "").length);
+      if (name === "scale") return fromInteger(first.scale);
       if (this.hasLibrary && Object.hasOwn(LIBRARY, name)) return LIBRARY[name](first, scale);
       throw new CommandError("undefined function");
     }
     if (called.parameters.length !== args.length) throw new CommandError("mismatched parameters");
     if (++this.calls > MAX_CALLS) throw new CommandError("too many calls within calls");
     // the function's local names get their old values back when it returns
-    const own = [...called.parameters, ...called.own];
-    const before = own.map((local) => this.variables.get(local));
-    for (const [i, local] of own.entries()) this.variables.set(local, args[i] ?? ZERO);
+    const locals = [...called.parameters, ...called.own];
+    const before = locals.map((local) => this.variables.get(local));
+    for (const [i, local] of locals.entries()) this.variables.set(local, args[i] ?? ZERO);
     const ending = await this.execute(called.body);
-    for (const [i, local] of own.entries()) this.variables.set(local, before[i] ?? ZERO);
+    for (const [i, local] of locals.entries()) this.variables.set(local, before[i] ?? ZERO);
     this.calls--;
     return typeof ending === "object" ? ending.value : ZERO;
   }

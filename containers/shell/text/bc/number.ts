@@ -10,12 +10,12 @@ export interface Decimal {
 /** The largest number of digits that is calculated. */
 const MAX_DIGITS = 100_000;
 
-const tens = (count: number): bigint => 10n ** BigInt(count);
-export const whole = (value: number | bigint): Decimal => ({ digits: BigInt(value), scale: 0 });
+const powerOfTen = (count: number): bigint => 10n ** BigInt(count);
+export const fromInteger = (value: number | bigint): Decimal => ({ digits: BigInt(value), scale: 0 });
 
 export function rescaled({ digits, scale }: Decimal, to: number): Decimal {
   if (to > MAX_DIGITS) throw new CommandError("scale is too large");
-  return { digits: to >= scale ? digits * tens(to - scale) : digits / tens(scale - to), scale: to };
+  return { digits: to >= scale ? digits * powerOfTen(to - scale) : digits / powerOfTen(scale - to), scale: to };
 }
 
 /** Both numbers with the same number of decimal places. */
@@ -29,7 +29,7 @@ export function compare(left: Decimal, right: Decimal): number {
   return compareValues(a, b);
 }
 
-export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / tens(scale));
+export const toNumber = ({ digits, scale }: Decimal): number => Number(digits / powerOfTen(scale));
 
 /** Calculates with the number of decimal places that POSIX requires. */
 export function calculate(operator: string, left: Decimal, right: Decimal, scale: number): Decimal {
@@ -44,9 +44,9 @@ export function calculate(operator: string, left: Decimal, right: Decimal, scale
   if (right.digits === 0n) throw new CommandError("divide by zero");
   const quotient: Decimal = {
     digits:
-      (rescaled(left, left.scale + right.scale + scale).digits * tens(right.scale)) /
+      (rescaled(left, left.scale + right.scale + scale).digits * powerOfTen(right.scale)) /
       right.digits /
-      tens(left.scale + right.scale),
+      powerOfTen(left.scale + right.scale),
     scale,
   };
   if (operator === "/") return quotient;
@@ -61,7 +61,7 @@ function power(base: Decimal, exponent: Decimal, scale: number): Decimal {
   const times = Math.abs(toNumber(exponent));
   if (times * String(base.digits).length > MAX_DIGITS) throw new CommandError("exponent is too large");
   const result: Decimal = { digits: base.digits ** BigInt(times), scale: base.scale * times };
-  if (exponent.digits < 0n) return calculate("/", whole(1), result, scale);
+  if (exponent.digits < 0n) return calculate("/", fromInteger(1), result, scale);
   return rescaled(result, Math.min(result.scale, Math.max(scale, base.scale)));
 }
 
@@ -72,7 +72,7 @@ export function integerRoot(square: bigint): bigint {
   return guess;
 }
 
-export function root(value: Decimal, scale: number): Decimal {
+export function squareRoot(value: Decimal, scale: number): Decimal {
   if (value.digits < 0n) throw new CommandError("negative number");
   const places = Math.max(scale, value.scale);
   return { digits: integerRoot(rescaled(value, 2 * places).digits), scale: places };
@@ -82,15 +82,15 @@ export function root(value: Decimal, scale: number): Decimal {
 export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;
-  const [front, behind] = [digits / tens(value.scale), digits % tens(value.scale)];
+  const [front, behind] = [digits / powerOfTen(value.scale), digits % powerOfTen(value.scale)];
   let fraction = value.scale === 0 ? "" : `.${behind.toString().padStart(value.scale, "0")}`;
   if (base !== 10 && value.scale > 0) {
     fraction = ".";
     let rest = behind;
-    for (let reached = 1n; reached < tens(value.scale); reached *= BigInt(base)) {
+    for (let reached = 1n; reached < powerOfTen(value.scale); reached *= BigInt(base)) {
       rest *= BigInt(base);
-      fraction += (rest / tens(value.scale)).toString(base).toUpperCase();
-      rest %= tens(value.scale);
+      fraction += (rest / powerOfTen(value.scale)).toString(base).toUpperCase();
+      rest %= powerOfTen(value.scale);
     }
   }
   if (digits === 0n) return "0";
@@ -98,7 +98,7 @@ export function formatDecimal(value: Decimal, base: number): string {
 }
 
 /** Reads a number such as `1F.8` in base 16. */
-export function read(text: string, base: number): Decimal {
+export function parseDecimal(text: string, base: number): Decimal {
   const [front, behind = ""] = text.split(".");
   let digits = 0n;
   // clamp a digit that is too large for the base
@@ -108,8 +108,8 @@ export function read(text: string, base: number): Decimal {
       BigInt(
         front.length + behind.length === 1 ? Number.parseInt(char, 16) : Math.min(Number.parseInt(char, 16), base - 1),
       );
-  if (behind === "") return whole(digits);
+  if (behind === "") return fromInteger(digits);
   return base === 10
     ? { digits, scale: behind.length }
-    : calculate("/", whole(digits), whole(BigInt(base) ** BigInt(behind.length)), behind.length);
+    : calculate("/", fromInteger(digits), fromInteger(BigInt(base) ** BigInt(behind.length)), behind.length);
 }

@@ -14,7 +14,7 @@ import { unified } from "./unified.js";
 
 /** How many lines are handled before yielding to the event loop. */
 const BATCH_SIZE = 16_384;
-const NOTHING: Lines = { lines: [], isWhole: true };
+const EMPTY_FILE: Lines = { lines: [], endsWithNewline: true };
 
 class Diff {
   private readonly out: BufferedOutput;
@@ -35,14 +35,14 @@ class Diff {
   }
 
   /** Compares two files, or all files of two folders. Returns whether they are the same. */
-  async paths(leftPath: string, rightPath: string): Promise<boolean> {
+  async comparePaths(leftPath: string, rightPath: string): Promise<boolean> {
     const { files } = this.process;
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
     const name = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
-    if (isFolder(leftPath) && isFolder(rightPath)) return this.folders(leftPath, rightPath);
+    if (isFolder(leftPath) && isFolder(rightPath)) return this.compareFolders(leftPath, rightPath);
     // a file and a folder: compares with the file of that name in the folder
-    if (isFolder(leftPath)) return this.paths(`${leftPath}/${name(rightPath)}`, rightPath);
-    if (isFolder(rightPath)) return this.paths(leftPath, `${rightPath}/${name(leftPath)}`);
+    if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${name(rightPath)}`, rightPath);
+    if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${name(leftPath)}`);
     return this.files(leftPath, rightPath);
   }
 
@@ -51,7 +51,7 @@ class Diff {
   }
 
   /** `inside`: the path below the folders on the command line. */
-  private async folders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
+  private async compareFolders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
     const { files } = this.process;
     const { has } = this.options;
     let isSame = true;
@@ -66,7 +66,7 @@ class Diff {
           await this.out.add(`Common subdirectories: ${here} and ${there}\n`);
           continue;
         } else if (
-          isFolder ? await this.folders(here, there, `${inside}${name}/`) : await this.files(here, there, true)
+          isFolder ? await this.compareFolders(here, there, `${inside}${name}/`) : await this.files(here, there, true)
         )
           continue;
       } else if (has("N") && !isFolder)
@@ -115,7 +115,7 @@ class Diff {
   }
 
   /** The lines in the form in which they are compared. */
-  private async keys({ lines, isWhole }: Lines): Promise<readonly string[]> {
+  private async keys({ lines, endsWithNewline: isWhole }: Lines): Promise<readonly string[]> {
     const { has } = this.options;
     if (isWhole && !has("w") && !has("b") && !has("i")) return lines;
     const keys: string[] = [];
@@ -133,7 +133,7 @@ class Diff {
 
   private async read(path: string): Promise<Lines> {
     if (path === "/dev/null" || (this.options.has("N") && path !== "-" && this.process.files.kind(path) === undefined))
-      return NOTHING;
+      return EMPTY_FILE;
     const input = inputOf(this.process, path);
     const text = await readLines(this.process, input, "\n", this.memory);
     input.close();
@@ -155,7 +155,7 @@ export const diff: Program = failingWith(2, async (process) => {
   for (const path of [leftPath, rightPath])
     if (path !== "-" && !options.has("N") && process.files.kind(path) === undefined && !path.startsWith("/dev/"))
       throw new UsageError(`can't stat '${path}': ${new SystemError("ENOENT").message}`);
-  const isSame = await work.paths(leftPath, rightPath);
+  const isSame = await work.comparePaths(leftPath, rightPath);
   await work.flush();
   return isSame ? 0 : 1;
 });

@@ -1,6 +1,6 @@
 import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
-import { marked } from "./unified.js";
+import { formatDiffLine } from "./unified.js";
 
 const range = (from: number, to: number): string =>
   to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
@@ -8,7 +8,7 @@ const range = (from: number, to: number): string =>
 /** The output of `diff` without options, by POSIX and GNU. */
 export function* normal(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
   const lines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
-    Array.from({ length: to - from }, (_, i) => marked(mark, text, from + i)).join("");
+    Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");
   for (const { from, to } of changes) {
     const letter = from[0] === from[1] ? "a" : to[0] === to[1] ? "d" : "c";
     yield `${range(...from)}${letter}${range(...to)}\n`;

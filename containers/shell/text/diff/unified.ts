@@ -2,7 +2,7 @@ import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
 
 /** One line in the output. `\\ No newline` follows a last line without one. */
-export const marked = (mark: string, { lines, isWhole }: Lines, at: number): string =>
+export const formatDiffLine = (mark: string, { lines, endsWithNewline: isWhole }: Lines, at: number): string =>
   `${mark}${lines[at]}\n${!isWhole && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
 const range = (from: number, count: number): string =>
   count === 1 ? `${from + 1}` : `${count === 0 ? from : from + 1},${count}`;
@@ -24,11 +24,11 @@ export function* unified(
     yield `@@ -${range(from, changes[last].from[1] + after - from)} +${range(to, changes[last].to[1] + after - to)} @@\n`;
     let at = from;
     for (const change of changes.slice(first, last + 1)) {
-      for (; at < change.from[0]; at++) yield marked(" ", oldLines, at);
-      for (; at < change.from[1]; at++) yield marked("-", oldLines, at);
-      for (let i = change.to[0]; i < change.to[1]; i++) yield marked("+", newLines, i);
+      for (; at < change.from[0]; at++) yield formatDiffLine(" ", oldLines, at);
+      for (; at < change.from[1]; at++) yield formatDiffLine("-", oldLines, at);
+      for (let i = change.to[0]; i < change.to[1]; i++) yield formatDiffLine("+", newLines, i);
     }
-    for (; at < changes[last].from[1] + after; at++) yield marked(" ", oldLines, at);
+    for (; at < changes[last].from[1] + after; at++) yield formatDiffLine(" ", oldLines, at);
     first = last + 1;
   }
 }

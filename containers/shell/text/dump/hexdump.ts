@@ -22,14 +22,14 @@ function canonical(bytes: Uint8Array, offset: number): string {
   return `${hex(offset, 8)} ${pairs.padEnd(3 * WIDTH + 1)}  |${visible(bytes)}|`;
 }
 
-interface Piece {
+interface HexdumpFormatUnit {
   readonly times: number;
   readonly size: number;
   readonly format: string;
 }
 
 /** Parses `-e '16/1 "%02x" "\n"'`: the number of repetitions, the number of bytes, and the format. */
-function readFormat(text: string): readonly Piece[] {
+function readFormat(text: string): readonly HexdumpFormatUnit[] {
   return [...text.matchAll(/(?:(\d+)?\/?(\d+)?\s*)"((?:[^"\\]|\\.)*)"/g)].map(([, times, size, format]) => ({
     times: Number(times ?? 1) || 1,
     size: format.includes("%") ? Number(size ?? 1) : 0,
@@ -37,7 +37,7 @@ function readFormat(text: string): readonly Piece[] {
   }));
 }
 
-function formatted(pieces: readonly Piece[], bytes: Uint8Array): string {
+function applyFormat(pieces: readonly HexdumpFormatUnit[], bytes: Uint8Array): string {
   let [text, at] = ["", 0];
   const show = (format: string, unit: Uint8Array): string => {
     const shown = /%[-\d.]*_?[cps]/.exec(format)?.[0];
@@ -48,9 +48,9 @@ function formatted(pieces: readonly Piece[], bytes: Uint8Array): string {
   for (const { times, size, format } of pieces)
     for (let i = 0; i < times; i++) {
       // the last repetition has no spaces at its end
-      const own = times > 1 && i === times - 1 ? format.replace(/ +$/, "") : format;
+      const unitFormat = times > 1 && i === times - 1 ? format.replace(/ +$/, "") : format;
       const isMissing = size > 0 && at >= bytes.length;
-      const part = show(own, isMissing ? new Uint8Array(size) : bytes.subarray(at, at + size));
+      const part = show(unitFormat, isMissing ? new Uint8Array(size) : bytes.subarray(at, at + size));
       text += isMissing ? " ".repeat(part.length) : part;
       at += size;
     }
@@ -72,7 +72,7 @@ export const hexdump: Program = async (process) => {
       width,
       isVerbose,
       after: "",
-      line: (bytes) => formatted(pieces, bytes),
+      line: (bytes) => applyFormat(pieces, bytes),
     });
   }
   const isCanonical = options.has("C") || nameOf(process) === "hd";

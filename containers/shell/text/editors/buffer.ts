@@ -52,9 +52,9 @@ export class EditBuffer {
   /** At least one. */
   lines: string[];
   cursor: TextPosition = { line: 0, column: 0 };
-  private readonly done: UndoStep[] = [];
-  private undone: UndoStep[] = [];
-  private isOpen = false;
+  private readonly undoStack: UndoStep[] = [];
+  private redoStack: UndoStep[] = [];
+  private isStepOpen = false;
   private size = 0;
   private length: number;
   private version = 0;
@@ -75,13 +75,13 @@ export class EditBuffer {
     return { line, column: this.lines[line].length };
   }
 
-  keep(): void {
+  markSaved(): void {
     this.saved = this.version;
   }
 
   /** Ends the current undo step. */
   step(): void {
-    this.isOpen = false;
+    this.isStepOpen = false;
   }
 
   text(from: TextPosition, to: TextPosition): string {
@@ -102,12 +102,12 @@ export class EditBuffer {
     if (removed === added) return to;
     if (added.length > removed.length && this.length + added.length - removed.length > MAX_TEXT_LENGTH)
       throw new TextTooLong();
-    if (!this.isOpen) {
-      this.done.push({ changes: [], cursor: this.cursor, before: this.version, after: 0 });
-      this.isOpen = true;
+    if (!this.isStepOpen) {
+      this.undoStack.push({ changes: [], cursor: this.cursor, before: this.version, after: 0 });
+      this.isStepOpen = true;
     }
-    this.undone = [];
-    const step = this.done[this.done.length - 1];
+    this.redoStack = [];
+    const step = this.undoStack[this.undoStack.length - 1];
     const last = step.changes.at(-1);
     // consecutive typed characters merge into one change
     if (
@@ -122,38 +122,39 @@ export class EditBuffer {
     else step.changes.push({ from, removed, added });
     step.after = this.version = ++this.latest;
     this.size += removed.length + added.length;
-    while (this.size > MAX_UNDO_CHARS && this.done.length > 1) this.size -= sizeOf(this.done.shift() as UndoStep);
+    while (this.size > MAX_UNDO_CHARS && this.undoStack.length > 1)
+      this.size -= sizeOf(this.undoStack.shift() as UndoStep);
     return this.put(from, removed, added);
   }
 
   /** False if there is nothing to undo. */
   undo(): boolean {
-    const step = this.done.pop();
+    const step = this.undoStack.pop();
     if (!step) return false;
     for (const { from, removed, added } of step.changes.toReversed()) this.put(from, added, removed);
     const [first] = step.changes;
     const isThere =
       !isBefore(step.cursor, { ...first.from, column: 0 }) &&
       !isBefore(endOf(first.from, first.removed), { ...step.cursor, column: 0 });
-    this.cursor = this.inside(isThere ? step.cursor : placeOf(first));
-    this.undone.push(step);
+    this.cursor = this.clamp(isThere ? step.cursor : cursorForChange(first));
+    this.redoStack.push(step);
     this.version = step.before;
-    this.isOpen = false;
+    this.isStepOpen = false;
     return true;
   }
 
   redo(): boolean {
-    const step = this.undone.pop();
+    const step = this.redoStack.pop();
     if (!step) return false;
     for (const { from, removed, added } of step.changes) this.put(from, removed, added);
-    this.cursor = this.inside(placeOf(step.changes[0]));
-    this.done.push(step);
+    this.cursor = this.clamp(cursorForChange(step.changes[0]));
+    this.undoStack.push(step);
     this.version = step.after;
-    this.isOpen = false;
+    this.isStepOpen = false;
     return true;
   }
 
-  private inside({ line, column }: TextPosition): TextPosition {
+  private clamp({ line, column }: TextPosition): TextPosition {
     return line < this.lines.length ? { line, column } : { line: this.lines.length - 1, column: 0 };
   }
 
@@ -171,7 +172,7 @@ export class EditBuffer {
 }
 
 /** The cursor position for a change. A change that starts with a newline is shown on the following line. */
-const placeOf = ({ from, removed, added }: TextChange): TextPosition =>
+const cursorForChange = ({ from, removed, added }: TextChange): TextPosition =>
   from.column > 0 && /^\n/.test(removed + added) ? { line: from.line + 1, column: 0 } : from;
 const isSame = (a: TextPosition, b: TextPosition): boolean => a.line === b.line && a.column === b.column;
 const sizeOf = ({ changes }: UndoStep): number =>

@@ -13,7 +13,7 @@ const STDIN = "(standard input)";
 const MAX_DEPTH = 200;
 
 /** The leftmost-longest match at or after `from`. */
-function next(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
+function findNextMatch(search: GrepSearch, line: string, from: number): RegexMatch | undefined {
   let best: RegexMatch | undefined;
   for (const pattern of search.patterns) {
     const match = pattern.find(line, from);
@@ -25,7 +25,7 @@ function next(search: GrepSearch, line: string, from: number): RegexMatch | unde
 
 function* parts(search: GrepSearch, line: string): Generator<string> {
   for (let at = 0; at <= line.length; ) {
-    const match = next(search, line, at);
+    const match = findNextMatch(search, line, at);
     if (!match) return;
     if (match.end > match.start) yield line.slice(match.start, match.end);
     at = match.end > match.start ? match.end : match.end + 1;
@@ -39,7 +39,7 @@ function highlightMatches(search: GrepSearch, line: string): string {
   if (paint("x") === "x") return line;
   let [text, from] = ["", 0];
   for (let at = 0; at <= line.length; ) {
-    const match = next(search, line, at);
+    const match = findNextMatch(search, line, at);
     if (!match) break;
     text += line.slice(from, match.start) + paint(line.slice(match.start, match.end));
     from = match.end;
@@ -63,13 +63,13 @@ class Grep {
   }
 
   /** Whether the result is known, so that the search can stop. */
-  get isOver(): boolean {
+  get canStop(): boolean {
     return this.isFound && this.search.has("q");
   }
 
   /** Searches a file, or a folder with everything below it. */
   async path(path: string, depth = 0): Promise<void> {
-    const { has, takes, entersFolder } = this.search;
+    const { has, includesFile: takes, entersFolder } = this.search;
     const { files } = this.process;
     let input: ReturnType<typeof inputOf> | undefined;
     try {
@@ -89,7 +89,7 @@ class Grep {
           if (kind === "link" && !has("R") && (isFolder || isGnu(files))) continue;
           if (isFolder ? entersFolder(name) : takes(name) && files.kind(below) === "file")
             await this.path(below, depth + 1);
-          if (this.isOver) return;
+          if (this.canStop) return;
         }
         return;
       }
@@ -170,7 +170,7 @@ export const grep: Program = failingWith(2, async (process) => {
   const isDeep = search.has("r") || search.has("R");
   const paths = search.paths.length > 0 ? search.paths : [isDeep ? "" : "-"];
   const work = new Grep(process, search, search.has("H") || ((paths.length > 1 || isDeep) && !search.has("h")));
-  for (const path of paths) if (!work.isOver) await work.path(path);
+  for (const path of paths) if (!work.canStop) await work.path(path);
   if (search.has("q") && work.isFound) return 0;
   return work.hasFailed ? 2 : work.isFound ? 0 : 1;
 });

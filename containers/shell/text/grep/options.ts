@@ -17,7 +17,7 @@ export interface GrepSearch {
   readonly max: number;
   readonly colours: GrepColours;
   /** Whether a file in a folder is searched. */
-  takes(name: string): boolean;
+  includesFile(name: string): boolean;
   entersFolder(name: string): boolean;
 }
 
@@ -33,7 +33,7 @@ function glob(pattern: string): (name: string) => boolean {
 /**
  * Translates the subset of PCRE that POSIX can express. Otherwise throws the UsageError of a grep built without `-P`.
  */
-function fromPerl(source: string): string {
+function translatePcre(source: string): string {
   if (/\(\?(?!:)|\\[KbBGQAZz1-9]|[*+?}][?+]/.test(source))
     throw new UsageError("support for the -P option is not compiled into this --disable-perl-regexp binary");
   const classes: Readonly<Record<string, string>> = { d: "0-9", w: "[:alnum:]_", s: "[:space:]" };
@@ -66,9 +66,9 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
     ignoreCase: options.has("i") || options.has("y"),
     whole: options.has("x") ? ("text" as const) : options.has("w") ? ("word" as const) : undefined,
   };
-  const lines = sources.flatMap((source) => (options.has("P") ? fromPerl(source) : source).split("\n"));
+  const lines = sources.flatMap((source) => (options.has("P") ? translatePcre(source) : source).split("\n"));
   const context = (letter: string): number => count(options.value(letter) ?? options.value("C") ?? "0");
-  const [included, excluded, barred] = ["include", "exclude", "exclude-dir"].map((name) =>
+  const [included, excluded, excludedDirs] = ["include", "exclude", "exclude-dir"].map((name) =>
     options.values(name).map(glob),
   );
   return {
@@ -82,8 +82,8 @@ export async function readSearch(process: Process, name: string): Promise<GrepSe
       process.env.get("TERM") !== "dumb" && process.descriptors.get(1)?.terminal !== undefined,
     ),
     max: options.has("m") ? count(options.value("m") as string) : Number.POSITIVE_INFINITY,
-    takes: (file) =>
+    includesFile: (file) =>
       (included.length === 0 || included.some((fits) => fits(file))) && !excluded.some((fits) => fits(file)),
-    entersFolder: (folder) => !barred.some((fits) => fits(folder)),
+    entersFolder: (folder) => !excludedDirs.some((fits) => fits(folder)),
   };
 }

@@ -25,7 +25,7 @@ function text(value: JqJson, what: string): string {
   if (typeof value !== "string") throw new JqError(`${describeValue(value)} ${what}`);
   return value;
 }
-function numeric(value: JqJson): number {
+function requireNumber(value: JqJson): number {
   if (typeof value !== "number") throw new JqError(`${describeValue(value)} number required`);
   return value;
 }
@@ -33,10 +33,10 @@ function array(value: JqJson, what: string): readonly JqJson[] {
   if (!isArray(value)) throw new JqError(`${describeValue(value)} ${what}`);
   return value;
 }
-const calculated =
+const mathBuiltin =
   (calculate: (value: number) => number): JqBuiltin =>
   (value) =>
-    calculate(numeric(value));
+    calculate(requireNumber(value));
 
 function length(value: JqJson): JqJson {
   if (value === null) return 0;
@@ -107,7 +107,7 @@ function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
     .sort(([, a], [, b]) => compare(a, b));
 }
 
-function grouped(value: JqJson, by: JqJson): JqJson {
+function groupBy(value: JqJson, by: JqJson): JqJson {
   const groups: JqJson[][] = [];
   let last: JqJson | undefined;
   for (const [item, key] of sorted(value, by)) {
@@ -164,24 +164,24 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "tojson/0": (value) => write(value),
   "fromjson/0": fromJson,
   "tonumber/0": toNumber,
-  "floor/0": calculated(Math.floor),
-  "ceil/0": calculated(Math.ceil),
-  "round/0": calculated((value) => Math.sign(value) * Math.round(Math.abs(value))),
-  "sqrt/0": calculated(Math.sqrt),
-  "fabs/0": calculated(Math.abs),
-  "abs/0": calculated(Math.abs),
-  "log/0": calculated(Math.log),
-  "log2/0": calculated(Math.log2),
-  "log10/0": calculated(Math.log10),
-  "exp/0": calculated(Math.exp),
-  "pow/2": (_, base, exponent) => numeric(base) ** numeric(exponent),
+  "floor/0": mathBuiltin(Math.floor),
+  "ceil/0": mathBuiltin(Math.ceil),
+  "round/0": mathBuiltin((value) => Math.sign(value) * Math.round(Math.abs(value))),
+  "sqrt/0": mathBuiltin(Math.sqrt),
+  "fabs/0": mathBuiltin(Math.abs),
+  "abs/0": mathBuiltin(Math.abs),
+  "log/0": mathBuiltin(Math.log),
+  "log2/0": mathBuiltin(Math.log2),
+  "log10/0": mathBuiltin(Math.log10),
+  "exp/0": mathBuiltin(Math.exp),
+  "pow/2": (_, base, exponent) => requireNumber(base) ** requireNumber(exponent),
   "infinite/0": () => Number.POSITIVE_INFINITY,
   "nan/0": () => Number.NaN,
-  "isinfinite/0": (value) => Math.abs(numeric(value)) === Number.POSITIVE_INFINITY,
-  "isnan/0": (value) => Number.isNaN(numeric(value)),
+  "isinfinite/0": (value) => Math.abs(requireNumber(value)) === Number.POSITIVE_INFINITY,
+  "isnan/0": (value) => Number.isNaN(requireNumber(value)),
   "sort/0": (value) => [...array(value, "cannot be sorted, as it is not an array")].sort(compare),
   "sorted_by/1": (value, by) => sorted(value, by).map(([item]) => item),
-  "grouped_by/1": grouped,
+  "grouped_by/1": groupBy,
   "reverse/0": (value) =>
     typeof value === "string"
       ? [...value].reverse().join("")
@@ -189,7 +189,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
         ? []
         : [...array(value, "cannot be reversed, as it is not an array")].reverse(),
   "flatten/0": (value) => flattened(array(value, "cannot be flattened"), Number.POSITIVE_INFINITY),
-  "flatten/1": (value, depth) => flattened(array(value, "cannot be flattened"), numeric(depth)),
+  "flatten/1": (value, depth) => flattened(array(value, "cannot be flattened"), requireNumber(depth)),
   "transpose/0": (value) => {
     const rows = array(value, "cannot be transposed") as readonly (readonly JqJson[])[];
     return Array.from({ length: Math.max(0, ...rows.map((row) => row.length)) }, (_, i) =>
@@ -229,7 +229,8 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
   "now/0": function () {
     return this.host.now() / 1000;
   },
-  "strftime/1": (value, format) => strftime(text(format, "strftime/1 requires a string format"), numeric(value) * 1000),
+  "strftime/1": (value, format) =>
+    strftime(text(format, "strftime/1 requires a string format"), requireNumber(value) * 1000),
   "fromdateiso8601/0": secondsOf,
   "input/0": function () {
     const next = this.host.next();
@@ -240,7 +241,7 @@ export const BUILTINS: Readonly<Record<string, JqBuiltin>> = {
     throw new Halt(0);
   },
   "halt_error/1": (value, code) => {
-    throw new Halt(numeric(code), value);
+    throw new Halt(requireNumber(code), value);
   },
   "builtins/0": () => Object.keys(BUILTINS),
 };

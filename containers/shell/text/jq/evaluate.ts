@@ -75,23 +75,23 @@ export class JqEvaluator {
         return;
       case "index":
         for (const of of this.run(node.of, scope, input))
-          for (const { value: key } of this.run(node.at, scope, plain(input))) yield inside(of, key);
+          for (const { value: key } of this.run(node.at, scope, withoutPath(input))) yield childAt(of, key);
         return;
       case "slice":
         for (const of of this.run(node.of, scope, input))
-          for (const to of node.to ? this.run(node.to, scope, plain(input)) : [NULL])
-            for (const from of node.from ? this.run(node.from, scope, plain(input)) : [NULL])
-              yield inside(of, sliceKey(from.value, to.value));
+          for (const to of node.to ? this.run(node.to, scope, withoutPath(input)) : [NULL])
+            for (const from of node.from ? this.run(node.from, scope, withoutPath(input)) : [NULL])
+              yield childAt(of, sliceKey(from.value, to.value));
         return;
       case "each":
         for (const of of this.run(node.of, scope, input)) {
-          if (isArray(of.value)) for (let i = 0; i < of.value.length; i++) yield inside(of, i);
-          else if (isObject(of.value)) for (const key of of.value.keys()) yield inside(of, key);
+          if (isArray(of.value)) for (let i = 0; i < of.value.length; i++) yield childAt(of, i);
+          else if (isObject(of.value)) for (const key of of.value.keys()) yield childAt(of, key);
           else throw new JqError(`Cannot iterate over ${of.value === null ? "null" : describeValue(of.value)}`);
         }
         return;
       case "array":
-        yield { value: node.of ? this.all(node.of, scope, input) : [] };
+        yield { value: node.of ? this.collect(node.of, scope, input) : [] };
         return;
       case "object":
         return yield* this.object(node, scope, input);
@@ -103,20 +103,22 @@ export class JqEvaluator {
         return yield* this.run(node.right, scope, input);
       case "and":
       case "or":
-        for (const { value: left } of this.run(node.left, scope, plain(input))) {
+        for (const { value: left } of this.run(node.left, scope, withoutPath(input))) {
           if (isTrue(left) === (node.kind === "or")) yield { value: node.kind === "or" };
-          else for (const { value: right } of this.run(node.right, scope, plain(input))) yield { value: isTrue(right) };
+          else
+            for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
+              yield { value: isTrue(right) };
         }
         return;
       case "otherwise":
-        return yield* this.otherwise(node.left, node.right, scope, input);
+        return yield* this.alternative(node.left, node.right, scope, input);
       case "binary":
-        for (const { value: right } of this.run(node.right, scope, plain(input)))
-          for (const { value: left } of this.run(node.left, scope, plain(input)))
+        for (const { value: right } of this.run(node.right, scope, withoutPath(input)))
+          for (const { value: left } of this.run(node.left, scope, withoutPath(input)))
             yield { value: RELATIONS[node.operator]?.(compare(left, right)) ?? calculate(node.operator, left, right) };
         return;
       case "minus":
-        for (const { value } of this.run(node.of, scope, plain(input))) {
+        for (const { value } of this.run(node.of, scope, withoutPath(input))) {
           if (typeof value !== "number") throw new JqError(`${describeValue(value)} cannot be negated`);
           yield { value: -value };
         }
@@ -124,7 +126,7 @@ export class JqEvaluator {
       case "update":
         return yield* this.update(node, scope, input);
       case "if":
-        for (const { value } of this.run(node.condition, scope, plain(input))) {
+        for (const { value } of this.run(node.condition, scope, withoutPath(input))) {
           const chosen = isTrue(value) ? node.yes : node.no;
           if (chosen) yield* this.run(chosen, scope, input);
           else yield input;
@@ -139,7 +141,7 @@ export class JqEvaluator {
         }
         return;
       case "bind":
-        for (const { value } of this.run(node.source, scope, plain(input)))
+        for (const { value } of this.run(node.source, scope, withoutPath(input)))
           for (const inner of this.bind(node.pattern, value, scope)) yield* this.run(node.body, inner, input);
         return;
       case "reduce":
@@ -175,9 +177,9 @@ export class JqEvaluator {
     }
   }
 
-  private all(node: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqJson[] {
+  private collect(node: JqFilter, scope: JqScope | undefined, input: LocatedValue): JqJson[] {
     const values: JqJson[] = [];
-    for (const { value } of this.run(node, scope, plain(input))) values.push(value);
+    for (const { value } of this.run(node, scope, withoutPath(input))) values.push(value);
     return values;
   }
 
@@ -221,12 +223,12 @@ export class JqEvaluator {
   ): Generator<readonly JqJson[]> {
     if (found.length === filters.length) yield found;
     else
-      for (const { value } of this.run(filters[found.length], scope, plain(input)))
+      for (const { value } of this.run(filters[found.length], scope, withoutPath(input)))
         yield* this.product(filters, scope, input, [...found, value]);
   }
 
   /** `a // b`: all results of a that are neither null nor false; without any, those of b. */
-  private *otherwise(
+  private *alternative(
     left: JqFilter,
     right: JqFilter,
     scope: JqScope | undefined,
@@ -332,9 +334,9 @@ export class JqEvaluator {
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
-    for (const { value: first } of this.run(node.first, scope, plain(input))) {
+    for (const { value: first } of this.run(node.first, scope, withoutPath(input))) {
       let state: JqJson = first;
-      for (const { value } of this.run(node.source, scope, plain(input)))
+      for (const { value } of this.run(node.source, scope, withoutPath(input)))
         for (const inner of this.bind(node.pattern, value, scope)) {
           let isEmpty = true;
           for (const next of this.run(node.step, inner, { value: state })) {
@@ -365,15 +367,15 @@ export class JqEvaluator {
     const key = `${name}/${args.length}`;
     const found = find(scope, key);
     if (found && isClosure(found.value)) return yield* this.apply(found.value, found, args, scope, input);
-    const own: JqDefinition | undefined = prelude(key);
-    if (own) return yield* this.apply({ ...own, scope: undefined }, undefined, args, scope, input);
+    const closureScope: JqDefinition | undefined = prelude(key);
+    if (closureScope) return yield* this.apply({ ...closureScope, scope: undefined }, undefined, args, scope, input);
     if (key === "empty/0") return;
     if (key === "path/1") {
       for (const path of this.paths(args[0], scope, input.value)) yield { value: path };
       return;
     }
     if (key === "getpath/1") {
-      for (const { value: path } of this.run(args[0], scope, plain(input)))
+      for (const { value: path } of this.run(args[0], scope, withoutPath(input)))
         yield {
           value: getPath(input.value, path as JqPath),
           ...(input.path && { path: [...input.path, ...(path as JqPath)] }),
@@ -381,8 +383,8 @@ export class JqEvaluator {
       return;
     }
     if (key === "range/2") {
-      for (const { value: from } of this.run(args[0], scope, plain(input)))
-        for (const { value: to } of this.run(args[1], scope, plain(input))) {
+      for (const { value: from } of this.run(args[0], scope, withoutPath(input)))
+        for (const { value: to } of this.run(args[1], scope, withoutPath(input))) {
           if (typeof from !== "number" || typeof to !== "number") throw new JqError("Range bounds must be numeric");
           for (let i = from; i < to; i++) {
             if (++this.steps > MAX_STEPS) throw new JqError("the filter takes too long");
@@ -399,21 +401,21 @@ export class JqEvaluator {
   }
 
   private *apply(
-    { parameters, body, scope: own }: Closure,
+    { parameters, body, scope: closureScope }: Closure,
     at: JqScope | undefined,
     args: readonly JqFilter[],
     scope: JqScope | undefined,
     input: LocatedValue,
   ): Generator<LocatedValue> {
     // lexical scope: a function sees itself and earlier definitions, and a filter argument sees the caller's scope
-    let inner: JqScope | undefined = parameters.length === 0 && own ? own : at;
+    let inner: JqScope | undefined = parameters.length === 0 && closureScope ? closureScope : at;
     const values = parameters.flatMap((parameter, i) =>
       parameter.startsWith("$") ? [{ name: parameter, filter: args[i] }] : [],
     );
     for (const [i, parameter] of parameters.entries())
       inner = {
         name: `${parameter.replace("$", "")}/0`,
-        value: { parameters: [], body: args[i], scope: scope ?? NOTHING },
+        value: { parameters: [], body: args[i], scope: scope ?? EMPTY_SCOPE },
         next: inner,
       };
     const filters = values.map(({ filter }) => filter);
@@ -429,12 +431,12 @@ export class JqEvaluator {
 
 const NULL: LocatedValue = { value: null };
 /** The empty scope. */
-const NOTHING: JqScope = { name: "", value: null, next: undefined };
+const EMPTY_SCOPE: JqScope = { name: "", value: null, next: undefined };
 
 /** The value alone, when no path is needed. */
-const plain = (item: LocatedValue): LocatedValue => (item.path ? { value: item.value } : item);
+const withoutPath = (item: LocatedValue): LocatedValue => (item.path ? { value: item.value } : item);
 
-function inside({ value, path }: LocatedValue, key: JqJson): LocatedValue {
+function childAt({ value, path }: LocatedValue, key: JqJson): LocatedValue {
   return path ? { value: getKey(value, key), path: [...path, key] } : { value: getKey(value, key) };
 }
 

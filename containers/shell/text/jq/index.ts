@@ -40,20 +40,20 @@ class Jq {
   async run(): Promise<number> {
     const { has, filter } = this.options;
     // `input` cannot wait, so filters that may use it get the whole input first
-    const isWhole = has("s") || has("n") || /\binputs?\b/.test(filter);
+    const needsAllInput = has("s") || has("n") || /\binputs?\b/.test(filter);
     let text = "";
     try {
-      if (!has("n") || isWhole)
+      if (!has("n") || needsAllInput)
         for await (const piece of this.texts()) {
-          if (isWhole) {
+          if (needsAllInput) {
             this.process.allocate(piece.length * PARSED_BYTES);
             text += piece;
-          } else await this.each(piece);
+          } else await this.processChunk(piece);
         }
-      if (isWhole) this.read(text);
-      if (has("n")) await this.work(null);
-      else if (has("s")) await this.work(has("R") ? text : this.all());
-      else if (isWhole) await this.each(text);
+      if (needsAllInput) this.read(text);
+      if (has("n")) await this.runFilter(null);
+      else if (has("s")) await this.runFilter(has("R") ? text : this.all());
+      else if (needsAllInput) await this.processChunk(text);
     } catch (error) {
       if (!(error instanceof JsonError)) throw error;
       await this.process.stderr.write(`parse error: ${error.message}\n`);
@@ -95,13 +95,13 @@ class Jq {
     return values;
   }
 
-  private async each(text: string): Promise<void> {
+  private async processChunk(text: string): Promise<void> {
     this.read(text);
-    for (let value = this.next(); value !== undefined; value = this.next()) await this.work(value);
+    for (let value = this.next(); value !== undefined; value = this.next()) await this.runFilter(value);
     this.before += this.reader.line - 1;
   }
 
-  private async work(value: JqJson): Promise<void> {
+  private async runFilter(value: JqJson): Promise<void> {
     const { has } = this.options;
     try {
       for (const result of this.evaluator.results(value)) {
@@ -126,7 +126,7 @@ const HELP =
 /** Only some images have it, and busybox does not. */
 export const jq: Program = async (process) => {
   let filter = "";
-  const complain = async (text: string, code: number): Promise<number> => {
+  const reportError = async (text: string, code: number): Promise<number> => {
     await process.stderr.write(`jq: error: ${text}\n`);
     return code;
   };
@@ -141,12 +141,12 @@ export const jq: Program = async (process) => {
       return error.code;
     }
     if (error instanceof FilterError)
-      return complain(
+      return reportError(
         `${error.message}${error.message.includes(", line") ? "" : `, line 1:\n${filter}`}\njq: 1 compile error`,
         3,
       );
-    if (error instanceof RangeError) return complain("the filter calls itself too often", 5);
+    if (error instanceof RangeError) return reportError("the filter calls itself too often", 5);
     if (!(error instanceof UsageError)) throw error;
-    return complain(`${error.message}\n${HELP.trimEnd()}`, 2);
+    return reportError(`${error.message}\n${HELP.trimEnd()}`, 2);
   }
 };

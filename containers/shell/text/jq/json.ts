@@ -43,7 +43,7 @@ export class JsonReader extends TextScanner {
     throw new JsonError(`${text} at line ${lines.length}, column ${(lines.at(-1) as string).length}`);
   }
 
-  private takes(char: string): boolean {
+  private accept(char: string): boolean {
     this.match(SPACES);
     if (this.source[this.at] !== char) return false;
     this.at++;
@@ -53,26 +53,26 @@ export class JsonReader extends TextScanner {
   private value(depth: number): JqJson {
     if (depth > MAX_DEPTH) this.fail("Exceeds depth limit for parsing");
     this.match(SPACES);
-    if (this.takes("{")) {
+    if (this.accept("{")) {
       const object = new Map<string, JqJson>();
-      while (!this.takes("}")) {
-        if (object.size > 0 && !this.takes(",")) this.fail("Objects must consist of key:value pairs");
-        if (!this.takes('"')) this.fail("Object keys must be strings");
+      while (!this.accept("}")) {
+        if (object.size > 0 && !this.accept(",")) this.fail("Objects must consist of key:value pairs");
+        if (!this.accept('"')) this.fail("Object keys must be strings");
         const key = this.string();
-        if (!this.takes(":")) this.fail("Objects must consist of key:value pairs");
+        if (!this.accept(":")) this.fail("Objects must consist of key:value pairs");
         object.set(key, this.value(depth + 1));
       }
       return object;
     }
-    if (this.takes("[")) {
+    if (this.accept("[")) {
       const array: JqJson[] = [];
-      while (!this.takes("]")) {
-        if (array.length > 0 && !this.takes(",")) this.fail("Expected separator between values");
+      while (!this.accept("]")) {
+        if (array.length > 0 && !this.accept(",")) this.fail("Expected separator between values");
         array.push(this.value(depth + 1));
       }
       return array;
     }
-    if (this.takes('"')) return this.string();
+    if (this.accept('"')) return this.string();
     const number = this.match(NUMBER);
     if (number !== "") return /n/i.test(number) ? Number.NaN : Number(number);
     const constant = this.match(/true|false|null/y);

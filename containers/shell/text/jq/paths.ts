@@ -10,9 +10,9 @@ const MAX_ARRAY_LENGTH = 1_000_000;
 /** The key of a slice is an object: `{"start": 1, "end": null}`. */
 export const sliceKey = (start: JqJson, end: JqJson): JqJson => objectOf({ start, end });
 
-function edges(key: ReadonlyMap<string, JqJson>, length: number): [number, number] {
-  const edge = (value: JqJson | undefined, whole: number, round: (value: number) => number): number => {
-    if (value === null || value === undefined) return whole;
+function sliceBounds(key: ReadonlyMap<string, JqJson>, length: number): [number, number] {
+  const edge = (value: JqJson | undefined, fallback: number, round: (value: number) => number): number => {
+    if (value === null || value === undefined) return fallback;
     if (typeof value !== "number") throw new JqError("Start and end indices of an array slice must be numbers");
     const at = round(value);
     return Math.min(length, Math.max(0, at < 0 ? at + length : at));
@@ -24,10 +24,10 @@ function edges(key: ReadonlyMap<string, JqJson>, length: number): [number, numbe
 export function getKey(value: JqJson, key: JqJson): JqJson {
   if (isObject(key)) {
     if (value === null) return null;
-    if (isArray(value)) return value.slice(...edges(key, value.length));
+    if (isArray(value)) return value.slice(...sliceBounds(key, value.length));
     if (typeof value === "string") {
       const chars = [...value];
-      return chars.slice(...edges(key, chars.length)).join("");
+      return chars.slice(...sliceBounds(key, chars.length)).join("");
     }
   }
   if (value === null && (typeof key === "string" || typeof key === "number" || key === null)) return null;
@@ -56,7 +56,7 @@ function setKey(value: JqJson, key: JqJson, next: JqJson): JqJson {
   if (isObject(key) && (value === null || isArray(value))) {
     if (!isArray(next)) throw new JqError("A slice of an array can only be assigned another array");
     const items = [...(value ?? [])];
-    const [from, to] = edges(key, items.length);
+    const [from, to] = sliceBounds(key, items.length);
     return [...items.slice(0, from), ...next, ...items.slice(to)];
   }
   throw new JqError(`Cannot index ${typeOf(value)} with ${typeof key === "string" ? `"${key}"` : typeOf(key)}`);
@@ -85,7 +85,7 @@ function deletePath(value: JqJson, [key, ...rest]: JqPath): JqJson {
   if (isArray(value) && typeof key === "number")
     return value.filter((_, i) => i !== (key < 0 ? key + value.length : key));
   if (isArray(value) && isObject(key)) {
-    const [from, to] = edges(key, value.length);
+    const [from, to] = sliceBounds(key, value.length);
     return [...value.slice(0, from), ...value.slice(to)];
   }
   throw new JqError(`Cannot delete field at ${typeof key === "string" ? "object" : "array"} index of ${typeOf(value)}`);

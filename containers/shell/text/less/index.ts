@@ -28,7 +28,7 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
       }
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
-      pager.say(error.message);
+      pager.setMessage(error.message);
     }
   pager.finish();
   // the process waits for keys again

@@ -1,7 +1,7 @@
 /** The pager of `less`. It shows input while that is still arriving. */
 import type { WindowSize } from "../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../terminal/full-screen.js";
-import { endFitting, textWidth } from "../../terminal/width.js";
+import { suffixWithin, textWidth } from "../../terminal/width.js";
 import { rowOf } from "../editors/characters.js";
 import { type LineSearch, regexSearch, toRegexText } from "../editors/find.js";
 import { isAbove, type TextRow, TextRows } from "../editors/rows.js";
@@ -30,7 +30,7 @@ export class LessPager implements FullScreen {
   private search: { readonly find: LineSearch; readonly text: string; readonly isBackward: boolean } | undefined;
   private size: WindowSize = { columns: 80, rows: 24 };
   /** An action deferred until the end of the input. */
-  private awaited: (() => void) | undefined;
+  private pendingAction: (() => void) | undefined;
   private wake = (): void => {};
   private begin = (): void => {};
   /** Resolves when there is something to show. */
@@ -65,9 +65,9 @@ export class LessPager implements FullScreen {
   /** Marks the end of the input. */
   finish(): void {
     this.isComplete = true;
-    const { awaited } = this;
-    this.awaited = undefined;
-    awaited?.();
+    const { pendingAction } = this;
+    this.pendingAction = undefined;
+    pendingAction?.();
     this.begin();
     this.show();
   }
@@ -78,7 +78,7 @@ export class LessPager implements FullScreen {
     const count = this.typed === "" ? undefined : Number(this.typed);
     this.typed = "";
     if (/^[/?:\d]$/.test(key)) this.typed = key;
-    else if (key === "^C") this.awaited = undefined;
+    else if (key === "^C") this.pendingAction = undefined;
     else if (Object.hasOwn(KEYS, key)) KEYS[key](this, count);
     if (this.needsMore) this.wake();
   }
@@ -108,20 +108,20 @@ export class LessPager implements FullScreen {
     const prompt =
       this.typed ||
       this.message ||
-      (this.awaited ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
+      (this.pendingAction ? "Waiting for data... (^C to abort)" : this.isAtEnd ? "\x1b[7m(END)\x1b[27m" : ":");
     // biome-ignore lint/suspicious/noControlCharactersInRegex: the colours of the prompt take no room
     const width = textWidth(prompt.replace(/\x1b\[\d+m/g, ""));
     return {
-      rows: [...text, width < size.columns ? prompt : endFitting(prompt, size.columns - 1)],
+      rows: [...text, width < size.columns ? prompt : suffixWithin(prompt, size.columns - 1)],
       cursor: [height, Math.min(size.columns - 1, width)],
     };
   }
 
-  say(message: string): void {
+  setMessage(message: string): void {
     this.message = message;
   }
 
-  leave(): void {
+  quit(): void {
     this.status = 0;
   }
 
@@ -166,7 +166,7 @@ export class LessPager implements FullScreen {
   }
 
   private get needsMore(): boolean {
-    return this.awaited !== undefined || this.lines.length < this.top.line + AHEAD;
+    return this.pendingAction !== undefined || this.lines.length < this.top.line + AHEAD;
   }
 
   private get rows(): TextRows {
@@ -180,7 +180,7 @@ export class LessPager implements FullScreen {
 
   private whenComplete(run: () => void): void {
     if (this.isComplete) run();
-    else this.awaited = run;
+    else this.pendingAction = run;
   }
 
   /** Returns true if the prompt consumed the key. */
@@ -189,12 +189,12 @@ export class LessPager implements FullScreen {
     if (key === "backspace") this.typed = this.typed.slice(0, -1);
     else if (key === "^C" || key === "^G") this.typed = "";
     else if (isNumber ? /^\d$/.test(key) : [...key].length === 1) this.typed += key;
-    else if (!isNumber && key === "enter") this.enter();
+    else if (!isNumber && key === "enter") this.submitPrompt();
     else return !isNumber;
     return true;
   }
 
-  private enter(): void {
+  private submitPrompt(): void {
     const [mark, text] = [this.typed[0], this.typed.slice(1)];
     this.typed = "";
     if (mark === ":") {
@@ -229,7 +229,7 @@ const HELP = "q: leave  Space, b: next page, last page  /: search, n: go on  g, 
 const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined) => void>> = Object.fromEntries(
   (
     [
-      ["q Q", (pager) => pager.leave()],
+      ["q Q", (pager) => pager.quit()],
       ["j e enter down ^N ^E ^J", (pager, count = 1) => pager.move(count)],
       ["k y up ^P ^Y ^K", (pager, count = 1) => pager.move(-count)],
       ["space f z ^F ^V page-down", (pager, count) => pager.move(count ?? page(pager))],
@@ -240,7 +240,7 @@ const KEYS: Readonly<Record<string, (pager: LessPager, count: number | undefined
       ["G > end last-line", (pager, count) => (count === undefined ? pager.goToEnd() : pager.goTo(count))],
       ["n", (pager) => pager.next()],
       ["N", (pager) => pager.next(true)],
-      ["h H", (pager) => pager.say(HELP)],
+      ["h H", (pager) => pager.setMessage(HELP)],
     ] satisfies (readonly [string, (pager: LessPager, count: number | undefined) => void])[]
   ).flatMap(([names, act]) => names.split(" ").map((name) => [name === "space" ? " " : name.replace("-", " "), act])),
 );

@@ -53,15 +53,15 @@ const factorial = (n: number): number => (n <= 1 ? 1 : n * factorial(n - 1));
 /**
  * Counts consecutive unbounded repetitions. They divide the text between them, which limits the combinations to try.
  */
-const chained = (node: RegexNode): number => {
-  if (node.kind === "group") return chained(node.node);
-  if (node.kind === "all") return node.nodes.reduce((sum, child) => sum + chained(child), 0);
+const countChainedRepeats = (node: RegexNode): number => {
+  if (node.kind === "group") return countChainedRepeats(node.node);
+  if (node.kind === "all") return node.nodes.reduce((sum, child) => sum + countChainedRepeats(child), 0);
   return node.kind === "repeat" && node.max === Number.POSITIVE_INFINITY ? 1 : 0;
 };
 
 /** The longest text that stays within the given number of backtracking attempts. */
 export function getTextLimit(node: RegexNode, isAnchored: boolean, max: number): number {
-  const share = factorial(chained(node) + (isAnchored ? 0 : 1));
+  const share = factorial(countChainedRepeats(node) + (isAnchored ? 0 : 1));
   const isFast = (length: number): boolean =>
     (countMatchAttempts(node, length) * (isAnchored ? 1 : length)) / share <= max;
   let length = 8;

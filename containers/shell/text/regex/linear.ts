@@ -18,14 +18,14 @@ interface CaptureMark {
 interface RegexThread {
   readonly step: number;
   readonly start: number;
-  readonly notes: CaptureMark | undefined;
+  readonly captures: CaptureMark | undefined;
 }
 
 /** About half a second of work. */
 const MAX_WORK = 20_000_000;
 
 /** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */
-export class Linear {
+export class PikeVm {
   private readonly steps: RegexInstruction[] = [];
 
   constructor(
@@ -39,36 +39,36 @@ export class Linear {
   /** Returns the start and end of the match and of each group, or -1 for a group that did not participate. */
   find(text: string, from: number): number[] | undefined {
     const seen = new Int32Array(this.steps.length).fill(-1);
-    let best: { readonly start: number; readonly end: number; readonly notes: CaptureMark | undefined } | undefined;
+    let best: { readonly start: number; readonly end: number; readonly captures: CaptureMark | undefined } | undefined;
     let threads: RegexThread[] = [];
     let work = 0;
     for (let at = from; at <= text.length; at++) {
-      if (!best) threads.push({ step: 0, start: at, notes: undefined });
+      if (!best) threads.push({ step: 0, start: at, captures: undefined });
       if (threads.length === 0) break;
       const code = at < text.length ? text.charCodeAt(at) : -1;
       const next: RegexThread[] = [];
       const stack = threads.reverse();
       for (let thread = stack.pop(); thread; thread = stack.pop()) {
-        const { step, start, notes } = thread;
+        const { step, start, captures } = thread;
         if (seen[step] === at || (best && start > best.start)) continue;
         seen[step] = at;
         if (++work > MAX_WORK) throw new RegexError("Regular expression too big");
         const now = this.steps[step];
         if (now.kind === "set") {
-          if (code >= 0 && now.set[code & 255]) next.push({ step: step + 1, start, notes });
+          if (code >= 0 && now.set[code & 255]) next.push({ step: step + 1, start, captures });
         } else if (now.kind === "fork") {
-          stack.push({ step: now.second, start, notes }, { step: now.first, start, notes });
+          stack.push({ step: now.second, start, captures }, { step: now.first, start, captures });
         } else if (now.kind === "save")
-          stack.push({ step: step + 1, start, notes: { slot: now.slot, at, before: notes } });
+          stack.push({ step: step + 1, start, captures: { slot: now.slot, at, before: captures } });
         else if (now.kind === "place") {
-          if (isAt(now.place, text, at)) stack.push({ step: step + 1, start, notes });
-        } else if (!best || start < best.start || at > best.end) best = { start, end: at, notes };
+          if (isAt(now.place, text, at)) stack.push({ step: step + 1, start, captures });
+        } else if (!best || start < best.start || at > best.end) best = { start, end: at, captures };
       }
       threads = next;
     }
     if (!best) return undefined;
     const result = new Array<number>(2 * this.groups + 2).fill(-1);
-    for (let note = best.notes; note; note = note.before) if (result[note.slot] < 0) result[note.slot] = note.at;
+    for (let note = best.captures; note; note = note.before) if (result[note.slot] < 0) result[note.slot] = note.at;
     [result[0], result[1]] = [best.start, best.end];
     return result;
   }

@@ -41,7 +41,7 @@ export interface Syntax {
 const MAX_REPEATS = 32_767;
 const MAX_DEPTH = 200;
 const ESCAPES: Readonly<Record<string, string>> = { n: "\n", t: "\t", r: "\r", f: "\f", v: "\v", a: "\x07" };
-const PLACES: Readonly<Record<string, RegexAnchor>> = {
+const ANCHORS: Readonly<Record<string, RegexAnchor>> = {
   "<": "word start",
   ">": "word end",
   b: "boundary",
@@ -86,13 +86,13 @@ export class RegexParser {
 
   private alternation(): RegexNode {
     if (++this.depth > MAX_DEPTH) throw new RegexError("Regular expression too big");
-    const nodes = [this.all()];
-    while (this.accept("|")) nodes.push(this.all());
+    const nodes = [this.concatenation()];
+    while (this.accept("|")) nodes.push(this.concatenation());
     this.depth--;
     return nodes.length === 1 ? nodes[0] : { kind: "either", nodes };
   }
 
-  private all(): RegexNode {
+  private concatenation(): RegexNode {
     const nodes: RegexNode[] = [];
     while (this.at < this.source.length && !this.isAt("|") && !this.isAt(")")) {
       const node = this.atom(nodes.length === 0);
@@ -164,7 +164,7 @@ export class RegexParser {
     }
     if (escapes && Object.hasOwn(ESCAPES, escaped)) return this.char(ESCAPES[escaped]);
     if (Object.hasOwn(SETS, escaped)) return { kind: "set", set: SETS[escaped] };
-    if (Object.hasOwn(PLACES, escaped)) return { kind: "place", place: PLACES[escaped] };
+    if (Object.hasOwn(ANCHORS, escaped)) return { kind: "place", place: ANCHORS[escaped] };
     return this.char(escaped);
   }
 
@@ -212,9 +212,9 @@ export class RegexParser {
   private member(): number {
     const { source } = this;
     if (this.at >= source.length) throw new RegexError("Unmatched [, [^, [:, [., or [=");
-    const [all, , char] = /^\[([.=])(.)\1\]/s.exec(source.slice(this.at, this.at + 5)) ?? [];
-    if (all) {
-      this.at += all.length;
+    const [concatenation, , char] = /^\[([.=])(.)\1\]/s.exec(source.slice(this.at, this.at + 5)) ?? [];
+    if (concatenation) {
+      this.at += concatenation.length;
       return char.charCodeAt(0);
     }
     const next = source[this.at + 1];

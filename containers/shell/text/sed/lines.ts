@@ -17,18 +17,18 @@ export class LineSource {
   lacksNewline = false;
   private lines: readonly string[] = [];
   private at = 0;
-  private isWhole = true;
+  private endsWithNewline = true;
   private groups: AsyncGenerator<Lines> | undefined;
   private close = (): void => {};
   private nextPath = "-";
-  private readonly left: string[];
+  private readonly remainingPaths: string[];
 
   constructor(
     private readonly process: Process,
     paths: readonly string[],
     private readonly end: string,
   ) {
-    this.left = [...paths];
+    this.remainingPaths = [...paths];
   }
 
   async next(): Promise<string | undefined> {
@@ -36,7 +36,7 @@ export class LineSource {
     this.path = this.nextPath;
     this.number++;
     const line = this.lines[this.at++];
-    this.lacksNewline = !this.isWhole;
+    this.lacksNewline = !this.endsWithNewline;
     return line;
   }
 
@@ -53,7 +53,7 @@ export class LineSource {
     for (;;)
       try {
         if (!this.groups) {
-          const path = this.left.shift();
+          const path = this.remainingPaths.shift();
           if (path === undefined) return false;
           this.nextPath = path;
           const input = inputOf(this.process, path);
@@ -63,7 +63,7 @@ export class LineSource {
         const { value, done } = await this.groups.next();
         if (!done) {
           this.at = 0;
-          ({ lines: this.lines, isWhole: this.isWhole } = value);
+          ({ lines: this.lines, endsWithNewline: this.endsWithNewline } = value);
           return true;
         }
         this.groups = undefined;

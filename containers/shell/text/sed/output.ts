@@ -8,7 +8,7 @@ import type { SedCommand } from "./script.js";
  */
 export class SedOutput {
   private readonly out: BufferedOutput;
-  private owesEnd = false;
+  private hasPendingNewline = false;
 
   constructor(
     output: ProgramOutput,
@@ -17,15 +17,15 @@ export class SedOutput {
     this.out = new BufferedOutput(output);
   }
 
-  async line(text: string, isCut: boolean): Promise<void> {
+  async line(text: string, lacksNewline: boolean): Promise<void> {
     await this.text(text);
-    if (isCut) this.owesEnd = true;
+    if (lacksNewline) this.hasPendingNewline = true;
     else await this.out.add(this.end);
   }
 
   async text(text: string): Promise<void> {
-    if (this.owesEnd) await this.out.add(this.end);
-    this.owesEnd = false;
+    if (this.hasPendingNewline) await this.out.add(this.end);
+    this.hasPendingNewline = false;
     await this.out.add(text);
   }
 
@@ -74,7 +74,7 @@ const LISTED: Readonly<Record<string, string>> = {
 };
 
 /** `l`: makes all characters visible, in lines of 70 characters. */
-export function listed(text: string): string {
+export function formatUnambiguous(text: string): string {
   const chars = Array.from(
     text,
     (char) => LISTED[char] ?? (/[ -~]/.test(char) ? char : `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`),

@@ -30,7 +30,7 @@ export function readParts(text: string): ReplacementPart[] {
   return parts;
 }
 
-function filled(parts: readonly ReplacementPart[], { groups }: RegexMatch): string {
+function expandReplacement(parts: readonly ReplacementPart[], { groups }: RegexMatch): string {
   let result = "";
   let [lasting, once]: [CaseChange | undefined, CaseChange | undefined] = [undefined, undefined];
   for (const part of parts) {
@@ -70,7 +70,7 @@ export function replace(
     // there is no empty match directly after another match
     if (!(isEmpty && match.start === last)) {
       const isWanted = ++count >= nth;
-      result += isWanted ? filled(parts, match) : text.slice(match.start, match.end);
+      result += isWanted ? expandReplacement(parts, match) : text.slice(match.start, match.end);
       if (isWanted) changes++;
     }
     at = last = match.end;

@@ -6,7 +6,7 @@ import { inputOf } from "../../streams.js";
 import { eachLine, fromWord, MAX_VALUE_LENGTH } from "../bytes.js";
 import type { Regex } from "../regex.js";
 import type { LineSource } from "./lines.js";
-import { listed, type SedFiles, type SedOutput } from "./output.js";
+import { formatUnambiguous, type SedFiles, type SedOutput } from "./output.js";
 import { replace } from "./replace.js";
 import type { FileAction, SedAddress, SedCommand, Substitution, TextAction } from "./script.js";
 
@@ -128,7 +128,7 @@ export class Sed {
           return "again";
         }
         case "l":
-          await this.out.text(listed(this.pattern));
+          await this.out.text(formatUnambiguous(this.pattern));
           break;
         case "n": {
           if (await source.isLast()) return "over";
@@ -173,7 +173,7 @@ export class Sed {
   }
 
   private async substitute(substitution: Substitution): Promise<boolean> {
-    const result = replace(this.pattern, this.used(substitution.regex), substitution)?.text;
+    const result = replace(this.pattern, this.resolveRegex(substitution.regex), substitution)?.text;
     if (result === undefined) return false;
     if (result.length > MAX_VALUE_LENGTH) throw new OutOfMemory();
     this.pattern = result;
@@ -182,18 +182,18 @@ export class Sed {
     return true;
   }
 
-  private used(regex: Regex | undefined): Regex {
+  private resolveRegex(regex: Regex | undefined): Regex {
     const now = regex ?? this.lastRegex;
     if (!now) throw new CommandError("no previous regexp");
     this.lastRegex = now;
     return now;
   }
 
-  private async fits(address: SedAddress): Promise<boolean> {
+  private async matchesAddress(address: SedAddress): Promise<boolean> {
     const { number } = this.source;
     if (address.kind === "line") return number === address.line;
     if (address.kind === "last") return this.source.isLast();
-    if (address.kind === "regex") return this.used(address.regex).test(this.pattern);
+    if (address.kind === "regex") return this.resolveRegex(address.regex).test(this.pattern);
     if (address.kind === "step")
       return address.step > 0
         ? number >= address.first && (number - address.first) % address.step === 0
@@ -202,14 +202,14 @@ export class Sed {
   }
 
   private async selects({ from, to, index }: SedCommand): Promise<boolean> {
-    if (!from || !to) return !from || this.fits(from);
+    if (!from || !to) return !from || this.matchesAddress(from);
     const { number } = this.source;
     if (this.ranges.has(index)) {
       const end = this.ranges.get(index);
-      if (end !== undefined ? number >= end : await this.fits(to)) this.ranges.delete(index);
+      if (end !== undefined ? number >= end : await this.matchesAddress(to)) this.ranges.delete(index);
       return end === undefined || number <= end;
     }
-    if (!(await this.fits(from))) return false;
+    if (!(await this.matchesAddress(from))) return false;
     let end: number | undefined;
     if (to.kind === "line") end = to.line;
     if (to.kind === "more") end = number + to.lines;

@@ -5,15 +5,15 @@ import { UsageError } from "../../options.js";
 export type SortValue = string | number;
 
 /** The start or end of a key: field and character, from 1. */
-interface Edge {
+interface SortKeyPosition {
   readonly field: number;
   readonly char: number;
   /** Ignores the spaces before the field. */
-  readonly skips: boolean;
+  readonly skipsBlanks: boolean;
 }
 interface SortKey {
-  readonly from: Edge;
-  readonly to: Edge | undefined;
+  readonly from: SortKeyPosition;
+  readonly to: SortKeyPosition | undefined;
   /** The key's own comparison options; empty for those of the command. */
   readonly flags: string;
 }
@@ -25,11 +25,11 @@ export function readKey(text: string): SortKey {
   const [, field, char, flags, lastField, lastChar, lastFlags = ""] = KEY.exec(text) ?? [];
   if (field === undefined || field === "0") throw new UsageError("bad field specification");
   return {
-    from: { field: Number(field), char: Number(char ?? 1), skips: flags.includes("b") },
+    from: { field: Number(field), char: Number(char ?? 1), skipsBlanks: flags.includes("b") },
     to:
       lastField === undefined
         ? undefined
-        : { field: Number(lastField), char: Number(lastChar ?? 0), skips: lastFlags.includes("b") },
+        : { field: Number(lastField), char: Number(lastChar ?? 0), skipsBlanks: lastFlags.includes("b") },
     flags: (flags + lastFlags).replaceAll("b", ""),
   };
 }
@@ -57,10 +57,10 @@ function fieldsOf(line: string, separator: string | undefined): readonly (readon
 /** The part of a line for a key. */
 export function keyOf(line: string, { from, to }: SortKey, separator: string | undefined): string {
   const fields = fieldsOf(line, separator);
-  const at = ({ field, char, skips }: Edge): number => {
+  const at = ({ field, char, skipsBlanks }: SortKeyPosition): number => {
     const [begin, end] = fields[field - 1] ?? [line.length, line.length];
     let start = begin;
-    if (skips) while (start < end && /[ \t]/.test(line[start])) start++;
+    if (skipsBlanks) while (start < end && /[ \t]/.test(line[start])) start++;
     return start + char;
   };
   const begin = at(from) - 1;

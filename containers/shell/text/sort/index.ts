@@ -14,7 +14,7 @@ type LineComparison = (left: number, right: number) => number;
 const RUN = 8192;
 
 /** A merge sort that yields to the event loop between runs. */
-async function sorted(process: Process, count: number, compare: LineComparison): Promise<Uint32Array> {
+async function mergeSort(process: Process, count: number, compare: LineComparison): Promise<Uint32Array> {
   let from = Uint32Array.from({ length: count }, (_, i) => i);
   for (let at = 0; at < count; at += RUN) {
     from.subarray(at, at + RUN).sort(compare);
@@ -54,12 +54,12 @@ export const sort: Program = failingWith(2, async (process) => {
   const keys = options.values("k").map(readKey);
   const separator = options.has("t") ? fromWord(options.value("t") as string).replace("\\0", "\0") : undefined;
   if (separator !== undefined && separator.length !== 1) throw new UsageError("bad -t parameter");
-  const ways = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
-  const valuesBy = ways.map(valueBy);
+  const keyFlags = keys.length > 0 ? keys.map((key) => key.flags || flags) : [flags];
+  const valuesBy = keyFlags.map(valueBy);
   const lines: string[] = [];
   /** For each key, the sort values of all lines; when the key is the whole line, the lines themselves. */
-  const values: SortValue[][] = ways.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
-  const signs = ways.map((way) => (way.includes("r") ? -1 : 1));
+  const values: SortValue[][] = keyFlags.map((way, i) => (keys[i] || /[^r]/.test(way) ? [] : lines));
+  const signs = keyFlags.map((way) => (way.includes("r") ? -1 : 1));
   const byKeys: LineComparison = (left, right) => {
     for (let i = 0; i < signs.length; i++) {
       const [a, b] = [values[i][left], values[i][right]];
@@ -95,7 +95,7 @@ export const sort: Program = failingWith(2, async (process) => {
       );
     return wrong < 0 ? 0 : 1;
   }
-  const result = await sorted(process, lines.length, compare);
+  const result = await mergeSort(process, lines.length, compare);
   const file = outputOf(process, options.value("o") ?? "-");
   const out = new BufferedOutput(file);
   for (let i = 0; i < result.length; i++) {

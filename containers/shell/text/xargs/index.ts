@@ -52,7 +52,7 @@ class Xargs {
     if (this.running.size >= max) await this.waitForSlot();
   }
 
-  async rest(): Promise<void> {
+  async waitForAll(): Promise<void> {
     while (this.running.size > 0) await this.waitForSlot();
   }
 
@@ -130,7 +130,7 @@ export const xargs: Program = async (process) => {
   const work = new Xargs(process, options);
   try {
     await feed(work, end === undefined ? wordsOf(process, input) : partsOf(process, input, end), command, options);
-    await work.rest();
+    await work.waitForAll();
     return work.code;
   } catch (error) {
     if (!(error instanceof Stop)) throw error;

@@ -18,7 +18,7 @@ function members(...options: readonly Options[]) {
   const views = names.map(() => new ReplicaSetView(() => {}));
   const positions = names.map(() => 0);
   const gone = new Set<number>();
-  views[0].adopt(config, names[0]);
+  views[0].installConfig(config, names[0]);
   const settle = (now: number): string => {
     const present = views.flatMap((view, i) => (gone.has(i) ? [] : [{ view, i }]));
     for (let round = 0; round < 6; round++) {

@@ -121,7 +121,7 @@ describe("redis: ClusterView", () => {
 
   it("resolves a config epoch collision", () => {
     const { view } = nodes(THREE);
-    view("a").change("a", { epoch: 3 });
+    view("a").updateNode("a", { epoch: 3 });
     view("a").onGossip({ ...view("c").gossip(), offset: 0, to: "a" }, 0);
     expect(view("a").me.epoch).toBe(4);
   });

@@ -11,7 +11,7 @@ import { renderNano } from "./render.js";
 import { replaceFrom } from "./replace.js";
 import { type NanoOptions, NanoText } from "./text.js";
 
-const counted = (lines: number): string => `${lines} ${lines === 1 ? "line" : "lines"}`;
+const formatLineCount = (lines: number): string => `${lines} ${lines === 1 ? "line" : "lines"}`;
 const errorMessage = (error: unknown): string => {
   if (error instanceof SystemError) return error.message;
   throw error;
@@ -45,14 +45,14 @@ export class NanoEditor implements FullScreen {
       this.name = path;
       this.isDos = isDos(text ?? "");
       this.text = this.textWith(withoutReturns(text ?? ""));
-      this.say(
+      this.setMessage(
         text === undefined
           ? "New File"
-          : `Read ${counted(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`,
+          : `Read ${formatLineCount(this.lineCount)}${this.isDos ? " (converted from DOS format)" : ""}`,
       );
-      if (!this.files.isWritable(path)) this.say(`File '${path}' is unwritable`);
+      if (!this.files.isWritable(path)) this.setMessage(`File '${path}' is unwritable`);
     } catch (error) {
-      this.say(
+      this.setMessage(
         error instanceof SystemError && error.code === "EISDIR"
           ? `"${path}" is a directory`
           : `Error reading ${path}: ${errorMessage(error)}`,
@@ -63,16 +63,16 @@ export class NanoEditor implements FullScreen {
 
   press(key: string, pasted?: string): void {
     try {
-      this.act(key, pasted);
+      this.handleKey(key, pasted);
     } catch (error) {
       if (!(error instanceof TextTooLong)) throw error;
       this.question = undefined;
-      this.say(error.message);
+      this.setMessage(error.message);
     }
   }
 
-  private act(key: string, pasted: string | undefined): void {
-    this.say("");
+  private handleKey(key: string, pasted: string | undefined): void {
+    this.setMessage("");
     if (this.question) this.answer(this.question, key, pasted);
     else if (this.help) {
       if (/^(?:\^[XGC]|q)$/.test(key)) this.help = undefined;
@@ -104,7 +104,7 @@ export class NanoEditor implements FullScreen {
   save(then = (): void => {}): void {
     const answer = (path: string): void => {
       const write = (): void => this.write(path, then);
-      if (path === "") this.say("Cancelled");
+      if (path === "") this.setMessage("Cancelled");
       else if (path === this.name || !this.exists(path)) write();
       else {
         const check = (key: string): void => {
@@ -122,7 +122,7 @@ export class NanoEditor implements FullScreen {
     else this.write(this.name);
   }
 
-  leave(): void {
+  quit(): void {
     const end = (): void => {
       this.status = 0;
     };
@@ -135,10 +135,10 @@ export class NanoEditor implements FullScreen {
     const answer = (path: string): void => {
       try {
         const text = this.files.read(path);
-        if (text === undefined) this.say(`File "${path}" not found`);
+        if (text === undefined) this.setMessage(`File "${path}" not found`);
         else this.text.type(withoutReturns(text));
       } catch (error) {
-        this.say(`Error reading ${path}: ${errorMessage(error)}`);
+        this.setMessage(`Error reading ${path}: ${errorMessage(error)}`);
       }
     };
     this.ask({ label: "File to insert: ", answer });
@@ -147,22 +147,22 @@ export class NanoEditor implements FullScreen {
   search(): void {
     const answer = (text: string): void => {
       this.wanted = text || this.wanted;
-      this.next();
+      this.findNext();
     };
     this.ask({ label: `Search${this.wanted === "" ? "" : ` [${this.wanted}]`}: `, answer });
   }
 
-  next(): void {
+  findNext(): void {
     const { buffer } = this.text;
     const { line, column } = buffer.cursor;
     const found = this.wanted === "" ? undefined : findFrom(buffer, plainSearch(this.wanted), buffer.cursor);
     if (!found) {
-      this.say(`"${this.wanted}" not found`);
+      this.setMessage(`"${this.wanted}" not found`);
       return;
     }
-    if (found.from.line === line && found.from.column === column) this.say("This is the only occurrence");
-    else if (found.isWrapped) this.say("Search Wrapped");
-    this.text.go(found.from);
+    if (found.from.line === line && found.from.column === column) this.setMessage("This is the only occurrence");
+    else if (found.isWrapped) this.setMessage("Search Wrapped");
+    this.text.moveTo(found.from);
   }
 
   replace(): void {
@@ -170,7 +170,7 @@ export class NanoEditor implements FullScreen {
     const parts = {
       buffer,
       ask: (question: NanoPrompt) => this.ask(question),
-      say: (message: string) => this.say(message),
+      say: (message: string) => this.setMessage(message),
     };
     const start = (wanted: string): void => {
       if (wanted !== "")
@@ -183,7 +183,7 @@ export class NanoEditor implements FullScreen {
     const answer = (text: string): void => {
       const [line, column = 1] = text.split(/[,\s]+/).map(Number);
       if (text !== "" && Number.isInteger(line) && Number.isInteger(column)) this.text.goTo(line, column);
-      else this.say("Invalid line or column number");
+      else this.setMessage("Invalid line or column number");
     };
     this.ask({ label: "Enter line number, column number: ", answer });
   }
@@ -205,7 +205,7 @@ export class NanoEditor implements FullScreen {
     return lines.length - (lines.at(-1) === "" ? 1 : 0);
   }
 
-  private say(message: string): void {
+  private setMessage(message: string): void {
     this.text.message = message;
   }
 
@@ -217,7 +217,7 @@ export class NanoEditor implements FullScreen {
     if (!question.press(key, pasted)) return;
     // the answer may lead to another question
     if (this.question === question) this.question = undefined;
-    if (key === "^C") this.say("Cancelled");
+    if (key === "^C") this.setMessage("Cancelled");
   }
 
   /** The cursor is on the first row, so that each key moves the text. */
@@ -251,12 +251,12 @@ export class NanoEditor implements FullScreen {
     try {
       this.files.write(path, buffer.lines.join(this.isDos ? "\r\n" : "\n"));
     } catch (error) {
-      this.say(`Error writing ${path}: ${errorMessage(error)}`);
+      this.setMessage(`Error writing ${path}: ${errorMessage(error)}`);
       return;
     }
     this.name = path;
-    buffer.keep();
-    this.say(`Wrote ${counted(this.lineCount)}`);
+    buffer.markSaved();
+    this.setMessage(`Wrote ${formatLineCount(this.lineCount)}`);
     then();
   }
 }
@@ -267,12 +267,12 @@ const KEYS: Readonly<Record<string, (nano: NanoEditor) => void>> = {
   "^R": (nano) => nano.insert(),
   "^S": (nano) => nano.quickSave(),
   "^W": (nano) => nano.search(),
-  "^X": (nano) => nano.leave(),
+  "^X": (nano) => nano.quit(),
   "^\\": (nano) => nano.replace(),
   "^_": (nano) => nano.goTo(),
   "Alt+#": (nano) => nano.toggleNumbers(),
   "Alt+N": (nano) => nano.toggleNumbers(),
-  "Alt+W": (nano) => nano.next(),
+  "Alt+W": (nano) => nano.findNext(),
   "Alt+n": (nano) => nano.toggleNumbers(),
-  "Alt+w": (nano) => nano.next(),
+  "Alt+w": (nano) => nano.findNext(),
 };

@@ -1,7 +1,7 @@
 /** What nano shows: its title, the text, a message or a question, and two lines of help. */
 import type { WindowSize } from "../../../../container.js";
 import type { ScreenFrame } from "../../../terminal/full-screen.js";
-import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
+import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.js";
 import type { EditBuffer, TextPosition } from "../buffer.js";
 import { isBefore } from "../buffer.js";
 import { columnsTo, rowOf } from "../characters.js";
@@ -44,7 +44,7 @@ const NARROW = 13;
 
 const reversed = (text: string): string => `\x1b[7m${text}\x1b[27m`;
 const padded = (text: string, width: number): string =>
-  fitting(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
+  prefixWithin(text, width) + " ".repeat(Math.max(0, width - textWidth(text)));
 
 function titleOf({ name, buffer }: NanoView, columns: number): string {
   const [left, right] = ["  GNU nano 7.2", buffer.isModified ? "Modified " : "         "];
@@ -106,8 +106,9 @@ export function renderNano(view: NanoView, { columns, rows }: WindowSize): Scree
   const note =
     message === ""
       ? ""
-      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${fitting(message, columns - 4)} ]`)}`;
-  const before = question && endFitting(question.question.label + question.text.slice(0, question.cursor), columns - 1);
+      : `${" ".repeat(Math.max(0, Math.floor((columns - textWidth(message) - 4) / 2)))}${reversed(`[ ${prefixWithin(message, columns - 4)} ]`)}`;
+  const before =
+    question && suffixWithin(question.question.label + question.text.slice(0, question.cursor), columns - 1);
   const asked = question && `${before}${question.text.slice(question.cursor)}`;
   const all = [
     titleOf(view, columns),

@@ -52,11 +52,11 @@ export class NanoText {
 
   type(text: string): void {
     if (this.options.isReadOnly) this.message = "Key is invalid in view mode";
-    else this.go(this.buffer.replace(this.buffer.cursor, this.buffer.cursor, text));
+    else this.moveTo(this.buffer.replace(this.buffer.cursor, this.buffer.cursor, text));
     this.mark = undefined;
   }
 
-  go(to: TextPosition): void {
+  moveTo(to: TextPosition): void {
     this.buffer.cursor = to;
   }
 
@@ -64,10 +64,10 @@ export class NanoText {
   goTo(line: number, column = 1): void {
     const { lines } = this.buffer;
     const to = Math.max(0, Math.min(lines.length, line < 0 ? lines.length + line + 1 : line) - 1);
-    this.go({ line: to, column: columnAt(lines[to], Math.max(0, column - 1), this.options.tab) });
+    this.moveTo({ line: to, column: columnAt(lines[to], Math.max(0, column - 1), this.options.tab) });
   }
 
-  tell(): void {
+  showPosition(): void {
     const { lines, cursor } = this.buffer;
     const text = this.current;
     const [line, column, width] = [
@@ -87,16 +87,16 @@ export class NanoText {
     return columnsTo(this.current, this.buffer.cursor.column, this.options.tab);
   }
 
-  by(lines: number): void {
-    this.go(this.moves.to(lines));
+  moveByLines(lines: number): void {
+    this.moveTo(this.moves.to(lines));
   }
 
-  byPage(by: 1 | -1): void {
-    this.by(by * Math.max(1, this.height() - 2));
+  byPage(moveByLines: 1 | -1): void {
+    this.moveByLines(moveByLines * Math.max(1, this.height() - 2));
   }
 
   toColumn(column: number): void {
-    this.go({ line: this.buffer.cursor.line, column: Math.min(column, this.current.length) });
+    this.moveTo({ line: this.buffer.cursor.line, column: Math.min(column, this.current.length) });
   }
 
   newLine(): void {
@@ -114,12 +114,12 @@ export class NanoText {
     const [start, end] = this.marked ?? inOrder(this.buffer.cursor, to);
     if (this.options.isReadOnly) return;
     this.buffer.replace(start, end, "");
-    this.go(start);
+    this.moveTo(start);
     this.mark = undefined;
   }
 
   /** Cuts or copies the selection, or the current line. Consecutive cuts accumulate. */
-  take(key: "^K" | "Alt+6"): void {
+  cutOrCopy(key: "^K" | "Alt+6"): void {
     const { buffer, marked, clip } = this;
     const { line } = buffer.cursor;
     const end = line + 1 === buffer.lines.length ? buffer.last : { line: line + 1, column: 0 };
@@ -127,10 +127,10 @@ export class NanoText {
     const text = buffer.text(from, to);
     if (text !== "") clip.text = (this.last === key && !marked ? clip.text : "") + text;
     if (key === "^K") {
-      this.go(from);
+      this.moveTo(from);
       this.mark = undefined;
       this.remove(to);
-    } else if (!marked) this.go(end);
+    } else if (!marked) this.moveTo(end);
     this.mark = undefined;
   }
 
@@ -157,26 +157,26 @@ export class NanoText {
 const KEYS: Readonly<Record<string, (text: NanoText) => void>> = Object.fromEntries(
   (
     [
-      ["left ^B", (text) => text.go(backward(text.buffer, text.buffer.cursor))],
-      ["right ^F", (text) => text.go(forward(text.buffer, text.buffer.cursor))],
-      ["up ^P", (text) => text.by(-1)],
-      ["down ^N", (text) => text.by(1)],
+      ["left ^B", (text) => text.moveTo(backward(text.buffer, text.buffer.cursor))],
+      ["right ^F", (text) => text.moveTo(forward(text.buffer, text.buffer.cursor))],
+      ["up ^P", (text) => text.moveByLines(-1)],
+      ["down ^N", (text) => text.moveByLines(1)],
       ["page-up ^Y", (text) => text.byPage(-1)],
       ["page-down ^V", (text) => text.byPage(1)],
       ["home ^A", (text) => text.toColumn(0)],
       ["end ^E", (text) => text.toColumn(Number.POSITIVE_INFINITY)],
-      ["word-left", (text) => text.go(previousWord(text.buffer, text.buffer.cursor))],
-      ["word-right", (text) => text.go(nextWord(text.buffer, text.buffer.cursor))],
-      ["first-line Alt+\\ Alt+|", (text) => text.go({ line: 0, column: 0 })],
-      ["last-line Alt+/ Alt+?", (text) => text.go(text.buffer.last)],
+      ["word-left", (text) => text.moveTo(previousWord(text.buffer, text.buffer.cursor))],
+      ["word-right", (text) => text.moveTo(nextWord(text.buffer, text.buffer.cursor))],
+      ["first-line Alt+\\ Alt+|", (text) => text.moveTo({ line: 0, column: 0 })],
+      ["last-line Alt+/ Alt+?", (text) => text.moveTo(text.buffer.last)],
       ["backspace", (text) => text.remove(backward(text.buffer, text.buffer.cursor))],
       ["delete ^D", (text) => text.remove(forward(text.buffer, text.buffer.cursor))],
       ["enter", (text) => text.newLine()],
       ["tab", (text) => text.indent()],
-      ["^K", (text) => text.take("^K")],
-      ["Alt+6 Alt+^", (text) => text.take("Alt+6")],
+      ["^K", (text) => text.cutOrCopy("^K")],
+      ["Alt+6 Alt+^", (text) => text.cutOrCopy("Alt+6")],
       ["^U", (text) => text.paste()],
-      ["^C", (text) => text.tell()],
+      ["^C", (text) => text.showPosition()],
       ["Alt+u Alt+U", (text) => text.undo()],
       ["Alt+e Alt+E", (text) => text.redo()],
       ["Alt+a Alt+A ^^", (text) => text.toggleMark()],

@@ -18,7 +18,7 @@ function classOf(char: string, isBig: boolean): number {
 }
 
 /** The end of the characters of one class. */
-function past(text: string, column: number, isBig: boolean): number {
+function endOfClassRun(text: string, column: number, isBig: boolean): number {
   const kind = classOf(text[column], isBig);
   let at = column;
   while (at < text.length && classOf(text[at], isBig) === kind) at++;
@@ -29,7 +29,7 @@ function past(text: string, column: number, isBig: boolean): number {
 export function wordForward(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at =
     column < lines[line].length && classOf(lines[line][column], isBig) !== 0
-      ? past(lines[line], column, isBig)
+      ? endOfClassRun(lines[line], column, isBig)
       : column;
   for (let i = line; ; i++) {
     const text = lines[i];
@@ -61,7 +61,7 @@ export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig:
   for (let i = line; ; i++) {
     const text = lines[i];
     while (at < text.length && classOf(text[at], isBig) === 0) at++;
-    if (at < text.length) return { line: i, column: past(text, at, isBig) - 1 };
+    if (at < text.length) return { line: i, column: endOfClassRun(text, at, isBig) - 1 };
     if (i + 1 === lines.length) return { line: i, column: Math.max(0, text.length - 1) };
     at = 0;
   }
@@ -73,7 +73,7 @@ export function wordAround(text: string, column: number, isBig: boolean): readon
   const kind = classOf(text[column], isBig);
   let from = column;
   while (from > 0 && classOf(text[from - 1], isBig) === kind) from--;
-  return [from, past(text, column, isBig)];
+  return [from, endOfClassRun(text, column, isBig)];
 }
 
 /** `}` and `{`: the next empty line after some text. */
@@ -88,8 +88,8 @@ const PAIRS = "()[]{}";
 
 /** Finds the matching bracket. */
 export function matchingBracket(lines: TextLines, { line, column }: TextPosition): TextPosition | undefined {
-  const own = lines[line][column];
-  const index = PAIRS.indexOf(own);
+  const bracket = lines[line][column];
+  const index = PAIRS.indexOf(bracket);
   if (index < 0) return undefined;
   const by = index % 2 === 0 ? 1 : -1;
   const other = PAIRS[index + by];
@@ -97,7 +97,7 @@ export function matchingBracket(lines: TextLines, { line, column }: TextPosition
   for (let i = line; i >= 0 && i < lines.length; i += by) {
     const text = lines[i];
     for (let at = i === line ? column : by > 0 ? 0 : text.length - 1; at >= 0 && at < text.length; at += by) {
-      if (text[at] === own) depth++;
+      if (text[at] === bracket) depth++;
       else if (text[at] === other && --depth === 0) return { line: i, column: at };
     }
   }

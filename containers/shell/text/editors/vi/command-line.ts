@@ -27,7 +27,7 @@ function write(vi: ViSession, { first, last, hasLines, isForced, text }: ExComma
   writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: sign === ">>" });
 }
 
-function leave(vi: ViSession, isForced: boolean, status = 0): void {
+function quit(vi: ViSession, isForced: boolean, status = 0): void {
   if (vi.buffer.isModified && !isForced) throw new ViError("E37: No write since last change (add ! to override)");
   vi.status = status;
 }
@@ -60,7 +60,7 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
 }
 
 /** `:g/web/d` */
-function* onMatching(
+function* runGlobal(
   vi: ViSession,
   { first, last, hasLines, text, isForced }: ExCommand,
   isReversed: boolean,
@@ -94,27 +94,27 @@ function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExC
   vi.cursor = vi.firstCharacter(range.from.line);
 }
 
-function tell(vi: ViSession, message: string): void {
+function setMessage(vi: ViSession, message: string): void {
   vi.message = message;
 }
 
 type RunEx = (vi: ViSession, command: ExCommand) => void | ViSteps<void>;
 const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^(?:w|wr|write|wa|wall)$/, write],
-  [/^(?:q|quit|qa|qall|quita|quitall|clo|close)$/, (vi, { isForced }) => leave(vi, isForced)],
-  [/^(?:cq|cquit)$/, (vi) => leave(vi, true, 1)],
+  [/^(?:q|quit|qa|qall|quita|quitall|clo|close)$/, (vi, { isForced }) => quit(vi, isForced)],
+  [/^(?:cq|cquit)$/, (vi) => quit(vi, true, 1)],
   [
     /^(?:wq|wqa|wqall)$/,
     (vi, command) => {
       write(vi, command);
-      leave(vi, command.isForced);
+      quit(vi, command.isForced);
     },
   ],
   [
     /^(?:x|xit|exi|exit|xa|xall)$/,
     (vi, command) => {
       if (vi.buffer.isModified) write(vi, command);
-      leave(vi, command.isForced);
+      quit(vi, command.isForced);
     },
   ],
   [/^(?:e|edit)$/, edit],
@@ -135,8 +135,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
         Array.from({ length: last - first + 1 }, (_, i) => first + i),
       ),
   ],
-  [/^g(?:lobal)?$/, (vi, command) => onMatching(vi, command, false)],
-  [/^v(?:global)?$/, (vi, command) => onMatching(vi, command, true)],
+  [/^g(?:lobal)?$/, (vi, command) => runGlobal(vi, command, false)],
+  [/^v(?:global)?$/, (vi, command) => runGlobal(vi, command, true)],
   [/^(?:d|delete)$/, (vi, { first, last }) => cut(vi, linesOf(vi, first, last), undefined)],
   [/^(?:y|yank)$/, (vi, { first, last }) => yank(vi, linesOf(vi, first, last), undefined)],
   [/^(?:pu|put)$/, (vi, { isForced }) => void put(vi, 1, isForced, undefined)],
@@ -154,8 +154,8 @@ const COMMANDS: readonly (readonly [names: RegExp, run: RunEx])[] = [
   [/^<+$/, (vi, { first, last }) => shift(vi, linesOf(vi, first, last), -1)],
   [/^u(?:ndo)?$/, (vi) => void vi.buffer.undo()],
   [/^red(?:o)?$/, (vi) => void vi.buffer.redo()],
-  [/^(?:f|file)$/, (vi) => tell(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
-  [/^(?:h|help)$/, (vi) => tell(vi, "i: type, Esc: stop typing, :w saves, :q leaves, :q! leaves without saving")],
+  [/^(?:f|file)$/, (vi) => setMessage(vi, `"${vi.name}" line ${vi.cursor.line + 1} of ${vi.lines.length}`)],
+  [/^(?:h|help)$/, (vi) => setMessage(vi, "i: type, Esc: stop typing, :w saves, :q leaves, :q! leaves without saving")],
   [
     /^(?:noh|nohlsearch|sy|syntax|colo|colorscheme|filetype|let|au|autocmd|hi|highlight|map|nmap|nnoremap|inoremap|imap|vnoremap|mode|redr|redraw)$/,
     () => {},

@@ -67,7 +67,7 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
     throw new ViError(`"${path}" E212: Can't open file for writing: ${error.message}`);
   }
   if (vi.name === "") vi.name = path;
-  if (path === vi.name && isWhole) vi.buffer.keep();
+  if (path === vi.name && isWhole) vi.buffer.markSaved();
   vi.message = `"${path}" ${isNew ? "[New] " : ""}${counted(text, isEmpty ? 0 : lines.length)} ${isAppended ? "appended" : "written"}`;
 }
 

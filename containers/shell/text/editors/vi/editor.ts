@@ -22,7 +22,7 @@ export class ViEditor implements FullScreen {
   private readonly vi: ViSession;
   private readonly steps: ViSteps<void>;
   /** Keys that `.` repeats. */
-  private again: ViKey[] = [];
+  private replayQueue: ViKey[] = [];
   /** The keys of the current command. */
   private keys: ViKey[] = [];
   private last: LastChange | undefined;
@@ -55,16 +55,18 @@ export class ViEditor implements FullScreen {
     this.vi.message = "";
     const { mode, typed } = this.vi;
     // pasted text is inserted, not run as commands
-    const isAlone = name === "paste" && mode === "" && typed === undefined;
-    for (const key of isAlone ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }]) this.pass(key);
-    for (let key = this.again.shift(); key && this.status === undefined; key = this.again.shift()) this.pass(key);
+    const isNormalModePaste = name === "paste" && mode === "" && typed === undefined;
+    for (const key of isNormalModePaste ? [{ name: "i" }, { name, text }, { name: "escape" }] : [{ name, text }])
+      this.feedKey(key);
+    for (let key = this.replayQueue.shift(); key && this.status === undefined; key = this.replayQueue.shift())
+      this.feedKey(key);
   }
 
   render(size: WindowSize): ScreenFrame {
     return renderVi(this.vi, size);
   }
 
-  private pass(key: ViKey): void {
+  private feedKey(key: ViKey): void {
     this.keys.push(key);
     this.steps.next(key);
   }
@@ -96,7 +98,7 @@ export class ViEditor implements FullScreen {
         vi.message = error.message;
       }
       // drops the remaining keys of a failed command
-      this.again = [];
+      this.replayQueue = [];
       vi.cursor = vi.onCharacter(vi.cursor);
     }
   }
@@ -106,6 +108,6 @@ export class ViEditor implements FullScreen {
     const { keys, ...before } = this.last;
     const [times, name] = [count ?? before.count, register ?? before.register];
     const lead = [...(name === undefined ? [] : ['"', name]), ...(times === undefined ? "" : String(times))];
-    this.again = [...lead.map((keyName) => ({ name: keyName })), ...keys];
+    this.replayQueue = [...lead.map((keyName) => ({ name: keyName })), ...keys];
   }
 }

@@ -15,8 +15,8 @@ export interface ViMotion {
 type MoveKey = (vi: ViSession, count: number | undefined) => ViMotion | undefined;
 
 const lines = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
-const upTo = (to: TextPosition): ViMotion => ({ to, kind: "without" });
-const onto = (to: TextPosition): ViMotion => ({ to, kind: "with" });
+const exclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "without" });
+const inclusiveMotion = (to: TextPosition): ViMotion => ({ to, kind: "with" });
 
 /** Limits the time that a large count takes. */
 const MAX_STEPS = 100_000;
@@ -43,18 +43,18 @@ function vertical(vi: ViSession, by: number): ViMotion | undefined {
   return lines(at);
 }
 
-const across =
+const horizontal =
   (by: 1 | -1): MoveKey =>
   (vi, count) => {
     const { line } = vi.cursor;
     const to = repeated(count, vi.cursor, (at) => ({ line, column: (by > 0 ? after : before)(vi.line, at.column) }));
-    return upTo(to);
+    return exclusiveMotion(to);
   };
 
 const back = (vi: ViSession, count: number | undefined, isBig: boolean): ViMotion | undefined =>
   vi.cursor.line + vi.cursor.column === 0
     ? undefined
-    : upTo(repeated(count, vi.cursor, (at) => wordBack(vi.lines, at, isBig)));
+    : exclusiveMotion(repeated(count, vi.cursor, (at) => wordBack(vi.lines, at, isBig)));
 
 const toLine = (vi: ViSession, line: number): ViMotion => {
   vi.markJump();
@@ -72,7 +72,7 @@ function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgai
     if (at < 0) return undefined;
   }
   const column = !isShort ? at : isBack ? at + char.length : before(line, at);
-  return isBack ? upTo({ line: cursor.line, column }) : onto({ line: cursor.line, column });
+  return isBack ? exclusiveMotion({ line: cursor.line, column }) : inclusiveMotion({ line: cursor.line, column });
 }
 
 function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolean): ViMotion | undefined {
@@ -82,31 +82,31 @@ function repeatFind(vi: ViSession, count: number | undefined, isReversed: boolea
   return toCharacter(vi, isReversed ? other : key, char, count, true);
 }
 
-function toPartner(vi: ViSession, count: number | undefined): ViMotion | undefined {
+function toMatchingBracket(vi: ViSession, count: number | undefined): ViMotion | undefined {
   if (count !== undefined) return toLine(vi, Math.ceil((count * vi.lines.length) / 100) - 1);
   const { line, column } = vi.cursor;
   const at = vi.line.slice(column).search(/[()[\]{}]/);
   const found = at < 0 ? undefined : matchingBracket(vi.lines, { line, column: column + at });
-  return found && onto(found);
+  return found && inclusiveMotion(found);
 }
 
-const left = across(-1);
+const left = horizontal(-1);
 const MOVES: Readonly<Record<string, MoveKey>> = {
   h: left,
   left,
   backspace: (vi, count) => {
     const { line, column } = vi.cursor;
     return column === 0 && line > 0
-      ? upTo(vi.onCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
+      ? exclusiveMotion(vi.onCharacter({ line: line - 1, column: vi.lines[line - 1].length }))
       : left(vi, count);
   },
-  l: across(1),
-  right: across(1),
+  l: horizontal(1),
+  right: horizontal(1),
   " ": (vi, count) => {
     const { line, column } = vi.cursor;
     return after(vi.line, column) >= vi.line.length && line + 1 < vi.lines.length
-      ? upTo({ line: line + 1, column: 0 })
-      : across(1)(vi, count);
+      ? exclusiveMotion({ line: line + 1, column: 0 })
+      : horizontal(1)(vi, count);
   },
   j: (vi, count = 1) => vertical(vi, count),
   down: (vi, count = 1) => vertical(vi, count),
@@ -120,31 +120,31 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
     vi.cursor.line + count < vi.lines.length ? lines(vi.firstCharacter(vi.cursor.line + count)) : undefined,
   "-": (vi, count = 1) => (vi.cursor.line >= count ? lines(vi.firstCharacter(vi.cursor.line - count)) : undefined),
   _: (vi, count = 1) => lines(vi.firstCharacter(vi.cursor.line + count - 1)),
-  "0": (vi) => upTo({ line: vi.cursor.line, column: 0 }),
-  home: (vi) => upTo({ line: vi.cursor.line, column: 0 }),
-  "^": (vi) => upTo(vi.firstCharacter(vi.cursor.line)),
-  "|": (vi, count = 1) => upTo({ line: vi.cursor.line, column: Math.min(count - 1, vi.line.length) }),
+  "0": (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
+  home: (vi) => exclusiveMotion({ line: vi.cursor.line, column: 0 }),
+  "^": (vi) => exclusiveMotion(vi.firstCharacter(vi.cursor.line)),
+  "|": (vi, count = 1) => exclusiveMotion({ line: vi.cursor.line, column: Math.min(count - 1, vi.line.length) }),
   $: (vi, count = 1) => {
     const line = Math.min(vi.lines.length, vi.cursor.line + count) - 1;
-    return onto(vi.onCharacter({ line, column: vi.lines[line].length }));
+    return inclusiveMotion(vi.onCharacter({ line, column: vi.lines[line].length }));
   },
-  w: (vi, count) => upTo(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, false))),
-  W: (vi, count) => upTo(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
-  "word right": (vi, count) => upTo(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
+  w: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, false))),
+  W: (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
+  "word right": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, (at) => wordForward(vi.lines, at, true))),
   b: (vi, count) => back(vi, count, false),
   B: (vi, count) => back(vi, count, true),
   "word left": (vi, count) => back(vi, count, true),
-  e: (vi, count) => onto(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, false))),
-  E: (vi, count) => onto(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, true))),
+  e: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, false))),
+  E: (vi, count) => inclusiveMotion(repeated(count, vi.cursor, (at) => wordEnd(vi.lines, at, true))),
   G: (vi, count = vi.lines.length) => toLine(vi, count - 1),
   "last line": (vi) => toLine(vi, vi.lines.length - 1),
   "first line": (vi) => toLine(vi, 0),
   H: (vi, count = 1) => toLine(vi, vi.top.line + count - 1),
   M: (vi) => toLine(vi, Math.floor((vi.top.line + Math.min(vi.lines.length - 1, vi.top.line + vi.height - 1)) / 2)),
   L: (vi, count = 1) => toLine(vi, Math.min(vi.lines.length, vi.top.line + vi.height) - count),
-  "}": (vi, count) => upTo(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, 1))),
-  "{": (vi, count) => upTo(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, -1))),
-  "%": toPartner,
+  "}": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, 1))),
+  "{": (vi, count) => exclusiveMotion(repeated(count, vi.cursor, ({ line }) => paragraph(vi.lines, line, -1))),
+  "%": toMatchingBracket,
   ";": (vi, count) => repeatFind(vi, count, false),
   ",": (vi, count) => repeatFind(vi, count, true),
   n: (vi, count = 1) => jump(vi, () => searchNext(vi, count)),
@@ -156,7 +156,7 @@ const MOVES: Readonly<Record<string, MoveKey>> = {
 function jump(vi: ViSession, find: () => TextPosition): ViMotion {
   const to = find();
   vi.markJump();
-  return upTo(to);
+  return exclusiveMotion(to);
 }
 
 /**
@@ -175,14 +175,14 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
     const from = vi.cursor;
     const to = yield* searchTyped(vi, key, count ?? 1);
     if (to) vi.marks.set("'", from);
-    return to && upTo(to);
+    return to && exclusiveMotion(to);
   }
   if (key === "'" || key === "`") {
     const { name } = yield;
     const mark = vi.marks.get(name === "`" ? "'" : name);
     if (!mark || mark.line >= vi.lines.length) return undefined;
     vi.markJump();
-    return key === "'" ? lines(vi.firstCharacter(mark.line)) : upTo(vi.onCharacter(mark));
+    return key === "'" ? lines(vi.firstCharacter(mark.line)) : exclusiveMotion(vi.onCharacter(mark));
   }
   if (key !== "g") return undefined;
   const { name } = yield;
@@ -195,5 +195,5 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);
   for (let next = wordEnd(vi.lines, to, false); isEnd(next) && isBefore(to, next); next = wordEnd(vi.lines, to, false))
     to = next;
-  return isEnd(to) ? onto(to) : undefined;
+  return isEnd(to) ? inclusiveMotion(to) : undefined;
 }

@@ -15,26 +15,26 @@ const BRACKETS: Readonly<Record<string, string>> = {
   B: "{",
 };
 
-function word(vi: ViSession, isWhole: boolean, isBig: boolean): ViRange {
+function word(vi: ViSession, isAround: boolean, isBig: boolean): ViRange {
   const { line, cursor } = vi;
   let [from, to] = wordAround(line, cursor.column, isBig);
   const isBlank = (at: number): boolean => line[at] === " " || line[at] === "\t";
-  if (isWhole && isBlank(from)) [, to] = to < line.length ? wordAround(line, to, isBig) : [0, to];
-  else if (isWhole) {
+  if (isAround && isBlank(from)) [, to] = to < line.length ? wordAround(line, to, isBig) : [0, to];
+  else if (isAround) {
     if (isBlank(to)) while (isBlank(to)) to++;
     else while (from > 0 && isBlank(from - 1)) from--;
   }
   return { from: { ...cursor, column: from }, to: { ...cursor, column: to }, isLinewise: false };
 }
 
-function quotes(vi: ViSession, isWhole: boolean, quote: string): ViRange | undefined {
+function quotes(vi: ViSession, isAround: boolean, quote: string): ViRange | undefined {
   const { line, cursor } = vi;
   const places =
     [...line].length === 0 ? [] : [...line.matchAll(new RegExp(`(?<!\\\\)${quote}`, "g"))].map(({ index }) => index);
   for (let i = 0; i + 1 < places.length; i += 2) {
     const [from, to] = [places[i], places[i + 1]];
     if (cursor.column > to) continue;
-    if (!isWhole) return { from: { ...cursor, column: from + 1 }, to: { ...cursor, column: to }, isLinewise: false };
+    if (!isAround) return { from: { ...cursor, column: from + 1 }, to: { ...cursor, column: to }, isLinewise: false };
     let [start, end] = [from, to + 1];
     if (line[end] === " ") while (line[end] === " ") end++;
     else while (line[start - 1] === " ") start--;
@@ -52,17 +52,17 @@ function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | un
   return undefined;
 }
 
-function brackets(vi: ViSession, isWhole: boolean, open: string): ViRange | undefined {
+function brackets(vi: ViSession, isAround: boolean, open: string): ViRange | undefined {
   const from = enclosingBracket(vi.lines, vi.cursor, open) ?? nextOpen(vi, open);
   const to = from && matchingBracket(vi.lines, from);
   if (!from || !to) return undefined;
-  if (isWhole) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };
-  const isAlone =
+  if (isAround) return { from, to: { ...to, column: to.column + 1 }, isLinewise: false };
+  const isOnOwnLines =
     from.column + 1 === vi.lines[from.line].length &&
     /^\s*$/.test(vi.lines[to.line].slice(0, to.column)) &&
     to.line > from.line + 1;
   // brackets on their own lines stay on their own lines
-  if (isAlone)
+  if (isOnOwnLines)
     return {
       from: { line: from.line + 1, column: 0 },
       to: { line: to.line - 1, column: vi.lines[to.line - 1].length },
@@ -71,21 +71,21 @@ function brackets(vi: ViSession, isWhole: boolean, open: string): ViRange | unde
   return { from: { ...from, column: from.column + 1 }, to, isLinewise: false };
 }
 
-function paragraphAt({ lines, cursor }: ViSession, isWhole: boolean): ViRange {
+function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   const isEmpty = (line: number): boolean => /^\s*$/.test(lines[line]);
   const kind = isEmpty(cursor.line);
   let [from, to] = [cursor.line, cursor.line];
   while (from > 0 && isEmpty(from - 1) === kind) from--;
   while (to + 1 < lines.length && isEmpty(to + 1) === kind) to++;
-  if (isWhole && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== kind) from--;
-  else if (isWhole) while (to + 1 < lines.length && isEmpty(to + 1) !== kind) to++;
+  if (isAround && to + 1 === lines.length) while (from > 0 && isEmpty(from - 1) !== kind) from--;
+  else if (isAround) while (to + 1 < lines.length && isEmpty(to + 1) !== kind) to++;
   return { from: { line: from, column: 0 }, to: { line: to, column: lines[to].length }, isLinewise: true };
 }
 
 /** `key`: the one after `i` or `a`. */
-export function objectAt(vi: ViSession, isWhole: boolean, key: string): ViRange | undefined {
-  if (key === "w" || key === "W") return word(vi, isWhole, key === "W");
-  if (/^["'`]$/.test(key)) return quotes(vi, isWhole, key);
-  if (key === "p") return paragraphAt(vi, isWhole);
-  return Object.hasOwn(BRACKETS, key) ? brackets(vi, isWhole, BRACKETS[key]) : undefined;
+export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
+  if (key === "w" || key === "W") return word(vi, isAround, key === "W");
+  if (/^["'`]$/.test(key)) return quotes(vi, isAround, key);
+  if (key === "p") return paragraphAt(vi, isAround);
+  return Object.hasOwn(BRACKETS, key) ? brackets(vi, isAround, BRACKETS[key]) : undefined;
 }

@@ -74,13 +74,13 @@ export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
   if (count > 2) vi.message = `${count} lines ${by > 0 ? ">" : "<"}ed 1 time`;
 }
 
-const other = (text: string): string =>
+const toggleCase = (text: string): string =>
   text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
 
 /** `g~`, `gu` and `gU`. */
 export function recase(vi: ViSession, { from, to }: ViRange, how: string): void {
   const text = vi.buffer.text(from, to);
-  vi.buffer.replace(from, to, how === "u" ? text.toLowerCase() : how === "U" ? text.toUpperCase() : other(text));
+  vi.buffer.replace(from, to, how === "u" ? text.toLowerCase() : how === "U" ? text.toUpperCase() : toggleCase(text));
   vi.cursor = vi.onCharacter(from);
 }
 

@@ -1,7 +1,7 @@
 /** Renders vi's screen: the wrapped text and the status line. */
 import type { WindowSize } from "../../../../container.js";
 import type { ScreenFrame } from "../../../terminal/full-screen.js";
-import { endFitting, fitting, textWidth } from "../../../terminal/width.js";
+import { prefixWithin, suffixWithin, textWidth } from "../../../terminal/width.js";
 import { isBefore } from "../buffer.js";
 import { columnsTo, rowOf } from "../characters.js";
 import { isAbove, type TextRow, TextRows } from "../rows.js";
@@ -23,8 +23,8 @@ function topFor({ top }: ViSession, rows: TextRows, at: TextRow, height: number)
 
 function statusOf(vi: ViSession, columns: number): string {
   const { cursor, line, lines, mode, top, height } = vi;
-  if (vi.typed !== undefined) return endFitting(vi.typed, columns - 1);
-  const text = fitting(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
+  if (vi.typed !== undefined) return suffixWithin(vi.typed, columns - 1);
+  const text = prefixWithin(vi.message || (mode === "" ? "" : `-- ${mode} --`), columns - 1);
   const column = columnsTo(line, cursor.column, vi.settings.tabstop) + 1;
   const own = Buffer.byteLength(line.slice(0, cursor.column)) + 1;
   const isAll = lines.length <= height && top.line === 0;

@@ -1,15 +1,15 @@
 /** Moves the visible part of the text. */
 import type { ViSession } from "./session.js";
 
-const within = (line: number, first: number, last: number): number => Math.max(first, Math.min(last, line));
+const clamp = (line: number, first: number, last: number): number => Math.max(first, Math.min(last, line));
 
 /** Scrolls for ^F, ^D and similar keys. With `isCursorKept`, the cursor moves only to stay on screen. */
 export function scrollBy(vi: ViSession, by: number, isCursorKept = false): void {
   const last = vi.lines.length - 1;
-  const top = within(vi.top.line + by, 0, last);
-  const line = isCursorKept ? within(vi.cursor.line, top, top + vi.height - 1) : vi.cursor.line + by;
+  const top = clamp(vi.top.line + by, 0, last);
+  const line = isCursorKept ? clamp(vi.cursor.line, top, top + vi.height - 1) : vi.cursor.line + by;
   vi.top = { line: top, row: 0 };
-  vi.cursor = vi.firstCharacter(within(line, 0, last));
+  vi.cursor = vi.firstCharacter(clamp(line, 0, last));
 }
 
 /** `zz`, `zt` and `zb`: puts the line of the cursor in the middle, at the top or at the bottom. */

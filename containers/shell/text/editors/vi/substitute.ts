@@ -33,7 +33,7 @@ function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubst
 }
 
 /** The `c` flag: prompts for each match in a line. Returns undefined if the user quits. */
-function* confirmed(
+function* substituteWithConfirm(
   vi: ViSession,
   line: number,
   { regex, parts }: ViSubstitution,
@@ -79,7 +79,7 @@ export function* substitute(vi: ViSession, text: string, lines: readonly number[
     const old = vi.lines[line];
     const before = vi.lines.length;
     if (flags.includes("c")) {
-      const done = yield* confirmed(vi, line, what, isGlobal);
+      const done = yield* substituteWithConfirm(vi, line, what, isGlobal);
       if (done === undefined) return;
       count += done;
       if (done > 0) changed++;

@@ -76,7 +76,7 @@ function putOver(vi: ViSession, range: ViRange, name: string | undefined): void 
 }
 
 /** Applies a key to the selection. Returns undefined if it is not a selection command. */
-function* act(
+function* applyToSelection(
   vi: ViSession,
   key: string,
   count: number | undefined,
@@ -153,7 +153,7 @@ export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSt
       vi.cursor = { line: found.to.line, column: before(vi.lines[found.to.line], found.to.column) };
       if (found.isLinewise) vi.mode = "VISUAL LINE";
     } else {
-      const changed = yield* act(vi, key, count, register);
+      const changed = yield* applyToSelection(vi, key, count, register);
       if (changed !== undefined) return changed;
       const motion = yield* guardedMotion(vi, key, count);
       if (motion)
