@@ -75,7 +75,7 @@ class Outline implements Script {
   }
 }
 
-/** Undefined if the script cannot be parsed. */
+/** Lists a script's commands. Returns undefined if the script cannot be parsed. */
 export function readScript(text: string, isBash: boolean): Script | undefined {
   const list = parseScript(text, isBash);
   if (!list) return undefined;

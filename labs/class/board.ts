@@ -17,7 +17,7 @@ interface BoardParts {
   readonly learners: readonly Enrollment[];
   /** Includes the learners whose cluster never started, who may have earlier results. */
   readonly enrolled: readonly Enrollment[];
-  /** In the order of the learners. */
+  /** The join codes, in the same order as `learners`. */
   readonly codes: readonly string[];
   /** Where learners type their codes. */
   url(): string;

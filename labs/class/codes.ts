@@ -1,7 +1,7 @@
 /** Short join codes for learners. Pure. */
 import { createHmac } from "node:crypto";
 
-/** No two of these look or sound alike. */
+/** The characters of join codes, chosen so that none look or sound alike. */
 const ALPHABET = "acdefhjkmnprtwxy34679";
 const LENGTH = 6;
 

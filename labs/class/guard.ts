@@ -15,7 +15,7 @@ const ADDRESS_BUDGET: Budget = { burst: 100, refillMs: 2000 };
 const GLOBAL_KEY = "";
 
 export interface CodeGuard {
-  /** How many milliseconds an address has to wait before its next try; 0: none. */
+  /** Returns how many milliseconds an address must wait before its next attempt. */
   waitFor(address: string): number;
   recordFailure(address: string): void;
 }

@@ -39,7 +39,7 @@ export interface LearnerSeat {
   readonly learner: LearnerName;
   readonly folder: string;
   readonly address: ClassAddress;
-  /** 0: any free one. */
+  /** The cluster's port, or 0 for any free port. */
   readonly port: number;
   readonly pace: ClusterOptions["pace"];
   readonly lesson: Lesson;

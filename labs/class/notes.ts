@@ -73,7 +73,7 @@ export function recordCheck(notes: LearnerNotes, missing: readonly string[], now
   return { ...notes, missing, ...(isForward ? { vain: 0, since: now } : { vain: notes.vain + 1 }) };
 }
 
-/** An exam offers help only after it has ended, which does not count. */
+/** Records an opened hint or solution. Help is not counted in exams, which offer it only after they end. */
 export const recordHelp = (notes: LearnerNotes, used: HelpUsed): LearnerNotes =>
   notes.lab?.isExam || notes.help.some(({ step, hint }) => step === used.step && hint === used.hint)
     ? notes
@@ -85,7 +85,7 @@ export const recordExam = (notes: LearnerNotes, { points, all, passed }: Require
 
 export interface Notebook {
   readonly now: LearnerNotes;
-  /** Resolves when the file is written, or could not be: the board works without it. */
+  /** Updates and saves the notes. Write errors are ignored, because the board works without the file. */
   change(change: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;
   /** Like `change`, but rejects if the file cannot be written. */
   save(change?: (notes: LearnerNotes, now: number) => LearnerNotes): Promise<void>;

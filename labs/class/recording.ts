@@ -14,7 +14,7 @@ export const recordingExam = (routes: ControlRoutes, notebook: Notebook): Contro
   },
 });
 
-/** A page asks for the lab again whenever its language changes. */
+/** Records the learner's language from lab requests, which a page repeats whenever its language changes. */
 export const recordingLanguage = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
   ...routes,
   "GET lab"(query, body) {

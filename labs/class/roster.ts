@@ -26,7 +26,7 @@ export interface Roster {
 
 const fileOf = (folder: string): string => path.join(folder, "class.json");
 
-/** Undefined for a new class. */
+/** Reads the saved roster. Returns undefined for a new class. */
 export async function readRoster(folder: string): Promise<Roster | undefined> {
   const file = fileOf(folder);
   const text = await readFile(file, "utf8").catch((error: NodeJS.ErrnoException) => {

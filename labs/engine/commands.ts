@@ -20,7 +20,7 @@ export interface CommandEnvironment {
 export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promise<T>): Promise<T> =>
   schedule ? schedule(work) : work();
 
-/** Far more time than any command of a lab needs. */
+/** The script timeout, far longer than any lab command needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
 
 /** Ends a command and all processes that it has started: they are one process group. */
@@ -34,7 +34,7 @@ function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): v
 
 const running = new Set<ChildProcess>();
 
-/** Ctrl-C in the terminal does not reach other process groups, so this ends them. */
+/** Kills the running scripts, because Ctrl-C does not reach their process groups. */
 function stop(signal: NodeJS.Signals): void {
   for (const child of running) killGroup(child);
   process.off("SIGINT", stop).off("SIGTERM", stop);

@@ -12,7 +12,7 @@ const FILE = "done";
 /** The state folder of a lab, unless the user chooses another. */
 export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir(), ".mockube", "labs", lab.name);
 
-/** The learner's files are a folder in the state folder. */
+/** Marks a lab as finished in its state folder, which is the parent of the learner's folder. */
 export const markDone = ({ desk }: Pick<Progress, "desk">): Promise<void> =>
   writeFile(path.join(path.dirname(desk), FILE), "");
 

@@ -27,7 +27,7 @@ export interface LabCheck {
 }
 
 export interface StepDefinition {
-  /** Its points in an exam; 1 by default. */
+  /** The step's points in an exam. Default: 1. */
   readonly points?: number;
   /** The namespace reserved for an exam task. mockube creates it, and recreates it when the task is reset. */
   readonly namespace?: string;
@@ -156,7 +156,7 @@ function* missingIn({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<s
         yield `step ${i + 1} has no "### Missing: ${name}" section`;
 }
 
-/** Throws a UserError that lists all problems. */
+/** Reads and validates a lab. Throws a UserError that lists all problems. */
 export async function readLab(folder: string): Promise<Lab> {
   const { readYamlText } = await import("../../cluster/copies/import-export/documents.js");
   const text = await readYamlText(path.join(folder, "lab.yaml"), (message) => {

@@ -27,7 +27,10 @@ const FLAGS: Readonly<Record<string, (value: string) => Partial<GetRequest>>> = 
   "--field-selector": (fields) => ({ fields }),
 };
 
-/** Undefined for arguments that only kubectl understands: several objects or types, quotes, other flags. */
+/**
+ * Parses `kubectl get` arguments. Returns undefined if they need the real kubectl, as for several objects or types,
+ * quotes or other flags.
+ */
 export function parseGetArgs(text: string): GetRequest | undefined {
   if (!/^[\w\s./=,:-]+$/.test(text)) return undefined;
   const words = text.trim().split(/\s+/);
@@ -64,7 +67,7 @@ async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   return kinds;
 }
 
-/** Undefined if kubectl has to be used. */
+/** Fetches objects as `kubectl get` would. Returns undefined if the arguments need the real kubectl. */
 export async function get(api: ClusterApi, text: string): Promise<GetResult | undefined> {
   const [, types, flags = ""] = /^([\w.]+(?:,[\w.]+)+)( +-.*)?$/.exec(text.trim()) ?? [];
   if (!types) return getOneType(api, text);

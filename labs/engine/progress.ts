@@ -12,7 +12,7 @@ import { type Lab, labReference } from "./format.js";
 export interface Progress {
   /** The lab's name, or its folder if it is not one of mockube's. */
   readonly lab: string;
-  /** Counts from 0. After the last step it is the number of steps. */
+  /** The zero-based index of the current step, or the number of steps once all are done. */
   readonly step: number;
   /** The tasks of an exam that are prepared. */
   readonly prepared: readonly number[];
@@ -22,7 +22,7 @@ export interface Progress {
   readonly language: string;
   /** The folder with the learner's files. */
   readonly desk: string;
-  /** Milliseconds since the epoch. */
+  /** When the lab started, in milliseconds since the epoch. */
   readonly started: number;
   /** When the exam ended; 0 while it runs. */
   readonly finished: number;

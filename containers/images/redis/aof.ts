@@ -8,9 +8,9 @@ import type { Handle, ProcessFiles } from "../../files/files.js";
 const REWRITE_THRESHOLD = 64 * 1024 * 1024;
 
 interface AppendOnlyPath {
-  /** `appendonlydir`; undefined before Redis 7. */
+  /** The `appenddirname` setting, such as `appendonlydir`. Undefined before Redis 7. */
   readonly folder?: string;
-  /** `appendonly.aof` */
+  /** The `appendfilename` setting, such as `appendonly.aof`. */
   readonly name: string;
 }
 

@@ -5,7 +5,7 @@ import type { RedisSession } from "./session.js";
 
 interface BlockedClient {
   readonly session: RedisSession;
-  /** Undefined if the client must wait. */
+  /** Tries the blocked command. Returns undefined if the client must keep waiting. */
   attempt(): RedisReply | undefined;
   resolve(reply: RedisReply): void;
 }
@@ -21,7 +21,10 @@ export class BlockedClients {
     return this.waiters.size;
   }
 
-  /** Retries `attempt` until it has a result. After `ms` milliseconds (0: no timeout), returns `otherwise()`. */
+  /**
+   * Retries `attempt` until it has a result. Returns `onTimeout()` after `ms` milliseconds, or waits forever if `ms` is
+   * 0.
+   */
   block(
     session: RedisSession,
     ms: number,

@@ -67,7 +67,7 @@ export class RedisClient {
     return { slot };
   }
 
-  /** Throws RedisConnectionError. */
+  /** Reads the next reply. Throws RedisConnectionError. */
   async next(): Promise<RedisReply> {
     const reply = this.connection && (await this.reader.next(this.connection.input));
     if (reply !== undefined) return reply;
@@ -75,7 +75,7 @@ export class RedisClient {
     throw new RedisConnectionError("Error: Server closed the connection\n");
   }
 
-  /** Throws RedisConnectionError. */
+  /** Sends a command and returns its reply. Throws RedisConnectionError. */
   async request(words: readonly string[]): Promise<RedisReply> {
     await this.connection?.output.write(Buffer.from(encode(words), "latin1"));
     const reply = await this.next();

@@ -137,7 +137,10 @@ export class RedisConfig {
   }
 }
 
-/** `args`: `/etc/redis.conf --maxmemory 2mb`. Throws SystemError when the file cannot be read. */
+/**
+ * Loads the configuration from arguments such as `/etc/redis.conf --maxmemory 2mb`. Throws SystemError if the file
+ * cannot be read.
+ */
 export function readConfig(files: ProcessFiles, args: readonly string[]): RedisConfig {
   const config = new RedisConfig();
   const [first = "--"] = args;

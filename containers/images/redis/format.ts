@@ -11,7 +11,7 @@ const LETTERS: Readonly<Record<string, string>> = {
   "\\": "\\\\",
 };
 
-/** Characters outside ASCII appear as bytes. */
+/** Quotes a string, escaping non-ASCII bytes. */
 const quoted = (text: string): string =>
   `"${text.replace(/[^ !#-[\]-~]/g, (letter) => LETTERS[letter] ?? `\\x${letter.charCodeAt(0).toString(16).padStart(2, "0")}`)}"`;
 

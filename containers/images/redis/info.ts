@@ -117,7 +117,7 @@ const SECTIONS: Readonly<Record<string, (server: RedisServer) => InfoSection>> =
 
 const ALL = /^(?:all|default|everything)$/i;
 
-/** Without names, returns all sections. */
+/** Builds the `INFO` reply for the named sections, or for all sections if none is named. */
 export function info(server: RedisServer, names: readonly string[]): string {
   const isSelected = (section: string): boolean =>
     names.length === 0 || names.some((name) => ALL.test(name) || name.toLowerCase() === section.toLowerCase());

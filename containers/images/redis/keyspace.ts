@@ -111,7 +111,7 @@ export class RedisKeyspace {
     if (item && isEmpty(item.data)) this.removeEntry(key, item);
   }
 
-  /** `until`: undefined for no expiry. */
+  /** Sets a key's expiry time, or clears it if `until` is undefined. */
   expire(key: string, until: number | undefined): boolean {
     const item = this.find(key);
     if (!item) return false;

@@ -10,7 +10,7 @@ import type { RedisServer } from "./server.js";
 const COPIED = "Fork CoW for RDB: current 0 MB, peak 0 MB, average 0 MB";
 
 export class RedisDisk {
-  /** In seconds, as LASTSAVE reports it. */
+  /** The time of the last save in seconds, as LASTSAVE reports it. */
   savedAt: number;
   saves = 0;
   isSaving = false;
@@ -172,7 +172,7 @@ export class RedisDisk {
     this.timer = { at: nextSave.at, stop: process.after(Math.max(0, nextSave.at - process.now()), run) };
   }
 
-  /** False if the folder is not writable, which is logged. */
+  /** Writes a snapshot. Logs an error and returns false if the folder is not writable. */
   save(): boolean {
     const { log, process } = this.server;
     this.lastSaveSucceeded = this.writeSnapshot(process, this.snapshot());

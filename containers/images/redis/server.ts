@@ -139,7 +139,7 @@ export class RedisServer {
     if (reply instanceof Promise) this.process.background(reply);
   }
 
-  /** Throws RedisError. */
+  /** Runs a command. Throws RedisError. */
   run(session: RedisSession, words: readonly string[]): RedisResult {
     const [name, ...args] = words;
     const command = COMMANDS.get(name.toUpperCase());

@@ -15,7 +15,7 @@ const FAMILIES =
   /^(?:X(?:ACK|ADD|AUTOCLAIM|CLAIM|DEL|GROUP|INFO|LEN|PENDING|RANGE|READ|REVRANGE|SETID|TRIM)|GEO|(?:BF|CF|CMS|FT|JSON|TDIGEST|TOPK|TS)\.)/;
 const OPTIONS = /^(?:BYLEX|BYSCORE|REV|LIMIT|NOVALUES|WITHSCORE|IFD?EQ|IFD?NE)$/;
 
-/** `name`: in upper case. */
+/** Whether real Redis has a command with this upper-case name. */
 export const isRealCommand = (name: string): boolean => COMMANDS.has(name) || FAMILIES.test(name);
 export const isRealOption = (name: string): boolean => OPTIONS.test(name);
 

@@ -63,7 +63,7 @@ function withGrants(user: SqlUser, scopes: readonly string[], privileges: readon
   return { ...user, grants: { ...user.grants, ...Object.fromEntries(added) } };
 }
 
-/** `verb`: `CREATE USER`, `DROP ROLE` and so on. */
+/** Translates an account statement whose `verb` is, for example, `CREATE USER` or `DROP ROLE`. */
 export function translateUser(context: SqlContext, verb: string, actor: SqlUser): SqlPlan {
   const { tokens, catalog } = context;
   const condition = tokens.take("IF NOT EXISTS", "IF EXISTS");

@@ -71,7 +71,7 @@ export class SqlChannel {
     this.memory = new Allocation({ allocate: (bytes) => process.allocate(PARSED_FACTOR * bytes) });
   }
 
-  /** Undefined at the end of the connection, or if the other side speaks another protocol. */
+  /** Reads the next message. Returns undefined if the connection ends or the peer speaks another protocol. */
   async receive<T>(maxLength = MAX_LINE_LENGTH): Promise<T | undefined> {
     const line = (await takeLine(this.connection.input, maxLength))?.toString() ?? "";
     this.memory.resize(line.length);
@@ -101,7 +101,7 @@ export class SqlChannel {
     return this.isForeign ? {} : ((await this.receive<SqlReply>()) ?? lost);
   }
 
-  /** Undefined if the connection is lost. */
+  /** Sends a statement. Returns its reply, or undefined if the connection is lost. */
   async query(sql: string, isPostgres: boolean): Promise<SqlReply | undefined> {
     if (!this.isForeign) return this.request({ sql });
     const error = new SqlError("notSimulated", "the server at this address").describe(isPostgres);

@@ -22,7 +22,7 @@ const PSQL_COMMAND = /^\s*(exit|quit)\s*$/;
 class StatementSplitter {
   /** The start of a statement that has not ended yet. */
   pending = "";
-  /** The quote or comment that is open at the end of it. */
+  /** The quote or comment left open at the end of the pending statement. */
   open = "";
   private delimiter = ";";
   private first = 0;

@@ -17,7 +17,7 @@ import type { SqlScalar } from "./types.js";
 export interface SqlFlavor {
   /** Sends the greeting. Returns false if the client speaks the real wire protocol. */
   greet(channel: SqlChannel): Promise<boolean>;
-  /** `host` is `localhost` for the Unix socket. Throws SqlError. */
+  /** Authenticates a login, or throws SqlError. For the Unix socket, `host` is `localhost`. */
   authenticate(server: SqlServer, login: SqlLogin, host: string): SqlUser;
   /** Runs a dialect-specific statement. Returns undefined for any other. */
   execute(session: SqlSession, tokens: SqlTokens): Promise<SqlReply | undefined>;
@@ -27,7 +27,7 @@ export interface SqlFlavor {
 
 export class SqlServer {
   readonly store: SqlStore;
-  /** `@@name` and `name()`. */
+  /** Global variables and constant functions, keyed as `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
   /**
    * Set while the entry point runs its init scripts. Unsimulated statements are then skipped with a warning. So are all

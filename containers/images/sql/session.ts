@@ -55,7 +55,7 @@ function translate(context: SqlContext, user: SqlUser): SqlPlan {
 }
 
 export class SqlSession {
-  /** Its own variables, and functions without arguments: `@name`, `@@name` and `name()`. */
+  /** Session variables and constant functions, keyed as `@name`, `@@name` and `name()`. */
   readonly variables = new Map<string, SqlScalar>();
   /** The session stays the only writer between transactions, as after LOCK TABLES. */
   keepsLock = false;
@@ -103,7 +103,7 @@ export class SqlSession {
     return { tokens, isPostgres, database, catalog, scope: new SqlScope(), constant, authorize };
   }
 
-  /** Throws SqlError. */
+  /** Executes a statement. Throws SqlError. */
   async execute(sql: string): Promise<SqlReply> {
     const { server } = this;
     const { isPostgres } = server.dialect;

@@ -50,7 +50,7 @@ export const setEntry = (key: string, value?: unknown): string =>
     : `REPLACE INTO catalog VALUES (${quoteText(key)}, ${quoteText(JSON.stringify(value))})`;
 
 export class SqlStore {
-  /** Sees committed data only. */
+  /** The connection for reads, which sees only committed data. */
   reader!: SqlConnection;
   /** Used only by the session that holds the write lock. */
   writer!: SqlConnection;

@@ -152,7 +152,9 @@ export class SqlTokens {
     if (this.peek().kind !== "end") this.unexpected();
   }
 
-  /** Only a part of each grammar is known here, so most unexpected tokens may be valid SQL. */
+  /**
+   * Throws an error for an unexpected token. The grammar here is incomplete, so the statement may still be valid SQL.
+   */
   unexpected(isCertain = false): never {
     const { kind, text, at } = this.peek();
     const start = this.tokens.slice(0, 2).map((token) => token.text.toUpperCase());

@@ -7,7 +7,7 @@ export type SqlScalar = string | number | bigint | null;
 export interface SqlType {
   /** `unknown`: NULL or a string literal, which takes the type of its context. */
   readonly kind: "integer" | "decimal" | "float" | "boolean" | "text" | "date" | "timestamp" | "time" | "unknown";
-  /** As the server spells it, without its size. */
+  /** The type name as the server spells it, without a size. */
   readonly name: string;
   /** The length, the precision, or the digits of a second's fraction. */
   readonly size?: number;

@@ -27,7 +27,7 @@ export interface WebRequest {
 }
 
 export interface WebResponse {
-  /** 200 when absent. */
+  /** The status code. Default: 200. */
   readonly status?: number;
   readonly headers?: Readonly<Record<string, string | string[]>>;
   readonly body?: string | Uint8Array;
@@ -52,7 +52,7 @@ const decoded = (text: string): string => {
 
 const EMPTY_BODY = Buffer.alloc(0);
 
-/** Undefined if the body is too large. */
+/** Reads a request body. Returns undefined if it is too large. */
 function bodyOf(message: IncomingMessage): Promise<Buffer | undefined> | Buffer {
   const { "content-length": length = "0", "transfer-encoding": encoding } = message.headers;
   if (encoding === undefined && length === "0") {

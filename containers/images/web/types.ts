@@ -20,7 +20,7 @@ const TYPES: Readonly<Record<string, string>> = {
   zip: "application/zip",
 };
 
-/** Undefined for a name without a known extension. */
+/** Returns a file's content type, or undefined for an unknown extension. */
 export function typeOf(path: string): string | undefined {
   const end = path.slice(path.lastIndexOf(".") + 1).toLowerCase();
   return Object.hasOwn(TYPES, end) ? TYPES[end] : undefined;

@@ -11,7 +11,7 @@ export function count(text: string): number {
 /** Wider fields are refused, because every line of output would be at least that long. */
 const MAX_WIDTH = 10_000;
 
-/** Throws UsageError. */
+/** Returns the width, or throws UsageError if it exceeds the limit. */
 export function checkedWidth(width: number): number {
   if (width > MAX_WIDTH) throw new UsageError(`number ${width} is not in 0..${MAX_WIDTH} range`);
   return width;

@@ -1,4 +1,4 @@
-/** Negative, 0 or positive. */
+/** Compares two values, and returns a negative number, 0 or a positive number. */
 export const compareValues = <T extends string | number | bigint>(left: T, right: T): number =>
   left < right ? -1 : left > right ? 1 : 0;
 

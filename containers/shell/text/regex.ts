@@ -48,7 +48,7 @@ export class Regex {
   private readonly hasBackReference: boolean;
   private linear: PikeVm | undefined;
 
-  /** Throws RegexError. */
+  /** Compiles an expression. Throws RegexError if it is invalid. */
   constructor(source: string, syntax: Syntax = {}) {
     if (source.length > MAX_EXPRESSION_SIZE) throw new RegexError("Regular expression too big");
     const parser = new RegexParser(source, syntax);

@@ -4,7 +4,7 @@ import { outputOf } from "../streams.js";
 import { requireInput } from "./bytes.js";
 import { count } from "./numbers.js";
 
-/** `aa`, `ab`, … `zz` */
+/** Returns an output file's suffix: `aa`, `ab`, … `zz`. */
 function suffix(index: number, length: number): string {
   let text = "";
   for (let left = index, i = 0; i < length; i++, left = Math.floor(left / 26))

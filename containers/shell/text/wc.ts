@@ -6,7 +6,7 @@ import { inputOf } from "../streams.js";
 import { isGnu } from "../users.js";
 import { countLines } from "./bytes.js";
 
-/** In the order of the output. */
+/** The counts that `wc` can print, in output order. */
 const COLUMNS = ["l", "w", "m", "c", "L"] as const;
 type WordCounts = Record<(typeof COLUMNS)[number], number>;
 

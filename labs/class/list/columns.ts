@@ -116,7 +116,7 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
   return { header, choices: separately(body[0]?.[0] === "1" ? indexesOf(widest, Boolean) : [0]) };
 }
 
-/** `wanted` has headings, or numbers counted from 1. Undefined if the list has no such columns. */
+/** Finds the columns that the user chose by heading or one-based number. Returns undefined if they do not exist. */
 export function findChosen(rows: readonly ListRow[], wanted: readonly string[]): NameColumns | undefined {
   const isNumber = (selector: string): boolean => /^\d+$/.test(selector);
   const columnsIn = (row: ListRow): number[] =>

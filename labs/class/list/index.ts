@@ -20,7 +20,7 @@ const TITLE = /명단|명렬|출석부|\b(?:roster|(?:class|student) list)\b|^(?
 const isTotal = (cell: string): boolean =>
   HEAD_COUNT.test(cell) || (TOTAL_LABEL.test(cell) && TOTAL_REST.test(cell.replace(TOTAL_LABEL, "")));
 
-/** Korean names have no space after the family name. */
+/** Joins a row's name columns. Korean names get no space after the family name. */
 function nameIn(row: ListRow, columns: readonly number[], header: ListRow): string {
   const parts = columns.map((column) => row[column]).filter(Boolean);
   const isKorean = /^성씨?$/.test(normalizeHeading(header[columns[0]] ?? "")) && !/[a-z]/i.test(parts.join(""));
@@ -62,7 +62,10 @@ function rowsOf(text: string, file: string, isChosen: boolean): readonly ListRow
   return isTable ? parseRows(text, file) : lines.map((line) => [line]);
 }
 
-/** `wanted`: the columns that the user chose. Throws a UserError if there are no names, or the column is ambiguous. */
+/**
+ * Reads the names in a class list, from the `wanted` columns if given. Throws UserError if there are no names or the
+ * column is ambiguous.
+ */
 export function readClassList(text: string, file: string, wanted?: readonly string[]): ClassList {
   const rows = withoutTitle(rowsOf(text, file, wanted !== undefined));
   const found = wanted ? findChosen(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));

@@ -16,7 +16,7 @@ function detectDelimiter(text: string): string {
   return best.lines > 0 ? best.delimiter : ",";
 }
 
-/** Omits empty rows. Throws a UserError with the line for a quote that is never closed. */
+/** Parses the non-empty rows. Throws UserError with the line number if a quote is never closed. */
 export function parseRows(source: string, file: string): readonly ListRow[] {
   const text = source.replace(/\r\n?/g, "\n");
   let line = 1;

@@ -3,7 +3,7 @@
 export interface MarkedOutput {
   /** What the command has written. */
   readonly bytes: Uint8Array;
-  /** Set at the end. */
+  /** The exit code, set once the command has ended. */
   readonly code?: number;
 }
 

@@ -50,7 +50,7 @@ export function openFolder(root: string, folder: string): number {
   try {
     for (let links = 0; typeof found === "string" && links <= MAX_SYMLINKS; links++) found = walk(root, found);
   } catch {
-    // it is missing, or a file
+    // the folder is missing, or is a file
   }
   return typeof found === "number" ? found : openSync(root, O_DIRECTORY);
 }

@@ -9,7 +9,7 @@ import type { SandboxOptions } from "./types.js";
 export interface SandboxNamespaces {
   /** The PID of a process with all capabilities in the namespaces. Commands never get these. */
   readonly owner: number;
-  /** The PID of a process without capabilities in them. */
+  /** The PID of a process that has no capabilities in the namespaces. */
   readonly learner: number;
   readonly ended: Promise<void>;
   close(): Promise<void>;

@@ -20,13 +20,13 @@ export function childrenOf(pid: number): readonly number[] {
   }
 }
 
-/** A negative number is a process group. */
+/** Signals each process. A negative PID stands for a process group. */
 export function signalAll(pids: readonly number[], signal: NodeJS.Signals): void {
   for (const pid of pids)
     try {
       process.kill(pid, signal);
     } catch {
-      // it has ended already
+      // the process has already exited
     }
 }
 
@@ -43,7 +43,7 @@ export function lowerPriority(pid: number, nice: number): void {
     setPriority(pid, Math.min(getPriority() + nice, priority.PRIORITY_LOW));
     if (autogroupOf(pid) !== autogroupOf("self")) writeFileSync(`/proc/${pid}/autogroup`, String(nice));
   } catch {
-    // it has ended already, or this Linux has no autogroups
+    // the process has already exited, or the kernel has no autogroups
   }
 }
 

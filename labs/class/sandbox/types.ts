@@ -10,14 +10,14 @@ export interface SandboxedCommand {
    * in `/`.
    */
   readonly folder: string;
-  /** HOME, KUBECONFIG, TERM, KUBE_EDITOR, …: the sandbox leaves out what kubectl does not know. */
+  /** Environment variables such as HOME and KUBECONFIG. The sandbox drops variables that kubectl does not use. */
   readonly env: Readonly<Record<string, string>>;
-  /** Its standard streams are a terminal of this size; otherwise three pipes. */
+  /** If set, kubectl runs on a terminal of this size instead of with pipes. */
   readonly terminal?: WindowSize;
 }
 
 export interface SandboxedProcess {
-  /** What it writes; on a terminal, everything is in `stdout`. */
+  /** kubectl's output. On a terminal, it includes standard error. */
   readonly stdout: Readable;
   readonly stderr?: Readable;
   /**

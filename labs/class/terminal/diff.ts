@@ -5,7 +5,7 @@
 import type { Process } from "../../../containers/program.js";
 import { readsInput } from "./input.js";
 
-/** Only `apply` knows these. */
+/** Flags that `kubectl apply` accepts but `kubectl get` does not. */
 const APPLY_ONLY_FLAG = /^--(?:server-side|force-conflicts|field-manager|concurrency|prune)\b/;
 
 /** $1: whether it reads standard input; $2: how many of the arguments are for `get`; those of `apply` follow. */

@@ -24,7 +24,7 @@ export interface EditorBridge {
   close(): void;
 }
 
-/** `folder`: where kubectl puts the files, which the shell sees, too. */
+/** Creates the editor bridge. kubectl writes the files to edit into `folder`, which the shell can also access. */
 export function createEditorBridge(port: number, folder: string): EditorBridge {
   const waiting = new Map<string, Process>();
   let last = 0;

@@ -4,13 +4,13 @@
 const ownArgs = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
-/** `-f -`, `--filename=-`, `-i`, `-it`, `--stdin`. */
+/** Whether kubectl reads stdin, as with `-f -`, `--filename=-`, `-i`, `-it` or `--stdin`. */
 export const readsInput = (args: readonly string[]): boolean =>
   ownArgs(args).some((arg) =>
     /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg),
   );
 
-/** `-t`, `-it`, `--tty`: kubectl changes the mode of its terminal, and needs its size. */
+/** Whether kubectl needs to control a terminal, as with `-t`, `-it` or `--tty`. */
 export const needsTerminal = (args: readonly string[]): boolean =>
   ownArgs(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
 

@@ -16,7 +16,7 @@ import { runScript } from "./script.js";
 import { mockubeIn } from "./why.js";
 
 interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
-  /** For the learner's page. */
+  /** The terminals shown on the learner's page. */
   readonly terminals: Terminals;
   /** Runs a script in the learner's home folder. */
   run(script: string): Promise<ScriptResult>;
@@ -38,7 +38,7 @@ function nxdomain(question: Uint8Array): Uint8Array {
   return answer;
 }
 
-/** `folder` contains the home folders. */
+/** Creates the learners' simulated machines, with their home folders in `folder`. */
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
   const laptops = new Map<string, Laptop>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;

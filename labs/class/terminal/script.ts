@@ -2,7 +2,7 @@ import { Writable } from "node:stream";
 import type { RunningContainer } from "../../../containers/container.js";
 import { SCRIPT_TIMEOUT_MS, type ScriptResult } from "../../engine/commands.js";
 
-/** Far more than a check compares. */
+/** The limit on captured output, far above what any check compares. */
 const MAX_OUTPUT_LENGTH = 1024 * 1024;
 
 function collector() {

@@ -26,7 +26,10 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
   await requireSuccess(api.ask("PATCH", route, object, "application/apply-patch+yaml"));
 }
 
-/** Undefined if the step began without a record, as in an earlier release, or if the learner deleted it. */
+/**
+ * Returns the UIDs recorded when a step began. Returns undefined if the learner deleted the record, or an earlier
+ * release wrote none.
+ */
 export async function savedUids(api: ClusterApi, step: number, get: string): Promise<string[] | undefined> {
   const { body } = await api.ask("GET", CONFIG_MAP_PATH);
   return body.data?.[keyOf(step, get)]?.split(" ").filter(Boolean);

@@ -10,7 +10,7 @@ export interface GrantedPermissions {
   readonly subject: string;
   /** `*` for a ClusterRoleBinding. */
   readonly namespace: string;
-  /** Such as `ClusterRole/edit`. */
+  /** The role's kind and name, such as `ClusterRole/edit`. */
   readonly role: string;
   /** Such as `get pods`, `create pods/exec`, `list deployments.apps`, `get secrets NAME` and `get /healthz`. */
   readonly actions: readonly string[];
@@ -65,7 +65,7 @@ function grantsIn(objects: readonly RbacObject[]): GrantedPermissions[] {
   });
 }
 
-/** `objects`: all roles and bindings of a cluster. */
+/** Finds the permissions that a cluster's roles and bindings grant beyond the defaults. */
 export function addedPermissions(objects: readonly RbacObject[]): GrantedPermissions[] {
   const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];

@@ -10,7 +10,9 @@ const isAlive = ({ metadata }: Pod): boolean => !metadata.deletionTimestamp;
 const controllerOf = ({ metadata }: Pod | ApiObject): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller)?.uid;
 
-/** A status that was written with kubectl says nothing about the containers. */
+/**
+ * Whether a pod is ready. A status written with kubectl does not count, because it says nothing about the containers.
+ */
 const isReady = ({ metadata, status }: Pod): boolean =>
   status?.conditions?.some(({ type, status }) => type === "Ready" && status === "True") === true &&
   !metadata.managedFields?.some(

@@ -51,7 +51,7 @@ interface StoredCluster {
   readonly lastVote: number;
 }
 
-/** Undefined if the file is damaged. */
+/** Parses `nodes.conf`. Returns undefined if the file is corrupt. */
 export function readNodesFile(text: string): StoredCluster | undefined {
   const nodes: StoredNode[] = [];
   let [epoch, lastVote] = [0, 0];

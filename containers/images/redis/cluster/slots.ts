@@ -17,16 +17,16 @@ function crc16(text: string): number {
   return rest;
 }
 
-/** Keys with the same text between `{` and `}` have the same slot. */
+/** Returns a key's hash slot. Keys with the same `{hash tag}` share a slot. */
 export const slotOf = (key: string): number => crc16(/^[^{]*\{([^}]+)\}/s.exec(key)?.[1] ?? key) % SLOTS;
 
-/** `0-5460`; a single slot is one number. */
+/** Formats a slot range as `0-5460`, or a single slot as one number. */
 export const formatRange = ([from, to]: SlotRange): string => (from === to ? String(from) : `${from}-${to}`);
 
 export const sizeOfRanges = (ranges: readonly SlotRange[]): number =>
   ranges.reduce((sum, [from, to]) => sum + to - from + 1, 0);
 
-/** The ranges of each owner, in order. `owners`: by slot. */
+/** Groups slots into ordered ranges per owner. `owners` is indexed by slot. */
 export function rangesByOwner(owners: readonly (string | undefined)[]): ReadonlyMap<string, readonly SlotRange[]> {
   const found = new Map<string, SlotRange[]>();
   let from = 0;

@@ -6,7 +6,7 @@ import type { Ballot, ClusterMessage, RedisNode, RedisNodeInfo, RedisNodeReport 
 import { SLOTS, SlotOwners, sizeOfRanges } from "./slots.js";
 
 export interface ClusterRules {
-  /** Milliseconds. */
+  /** The node timeout in milliseconds. */
   readonly timeout: number;
   /** The cluster fails when a slot has no master. */
   readonly needsAllSlots: boolean;

@@ -32,7 +32,7 @@ function nodeOf(view: ClusterView, id: string, otherwise = `ERR Unknown node ${i
 const keysIn = ({ db }: RedisCall, number: number): string[] =>
   [...db.entries().keys()].filter((key) => slotOf(key) === number);
 
-/** `ADDSLOTS` and `DELSLOTS`. */
+/** Creates the handler for `CLUSTER ADDSLOTS` or `DELSLOTS`. */
 const assign =
   (isAdded: boolean, isRange = false): ClusterHandler =>
   ({ view }, ...words) => {

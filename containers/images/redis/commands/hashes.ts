@@ -10,7 +10,7 @@ import {
 import { estimateBytes, Hash, type RedisKeyspace } from "../keyspace.js";
 import { OK } from "../protocol.js";
 
-/** Returns whether the field is new. */
+/** Sets a hash field, and returns whether the field is new. */
 function put(db: RedisKeyspace, key: string, field: string, value: string): boolean {
   const hash = db.hash(key) ?? db.createCollection(key, new Hash());
   const old = hash.get(field);

@@ -14,14 +14,14 @@ import { RedisError, type RedisReply } from "../protocol.js";
 
 type ScoredMember = readonly [member: string, score: number];
 
-/** By score, then by name. */
+/** Returns a sorted set's members, ordered by score and then by name. */
 const sorted = (db: RedisKeyspace, key: string): ScoredMember[] =>
   [...(db.scores(key) ?? [])].sort(([a, x], [b, y]) => x - y || (a < b ? -1 : 1));
 
 const formatMembers = (entries: readonly ScoredMember[], withScores: boolean): string[] =>
   withScores ? entries.flatMap(([member, score]) => [member, formatFloat(score)]) : entries.map(([member]) => member);
 
-/** Returns whether the member is new. */
+/** Sets a member's score, and returns whether the member is new. */
 function put(db: RedisKeyspace, key: string, member: string, score: number): boolean {
   const scores = db.scores(key) ?? db.createCollection(key, new Scores());
   const isNew = !scores.has(member);

@@ -17,7 +17,7 @@ export async function showSummary(manager: ClusterManager): Promise<void> {
   await manager.print(`${(keys / SLOTS).toFixed(2)} keys per slot on average.\n`);
 }
 
-/** False if the cluster has problems. */
+/** Checks the cluster, and returns false if it has problems. */
 export async function check(manager: ClusterManager, isQuiet = false): Promise<boolean> {
   const { nodes } = manager;
   const before = manager.errors;

@@ -55,7 +55,7 @@ const COMMANDS: Readonly<Record<string, ManagerCommand>> = {
 /** Subcommands of the real redis-cli that mockube does not have. */
 const MISSING = new Set(["fix", "set-timeout", "import", "backup", "help"]);
 
-/** Returns the exit code. */
+/** Runs a `--cluster` subcommand and returns the exit code. */
 export async function manage(
   process: Process,
   options: RedisOptions,

@@ -9,7 +9,7 @@ import { type ClusterManager, hostPortOf, type ManagedNode, ManagerError } from 
 
 /** How many keys move at a time. */
 const PIPELINE = 10;
-/** In percent. */
+/** The default imbalance that triggers a rebalance, in percent. */
 const THRESHOLD = 2;
 
 interface SlotMove {

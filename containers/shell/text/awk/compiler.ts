@@ -22,9 +22,9 @@ export interface Label {
 
 /** A variable, element or field. Its key or number is on the stack already. */
 interface AwkStorage {
-  /** Leaves the key or number on the stack. */
+  /** Reads the value, leaving the key or field number on the stack. */
   load(machine: AwkMachine): AwkValue;
-  /** Takes the key or number from the stack. */
+  /** Writes the value, popping the key or field number from the stack. */
   store(machine: AwkMachine, value: AwkValue): void;
 }
 

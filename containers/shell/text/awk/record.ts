@@ -76,7 +76,7 @@ export class RecordFields {
     this.isStale = true;
   }
 
-  /** NF */
+  /** The number of fields (NF). */
   get count(): number {
     return this.split().length;
   }

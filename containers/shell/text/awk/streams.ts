@@ -29,7 +29,7 @@ export class AwkStreams {
     return open.end;
   }
 
-  /** Undefined when the file cannot be read. */
+  /** Opens a file or command for reading. Returns undefined if the file cannot be read. */
   input(kind: "file" | "command", name: string): RecordReader | undefined {
     const open =
       this.inputs.get(name) ?? tryCall(() => (kind === "file" ? this.fileToRead(name) : this.commandToRead(name)));
@@ -37,7 +37,7 @@ export class AwkStreams {
     return open?.end;
   }
 
-  /** The exit code; -1 when nothing with this name is open. */
+  /** Closes a stream and returns its exit code, or -1 if no stream has this name. */
   async close(name: string): Promise<number> {
     let code = -1;
     for (const open of [this.outputs, this.inputs]) {

@@ -1,4 +1,4 @@
-/** A syntax error, or an error of a running program. */
+/** The lexer for awk programs. */
 import { CommandError } from "../../options.js";
 import { TextScanner } from "../scanner.js";
 

@@ -10,9 +10,9 @@ export type AwkExpression =
   | AwkTarget
   | { readonly kind: "constant"; readonly value: number | string }
   | { readonly kind: "regex"; readonly regex: Regex }
-  /** `a = b`, `a += b` */
+  /** An assignment, such as `a = b` or `a += b`. */
   | { readonly kind: "assign"; readonly operator: string; readonly to: AwkTarget; readonly value: AwkExpression }
-  /** `i++`, `--i` */
+  /** An increment or decrement, such as `i++` or `--i`. */
   | { readonly kind: "step"; readonly by: 1 | -1; readonly isBefore: boolean; readonly to: AwkTarget }
   | {
       readonly kind: "choice";

@@ -47,7 +47,7 @@ export const isTrue = (value: AwkValue): boolean =>
       ? toNumber(value) !== 0
       : value instanceof InputText && value.text !== "";
 
-/** Negative, 0 or positive; compares numbers when both are numbers. */
+/** Compares two values, numerically if both are numeric. Returns a negative number, 0 or a positive number. */
 export function compare(a: AwkValue, b: AwkValue, format: string): number {
   if (isNumeric(a) && isNumeric(b)) return toNumber(a) - toNumber(b);
   return compareValues(toText(a, format), toText(b, format));

@@ -50,7 +50,7 @@ class Diff {
     await this.out.flush();
   }
 
-  /** `inside`: the path below the folders on the command line. */
+  /** Compares two folders. `inside` is their path relative to the folders on the command line. */
   private async compareFolders(leftPath: string, rightPath: string, inside = ""): Promise<boolean> {
     const { files } = this.process;
     const { has } = this.options;

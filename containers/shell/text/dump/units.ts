@@ -3,7 +3,7 @@ import { formatNumber } from "../format.js";
 
 export interface DumpUnit {
   readonly size: number;
-  /** With the spaces before it. */
+  /** The column width, including leading spaces. */
   readonly width: number;
   text(bytes: Uint8Array): string;
 }
@@ -31,7 +31,7 @@ export function visible(bytes: Uint8Array): string {
   return text;
 }
 
-/** `-c` */
+/** The character format of `-c`. */
 export const CHARACTERS: DumpUnit = {
   size: 1,
   width: 4,

@@ -49,7 +49,7 @@ function endOf(from: TextPosition, text: string): TextPosition {
 }
 
 export class EditBuffer {
-  /** At least one. */
+  /** The lines of text. There is always at least one. */
   lines: string[];
   cursor: TextPosition = { line: 0, column: 0 };
   private readonly undoStack: UndoStep[] = [];
@@ -127,7 +127,7 @@ export class EditBuffer {
     return this.put(from, removed, added);
   }
 
-  /** False if there is nothing to undo. */
+  /** Undoes the last step. Returns false if there is nothing to undo. */
   undo(): boolean {
     const step = this.undoStack.pop();
     if (!step) return false;

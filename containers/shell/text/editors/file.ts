@@ -6,7 +6,7 @@ import { MAX_TEXT_LENGTH } from "./buffer.js";
 
 /** An editor's file operations. All of them can throw SystemError. */
 export interface EditorFiles {
-  /** Undefined when there is no such file. */
+  /** Reads a file. Returns undefined if it does not exist. */
   read(path: string): string | undefined;
   write(path: string, text: string, how?: { readonly append?: boolean }): void;
   isWritable(path: string): boolean;

@@ -18,6 +18,6 @@ export interface GrepColours {
 const COLOURED: GrepColours = { match: colour("01;31"), name: colour("35"), number: colour("32"), mark: colour("36") };
 const PLAIN: GrepColours = { match: plain, name: plain, number: plain, mark: plain };
 
-/** `when`: the value of `--color`; undefined without that option. */
+/** Chooses the colours from the value of `--color`, which is undefined if the option is absent. */
 export const coloursFor = (when: string | undefined, isTerminal: boolean): GrepColours =>
   when === "always" || (isTerminal && (when === "" || when === "auto")) ? COLOURED : PLAIN;

@@ -40,7 +40,7 @@ const FORMATS: Readonly<Record<string, (text: string, value: JqJson) => string>>
   },
 };
 
-/** `@base64` and the like. */
+/** Applies a jq format such as `@base64`. */
 export function format(name: string, value: JqJson): string {
   if (!Object.hasOwn(FORMATS, name)) throw new JqError(`${name} is not a valid format (${typeOf(value)})`);
   return FORMATS[name](toJqString(value), value);

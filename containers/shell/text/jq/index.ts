@@ -123,7 +123,7 @@ class Jq {
 const HELP =
   "Use jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n";
 
-/** Only some images have it, and busybox does not. */
+/** The `jq` command. It is not part of busybox, so only some images have it. */
 export const jq: Program = async (process) => {
   let filter = "";
   const reportError = async (text: string, code: number): Promise<number> => {

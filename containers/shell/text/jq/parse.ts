@@ -35,7 +35,7 @@ export class FilterParser extends TokenScanner {
     this.advance();
   }
 
-  /** Throws FilterError. */
+  /** Parses the filter. Throws FilterError. */
   parse(): JqFilter {
     const filter = this.token === "" ? IDENTITY : this.pipe();
     if (this.token !== "") this.fail();

@@ -42,7 +42,7 @@ export class Sed {
 
   constructor(
     private readonly process: Process,
-    /** `isSilent`: `-n` */
+    /** The parsed script. `isSilent` is set by `-n`. */
     private readonly script: { readonly commands: readonly SedCommand[]; readonly isSilent: boolean },
     private readonly source: LineSource,
     private readonly files: SedFiles,

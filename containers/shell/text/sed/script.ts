@@ -6,11 +6,11 @@ export type SedAddress =
   | { readonly kind: "last" }
   /** Undefined reuses the last regular expression. */
   | { readonly kind: "regex"; readonly regex: Regex | undefined }
-  /** `FIRST~STEP` */
+  /** Every STEP-th line, written `FIRST~STEP`. */
   | { readonly kind: "step"; readonly first: number; readonly step: number }
-  /** `,+N` */
+  /** Ends a range after N more lines, written `,+N`. */
   | { readonly kind: "more"; readonly lines: number }
-  /** `,~N` */
+  /** Ends a range at a multiple of N, written `,~N`. */
   | { readonly kind: "multiple"; readonly of: number };
 
 export type CaseChange = "U" | "L" | "u" | "l" | "E";

@@ -79,7 +79,7 @@ function human(text: string): number {
     1e15 ** (UNITS.indexOf(unit.toUpperCase()) + (unit === "" ? 0 : 1))
   );
 }
-/** Texts that are not a number come first. */
+/** Returns the sort value for `-g`. Non-numeric strings sort first. */
 function general(text: string): number {
   const found = Number.parseFloat(text);
   return Number.isNaN(found) ? Number.NEGATIVE_INFINITY : found;

@@ -9,7 +9,7 @@ import type { ActivePrompt } from "./prompt.js";
 
 interface NanoView {
   readonly buffer: EditBuffer;
-  /** Empty for a new text. */
+  /** The file name, or an empty string for a new buffer. */
   readonly name: string;
   readonly message: string;
   readonly question: ActivePrompt | undefined;

@@ -59,7 +59,7 @@ function copy(vi: ViSession, { first, last, text }: ExCommand, isMoved: boolean)
   vi.cursor = vi.firstCharacter(isMoved && to >= last ? to : to + count);
 }
 
-/** `:g/web/d` */
+/** Runs a command on every matching line, as in `:g/web/d`. */
 function* runGlobal(
   vi: ViSession,
   { first, last, hasLines, text, isForced }: ExCommand,

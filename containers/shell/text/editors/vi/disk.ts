@@ -71,7 +71,7 @@ export function writeFile(vi: ViSession, path: string, { first, last, isForced, 
   vi.message = `"${path}" ${isNew ? "[New] " : ""}${counted(text, isEmpty ? 0 : lines.length)} ${isAppended ? "appended" : "written"}`;
 }
 
-/** `:r` */
+/** Inserts a file's contents, for `:r`. */
 export function insertFile(vi: ViSession, path: string, line: number): void {
   let text: string | undefined;
   try {

@@ -71,7 +71,7 @@ function indent(vi: ViSession, by: number): void {
   vi.cursor = { line, column: vi.lines[line].length - left };
 }
 
-/** `count`: how many times the text is inserted. `lead`: the prefix of each repetition. */
+/** Runs insert mode. The typed text is inserted `count` times, with `lead` before each repetition. */
 export function* insertText(vi: ViSession, count = 1, lead = ""): ViSteps<void> {
   vi.mode = "INSERT";
   let typed = "";

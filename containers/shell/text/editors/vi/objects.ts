@@ -82,7 +82,7 @@ function paragraphAt({ lines, cursor }: ViSession, isAround: boolean): ViRange {
   return { from: { line: from, column: 0 }, to: { line: to, column: lines[to].length }, isLinewise: true };
 }
 
-/** `key`: the one after `i` or `a`. */
+/** Finds the text object at the cursor. `key` is the key typed after `i` or `a`. */
 export function objectAt(vi: ViSession, isAround: boolean, key: string): ViRange | undefined {
   if (key === "w" || key === "W") return word(vi, isAround, key === "W");
   if (/^["'`]$/.test(key)) return quotes(vi, isAround, key);

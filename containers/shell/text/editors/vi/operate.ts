@@ -3,7 +3,7 @@ import { indentOf, insertText } from "./insert.js";
 import { cut, recase, shift, type ViRange, yank } from "./operators.js";
 import type { ViSession, ViSteps } from "./session.js";
 
-/** `key`: `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. True if the text has changed. */
+/** Applies the operator `d`, `c`, `y`, `<`, `>`, `g~`, `gu` or `gU`. Returns whether the text changed. */
 export function* operate(
   vi: ViSession,
   key: string,

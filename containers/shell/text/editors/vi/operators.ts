@@ -57,7 +57,7 @@ export function cut(vi: ViSession, range: ViRange, register: string | undefined)
   if (count > 2) vi.message = `${count} fewer lines`;
 }
 
-/** `>` and `<`. */
+/** Indents or outdents lines, for `>` and `<`. */
 export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
   const { tabstop, expandtab } = vi.settings;
   for (let line = from.line; line <= to.line; line++) {
@@ -77,7 +77,7 @@ export function shift(vi: ViSession, { from, to }: ViRange, by: number): void {
 const toggleCase = (text: string): string =>
   text.replace(/\p{L}/gu, (letter) => (letter === letter.toUpperCase() ? letter.toLowerCase() : letter.toUpperCase()));
 
-/** `g~`, `gu` and `gU`. */
+/** Changes the case of a range, for `g~`, `gu` and `gU`. */
 export function recase(vi: ViSession, { from, to }: ViRange, how: string): void {
   const text = vi.buffer.text(from, to);
   vi.buffer.replace(from, to, how === "u" ? text.toLowerCase() : how === "U" ? text.toUpperCase() : toggleCase(text));
@@ -103,7 +103,7 @@ export function joinLines(vi: ViSession, first: number, count: number, hasSpaces
   return true;
 }
 
-/** `p` and `P`. */
+/** Pastes a register, for `p` and `P`. */
 export function put(vi: ViSession, count: number, isBefore: boolean, name: string | undefined): boolean {
   const register = vi.register(name);
   if (!register) return false;

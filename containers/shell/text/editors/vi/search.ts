@@ -1,4 +1,4 @@
-/** `/`, `n` and `*`. */
+/** vi's search commands: `/`, `n` and `*`. */
 import { Regex } from "../../regex.js";
 import type { TextPosition } from "../buffer.js";
 import { findFrom, regexSearch, toRegexText } from "../find.js";

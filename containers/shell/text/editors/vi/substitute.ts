@@ -1,4 +1,4 @@
-/** `:s` */
+/** vi's substitute command, `:s`. */
 
 import type { Regex } from "../../regex.js";
 import { readParts, replace } from "../../sed/replace.js";
@@ -65,7 +65,7 @@ function* substituteWithConfirm(
   }
 }
 
-/** `text`: the rest of the command after `s`. Throws ViError or RegexError. */
+/** Runs `:s`, where `text` is the rest of the command. Throws ViError or RegexError. */
 export function* substitute(vi: ViSession, text: string, lines: readonly number[]): ViSteps<void> {
   const { what, flags } = readSubstitution(vi, text);
   if (!/^[&gciIne ]*$/.test(flags)) throw new ViError("E488: Trailing characters");

@@ -131,7 +131,7 @@ function* guardedMotion(vi: ViSession, key: string, count: number | undefined): 
   }
 }
 
-/** True if the text has changed. */
+/** Runs visual mode, and returns whether the text changed. */
 export function* selectText(vi: ViSession, mode: "VISUAL" | "VISUAL LINE"): ViSteps<boolean> {
   vi.mode = mode;
   vi.anchor = vi.cursor;
