@@ -17,11 +17,11 @@ export type { Datagrams } from "./program.js";
 
 /** A file in a ConfigMap, Secret, downward API or projected volume. */
 export interface VolumeFile {
-  /** Relative to the volume, such as `config/app.yaml`. */
+  /** The path relative to the volume, such as `config/app.yaml`. */
   readonly path: string;
   readonly content: string | Uint8Array;
   readonly mode: number;
-  /** Default: root. */
+  /** The file's owner. Defaults to root. */
   readonly uid?: number;
 }
 
@@ -122,7 +122,7 @@ export interface ContainerConfig {
   readonly command?: readonly string[];
   /** Replaces the image's own arguments. */
   readonly args?: readonly string[];
-  /** Takes precedence over the image's variables. */
+  /** Environment variables, which override the image's. */
   readonly env: ReadonlyMap<string, string>;
   readonly workingDir?: string;
   /** The user to run as. Defaults to the image's user. */
@@ -148,7 +148,7 @@ export interface ContainerConfig {
   readonly mustEnd?: boolean;
   readonly isRootReadOnly?: boolean;
   readonly isPrivileged?: boolean;
-  /** A seccomp profile filters its system calls. */
+  /** Whether a seccomp profile filters the container's system calls. */
   readonly isFiltered?: boolean;
   readonly capabilities?: CapabilityChanges;
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
@@ -193,7 +193,7 @@ export interface WindowSize {
 export interface Execution {
   /** The exit code. */
   readonly exited: Promise<number>;
-  /** Sets the size of its terminal. */
+  /** Resizes the process's terminal. */
   resize(size: WindowSize): void;
   /** Called when the client disconnects. */
   end(): void;
@@ -205,14 +205,14 @@ export interface ContainerCommand extends Execution {
 }
 
 export interface RunningContainer {
-  /** The exit code of its program. */
+  /** Resolves to the exit code of the container's main process. */
   readonly exited: Promise<number>;
   readonly isOomKilled: boolean;
-  /** Whether its command has skipped a program, which may have been a server. */
+  /** Whether the container's command skipped a program, which may have been a server. */
   readonly hasSkippedProgram?: boolean;
   /** Whether the container has created or written files outside its volumes. */
   readonly hasWritten?: boolean;
-  /** Resolves once all its processes are blocked or have exited. */
+  /** Resolves once all the container's processes are blocked or have exited. */
   whenIdle(): Promise<void>;
   /**
    * Whether the main process handles the signal, as PID 1 ignores all others. TERM stands for the image's STOPSIGNAL.
@@ -246,7 +246,7 @@ export interface RunningContainer {
 export type ProgramActivity = "none" | "waits" | "acts";
 
 export interface WriteRestriction {
-  /** Default: the image's user. */
+  /** The user to run as. Defaults to the image's user. */
   readonly uid: number | undefined;
   readonly isRootReadOnly: boolean;
   /** Paths that stay writable: the mount paths of emptyDirs. */

@@ -3,7 +3,7 @@
  * removed, even if another folder gets its name.
  */
 export interface Anchor<T> {
-  /** Undefined if the folder was removed. */
+  /** The folder's current path, or undefined if it was removed. */
   path: string | undefined;
   readonly value: T;
 }

@@ -26,8 +26,8 @@ const bitsOf = (names: readonly string[]): bigint =>
   }, 0n);
 
 /**
- * `ALL` is applied first, so that individual capabilities can be added or dropped after it. Source: containerd,
- * internal/cri/opts WithCapabilities.
+ * Computes a container's capability mask. `ALL` is applied before the individual additions and drops. Source:
+ * containerd, internal/cri/opts WithCapabilities.
  */
 export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;

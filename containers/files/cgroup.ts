@@ -9,7 +9,7 @@ import type { ContainerVolume } from "./node.js";
 
 interface ControlGroup {
   readonly machine: ContainerMachine;
-  /** Absent if there are no limits. */
+  /** Returns the container's resource limits. Absent if there are none. */
   limits?(): Limits;
 }
 

@@ -15,7 +15,7 @@ const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {
 });
 const nothing = (): Uint8Array => new Uint8Array();
 const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MAX_READ_BYTES));
-/** `getRandomValues` is limited to 64 KiB per call. */
+/** The random device. Reads are capped at 64 KiB, the limit of `getRandomValues`. */
 const random = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
 const full = device(zeros, () => {
   throw new SystemError("ENOSPC");

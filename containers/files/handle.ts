@@ -7,7 +7,7 @@ export class OpenFile implements Handle {
   private position = 0;
   private isClosed = false;
 
-  /** `onClose`: called when the process closes the file. */
+  /** `onClose` is called when the process closes the file. */
   constructor(
     private readonly node: OpenNode,
     private readonly flags: Opening,

@@ -13,7 +13,7 @@ export interface HostNameRules {
 export interface HostFileSystem {
   /** Windows reserves names and characters, and has no file modes. Its symbolic links need a privilege. */
   readonly isWindows: boolean;
-  /** The rules below a folder; undefined if they cannot be determined now. */
+  /** Returns the file name rules under a folder, or undefined if they cannot be determined now. */
   nameRules(folder: string): HostNameRules | undefined;
   /** Returns a path's metadata, or undefined if the path does not exist. */
   lstat(path: string): Stats | undefined;

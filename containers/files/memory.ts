@@ -290,7 +290,7 @@ interface MemoryOptions {
   readonly layer?: FolderEntry;
   /** How many bytes can be written. */
   readonly size: number;
-  /** The quota that it shares with other file systems. */
+  /** The quota shared with other file systems. */
   readonly quota?: FileQuota;
   readonly device?: string;
   readonly type?: string;

@@ -71,9 +71,9 @@ export interface ContainerVolume {
   readonly device: string;
   readonly type: string;
   space(): { readonly size: number; readonly used: number };
-  /** Its location on a disk, for mount propagation. */
+  /** The volume's location on a disk, for mount propagation. */
   readonly onDisk?: DiskPlace | undefined;
-  /** Exposes one of its nodes as a separate volume. By default, the node is used as it is. */
+  /** Exposes a file or folder of this volume as a separate volume. By default, the node is used unchanged. */
   part?(node: FileTreeNode): ContainerVolume;
 }
 

@@ -19,7 +19,7 @@ export interface ProcContext {
   /** When the container started, in milliseconds of the clock. */
   readonly startedAt: number;
   readonly cpus?: number;
-  /** Bytes. */
+  /** The total memory in bytes. */
   readonly memory?: number;
   readonly isPrivileged?: boolean;
   readonly isFiltered?: boolean;

@@ -19,7 +19,7 @@ export interface TreeMount {
   readonly propagation?: MountPropagation | undefined;
   /** Set if the mount existed on the node before the container started. */
   readonly isNodes?: true;
-  /** The entry of the container's configuration that it was made from. */
+  /** The entry in the container's configuration that defines this mount. */
   readonly config?: Mount;
 }
 
@@ -134,8 +134,8 @@ export class FileTree {
   }
 
   /**
-   * Resolves a path to its parent folder and last component, which need not exist. Throws like `find`. `none`: the
-   * error for a path that ends in `.`, `..` or the root.
+   * Resolves a path to its parent folder and last component, which need not exist. Throws like `find`, or with the code
+   * `none` if the path ends in `.` or `..` or is the root.
    */
   name(
     user: LookupCredentials,
@@ -185,7 +185,7 @@ export class FileTree {
     else this.mounted.set(path, { path, volume });
   }
 
-  /** Throws EINVAL when nothing is mounted there, or only the node can unmount it. */
+  /** Unmounts a path. Throws EINVAL if nothing is mounted there, or the mount belongs to the node. */
   unmount(path: string): void {
     if (this.mounted.delete(path)) return;
     const parent = this.ancestorsOf(posix.dirname(path))?.at(-1)?.mount;

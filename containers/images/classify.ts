@@ -29,7 +29,7 @@ const LONG_SLEEP_SECONDS = 600;
 const UNITS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
 interface ProgramNames {
-  /** Includes the commands of packages that are not installed. */
+  /** All known programs, including the commands of uninstalled packages. */
   readonly known: ReadonlySet<string>;
   readonly installed: ReadonlySet<string>;
   /** Stubs that only report that the program is not simulated. */

@@ -5,7 +5,7 @@ import { installer, packages } from "./packages.js";
 import { DEBIAN_SKEL } from "./skel.js";
 import { type Accounts, installed, layers, release, system } from "./system.js";
 
-/** Newest first. */
+/** Debian releases, newest first. */
 const RELEASES = { trixie: "13.2", bookworm: "12.12", bullseye: "11.11", buster: "10.13" } as const;
 
 export const DEBIAN_USERS = [

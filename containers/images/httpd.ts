@@ -80,7 +80,7 @@ function lookUp({ files }: Process, { root, identity }: Listener, path: string, 
   }
 }
 
-/** Returns the error messages if the file cannot be written. Source: server/log.c ap_log_pid. */
+/** Writes the PID file. Returns the error messages on failure. Source: server/log.c ap_log_pid. */
 function writePidFile(process: Process): readonly string[] | undefined {
   try {
     process.files.write(PID_FILE, `${process.pid}\n`);

@@ -4,15 +4,15 @@ import type { Signal } from "../kernel/signals.js";
 import type { Program } from "../program.js";
 
 export interface Image {
-  /** Its ENTRYPOINT. */
+  /** The image's ENTRYPOINT. */
   readonly entrypoint?: readonly string[];
-  /** Its CMD. */
+  /** The image's CMD. */
   readonly command?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
   readonly workingDir?: string;
-  /** Default: root. */
+  /** The image's user. Defaults to root. */
   readonly uid?: number;
-  /** Its STOPSIGNAL. */
+  /** The image's STOPSIGNAL. */
   readonly stopSignal?: Signal;
   readonly layer: FolderEntry;
   /** The base names of its servers: programs that are idle once they have started. */

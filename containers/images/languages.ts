@@ -12,7 +12,7 @@ import { finish } from "./write.js";
 
 interface LanguageImage {
   readonly releases: readonly string[];
-  /** The first one is the image's command. */
+  /** The language's programs. The first is the image's default command. */
   readonly programs: readonly string[];
   readonly variable?: string;
   /** The flag that asks for the version. */

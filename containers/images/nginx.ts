@@ -59,7 +59,7 @@ const ERROR_LOG = "/var/log/nginx/error.log";
 interface NginxSetup {
   readonly config: readonly NginxDirective[];
   readonly sites: readonly NginxSite[];
-  /** By port, for ports with TLS. */
+  /** The certificates of the TLS ports, by port. */
   readonly identities: ReadonlyMap<number, TlsIdentity>;
   readonly upstreams: Upstreams;
 }

@@ -70,7 +70,7 @@ class PeerDialer {
     private readonly onRetry: () => void,
   ) {}
 
-  /** Does nothing if the address is already being dialed. `isUrgent` skips the backoff. */
+  /** Dials an address, unless it is already being dialed. `isUrgent` skips the backoff. */
   dial(host: string, port: number, onConnect: (connection: Duplex) => void, isUrgent: boolean): void {
     const name = `${host}:${port}`;
     const known = this.targets.get(name);

@@ -25,7 +25,7 @@ export interface Descriptor {
   readonly sink?: ByteSink;
   /** Set if the descriptor is a terminal. */
   readonly terminal?: Terminal;
-  /** The file that it reads or writes. */
+  /** The open file behind the descriptor. */
   readonly file?: OpenedFile;
   /** Increments the reference count. The descriptor is closed when the last process releases it. */
   hold(): void;

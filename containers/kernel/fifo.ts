@@ -31,7 +31,7 @@ class Fifo {
   }
 }
 
-/** A WeakMap, so that a pipe is freed with its file. */
+/** The open named pipes, held weakly so that each is freed with its file. */
 const fifos = new WeakMap<object, Fifo>();
 
 /** Whether a reader would have to wait for a writer to open the pipe. */

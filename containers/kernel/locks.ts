@@ -15,7 +15,7 @@ interface FileLock {
   readonly waiting: Set<() => void>;
 }
 
-/** Keyed by inode number, which is unique within the Node process. */
+/** The held locks by inode number, which is unique within the Node process. */
 const locks = new Map<number, FileLock>();
 
 const keyOf = (file: OpenedFile): number => file.stat().inode;

@@ -5,7 +5,7 @@
 
 /** A container, as the OOM killer sees it. */
 export interface MemoryConsumer {
-  /** Must release the memory before it returns. */
+  /** Kills the consumer, which must release its memory before this returns. */
   oomKill(): void;
 }
 

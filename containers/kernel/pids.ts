@@ -7,7 +7,7 @@ export class PidAllocator {
   /** The kernels of the containers in this namespace. */
   readonly kernels = new Set<Kernel>();
 
-  /** `first`: the pod's pause process, which runs no program. */
+  /** `first` is the pod's pause process, which runs no program. */
   constructor(readonly first?: ProcessInfo) {
     if (first) this.last = first.pid;
   }
@@ -31,7 +31,7 @@ export class PidNamespaces {
 
   constructor(private readonly now: () => number) {}
 
-  /** `isPod`: the whole pod shares the namespace, with the pause process as PID 1. */
+  /** Gets or creates a PID namespace. With `isPod`, the whole pod shares it, and the pause process is PID 1. */
   of({ name, isPod }: { readonly name: string; readonly isPod: boolean }): PidAllocator {
     if (this.known.size >= this.max) {
       for (const [key, { kernels }] of this.known) if (kernels.size === 0) this.known.delete(key);

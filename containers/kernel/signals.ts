@@ -43,7 +43,7 @@ const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
   ALRM: "Alarm clock",
   TERM: "Terminated",
 };
-/** Undefined for signals that a shell does not report. */
+/** Returns the message for a fatal signal, or undefined if shells do not report the signal. */
 export const describeSignal = (signal: Signal): string | undefined => TEXTS[signal];
 
 /** Signals whose default action does not terminate the process. */

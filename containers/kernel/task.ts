@@ -29,7 +29,7 @@ interface TaskStart {
   readonly supervisor: Supervisor | undefined;
 }
 
-/** A user's program can throw anything, even an object without `toString`. */
+/** Describes a thrown value, which in a user's program may even lack `toString`. */
 function describeValue(value: unknown): string {
   try {
     return String(value);
@@ -222,7 +222,7 @@ export class Task implements Process, Child {
     callGuarded(run, (error) => void this.fail(error));
   }
 
-  /** An error that the program did not catch ends the process. */
+  /** Ends the process after an uncaught error. */
   async fail(error: unknown): Promise<void> {
     if (this.hasExited) return;
     if (error instanceof OutOfMemory) return this.kernel.oomKill(this);

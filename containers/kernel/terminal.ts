@@ -4,7 +4,7 @@ import { type ByteSink, type ByteSource, type Descriptor, refCounted, type Termi
 import type { Signal } from "./signals.js";
 
 interface TerminalOptions {
-  /** Gets what the client types. */
+  /** The client's keyboard input. */
   readonly input: ByteSource;
   /** Shows output to the client. */
   readonly output: ByteSink;
@@ -14,8 +14,8 @@ interface TerminalOptions {
 
 export interface OpenTerminal {
   /**
-   * For the descriptors 0, 1 and 2. The caller that starts the first program sets `terminal.foreground` to its process
-   * group.
+   * The terminal's descriptor for stdin, stdout and stderr. The caller must set `terminal.foreground` to the first
+   * program's process group.
    */
   readonly descriptor: Descriptor & { readonly terminal: Terminal };
   resize(size: WindowSize): void;

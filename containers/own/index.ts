@@ -8,7 +8,7 @@ import type { Program } from "../program.js";
 import { serving, wrapPodProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
-/** A web program is idle until its first request, so it is started on demand. */
+/** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
 function image(name: string, program: PodProgram | WebProgram): Image {
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
   const run = wrapPodProgram(typeof program === "function" ? program : serving(program));

@@ -8,7 +8,7 @@ export class ContainerInput {
   private readonly writer: Descriptor;
   private isOpen = true;
 
-  /** `isOnce`: stdin closes when the first attached client disconnects (`stdinOnce`). */
+  /** With `isOnce`, stdin closes when the first attached client disconnects (`stdinOnce`). */
   constructor(private readonly isOnce: boolean) {
     ({ reader: this.reader, writer: this.writer } = pipe());
     this.writer.hold();

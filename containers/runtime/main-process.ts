@@ -61,7 +61,7 @@ export class MainProcess {
     return this.task.pid;
   }
 
-  /** A container that is told to stop must end, and not turn into a placeholder. */
+  /** Signals the main process. Supervision ends first, so that a stopping container cannot turn into a placeholder. */
   signal(signal: Signal): void {
     this.supervisor.release();
     this.task.signal(this.translate(signal));

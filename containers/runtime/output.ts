@@ -17,7 +17,7 @@ export class ContainerOutput implements ByteSink {
   private readonly readers = new Set<Writable>();
   private replay: Buffer | undefined;
 
-  /** `isAwaited`: a client is expected to attach after the start, and must get the first output too. */
+  /** With `isAwaited`, early output is kept for a client that is expected to attach. */
   constructor(
     private readonly log: ByteSink,
     private readonly time: Time,

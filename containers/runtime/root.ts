@@ -42,7 +42,7 @@ const withGpuTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntr
 
 export interface ContainerStorage {
   readonly disks: Disks;
-  /** For the files that are in memory. */
+  /** The shared quota for in-memory files. */
   readonly quota: FileQuota;
 }
 

@@ -93,7 +93,7 @@ const RULES_BY_COMMAND: Readonly<Record<string, readonly GnuWording[]>> = {
   truncate: rules(["you must specify '-s'$", "you must specify either '--size' or '--reference'"]),
 };
 
-/** The first rule that matches applies. */
+/** Translates an error message to GNU's wording, using the first matching rule. */
 export function toGnuMessage(command: string, text: string): string {
   for (const [pattern, words] of [
     ...(Object.hasOwn(RULES_BY_COMMAND, command) ? RULES_BY_COMMAND[command] : []),

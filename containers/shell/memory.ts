@@ -55,7 +55,7 @@ export class VariableMemory {
     this.allocation = new Allocation(process);
   }
 
-  /** Call it after an assignment. */
+  /** Records the bytes written by an assignment. */
   wrote(bytes: number): void {
     this.written += bytes;
     if (this.written < NEGLIGIBLE + this.allocation.size / 4) return;

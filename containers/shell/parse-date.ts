@@ -35,7 +35,7 @@ function applyRelative(from: number, text: string): number | undefined {
 
 const WORDS: Readonly<Record<string, number>> = { now: 0, today: 0, yesterday: -86_400_000, tomorrow: 86_400_000 };
 
-/** `MMDDhhmm[[CC]YY][.ss]`, as `date` and busybox have it. */
+/** Parses `MMDDhhmm[[CC]YY][.ss]`, the numeric format of `date`. */
 function digitsOnly(text: string, year: number): number | undefined {
   const [, month, day, hour, minute, century = "", yy, seconds = "0"] =
     /^(\d\d)(\d\d)(\d\d)(\d\d)(?:(\d\d)?(\d\d))?(?:\.(\d\d))?$/.exec(text) ?? [];
@@ -77,7 +77,7 @@ function offsetOf(zone: string): number {
   return sign === undefined ? 0 : (sign === "-" ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }
 
-/** `Fri, 02 Jan 2026 03:04:05 GMT`, `Fri Jan  2 03:04:05 UTC 2026`, `Jan 2 2026`. */
+/** Parses a date with a month name, such as `Fri, 02 Jan 2026 03:04:05 GMT` or `Jan 2 2026`. */
 function parseTextualDate(text: string, shift: number): number | undefined {
   const month = MONTHS.findIndex((name) => new RegExp(`\\b${name.slice(0, 3)}`, "i").test(text));
   const day = /(?:^|\s)(\d{1,2})(?=[\s,]|$)/.exec(text);

@@ -134,7 +134,7 @@ export function inputFromChunks(chunks: AsyncGenerator<Uint8Array, void>): Progr
   };
 }
 
-/** Lines without newlines. */
+/** Yields the lines of an input, without their newlines. */
 export async function* linesOf(process: Process, input: ProgramInput): AsyncGenerator<{ readonly line: string }> {
   for await (const { lines } of lineBatches(process, input)) for (const line of lines) yield { line: toWord(line) };
 }

@@ -48,7 +48,7 @@ export class ContainerKnowledge {
     return this.isUnknownImage && this.config.uid === undefined;
   }
 
-  /** The container has written or removed a file, so what the image has there no longer matters. */
+  /** Records that the container wrote or removed a file, so the image's version no longer matters. */
   noteChange(path: string): void {
     if (this.changed.size < MAX_CHANGED) this.changed.add(path);
   }

@@ -33,7 +33,7 @@ export interface SupervisorOptions {
   /** Only missing programs are gaps. */
   readonly isStrict?: boolean;
   onGap(gap: Gap): void;
-  /** Must end the command's processes. */
+  /** Called when the command is abandoned. It must end the command's processes. */
   onAbandon(): void;
   /** Whether the result is unknown when the command ends. Default: if it fails for an uncertain cause. */
   isUnknown?(code: number): boolean;
@@ -143,7 +143,7 @@ export class Supervisor {
     this.options.onAbandon();
   }
 
-  /** The user's own program takes over, and its results are real. */
+  /** Ends supervision when the user's program takes over, because its results are real. */
   handOver(): void {
     this.release();
     this.kinds.clear();

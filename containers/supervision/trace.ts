@@ -20,7 +20,7 @@ export class ProcessTrace implements FileObserver {
   private misses: FileAccess[] = [];
   /** An account or variable that the real image may define. */
   private definition: string | undefined;
-  /** Something that it has read, and that may differ on a real node, such as a placeholder's response. */
+  /** Data that the process has read and that may differ on a real node, such as a placeholder's response. */
   private response: Gap | undefined;
   private hasWritten = false;
   private hasCertainError = false;
@@ -109,7 +109,7 @@ export class ProcessTrace implements FileObserver {
     if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.definition = `$${name}`;
   }
 
-  /** A resolver tries the names of its search list until one exists, so the last query counts. */
+  /** Records a DNS lookup. Only the last query counts, because a resolver walks its search list until a name exists. */
   lookedUp(name: string, exists: boolean): void {
     const isOutside = !exists && isInternetHost(name);
     if (isOutside) this.response = { kind: "result", name: `the request to ${name}` };

@@ -56,7 +56,7 @@ export async function exchangeByUdp(
   }
 }
 
-/** Throws NameError or UdpError. */
+/** Sends a UDP request to a host and returns the reply. Throws NameError or UdpError. */
 export async function dialUdp(process: Process, host: string, port: number, text: string): Promise<string> {
   const [address] = await addressesOf(process, host);
   if (address === undefined) throw new NameError(host);

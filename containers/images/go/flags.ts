@@ -8,7 +8,7 @@ type GoFlags<T extends Defaults> = {
   readonly [K in keyof T]: T[K] extends boolean ? boolean : T[K] extends number ? number : string;
 };
 
-/** Go's strconv.ParseBool; undefined for other texts. */
+/** Parses a boolean like Go's strconv.ParseBool. Returns undefined if it is invalid. */
 const readBoolean = (text: string): boolean | undefined =>
   /^(?:1|t|true|True|TRUE)$/.test(text) || (/^(?:0|f|false|False|FALSE)$/.test(text) ? false : undefined);
 

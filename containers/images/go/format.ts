@@ -13,7 +13,7 @@ export function modeOf(stat: Stat): string {
   return (special || "-") + permOf(stat).slice(1);
 }
 
-/** time.ParseDuration, in milliseconds; undefined where it fails. */
+/** Parses a duration into milliseconds like Go's time.ParseDuration. Returns undefined if it is invalid. */
 export function readDuration(text: string): number | undefined {
   try {
     return parseDuration(text);
@@ -22,7 +22,7 @@ export function readDuration(text: string): number | undefined {
   }
 }
 
-/** json.Marshal, which sorts the keys of maps and escapes HTML characters. */
+/** Serializes like Go's json.Marshal, which sorts map keys and escapes HTML characters. */
 export const jsonOf = (value: unknown): string =>
   JSON.stringify(value, (_, part: unknown) =>
     typeof part === "object" && part !== null && !Array.isArray(part)

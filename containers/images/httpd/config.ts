@@ -12,7 +12,7 @@ export interface Listener {
 }
 
 interface HttpdDirective {
-  /** In lower case. */
+  /** The directive's name in lower case. */
   readonly name: string;
   readonly value: string;
   readonly line: number;

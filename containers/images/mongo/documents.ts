@@ -34,7 +34,7 @@ const TESTS: Readonly<Record<string, (found: readonly MongoValue[], wanted: Mong
   $exists: (found, wanted) => found.length > 0 === Boolean(wanted),
 };
 
-/** Throws MongoError for an operator that mockube does not have. */
+/** Whether a document matches a filter. Throws MongoError for an unsupported operator. */
 export function matches(document: MongoDocument, filter: MongoDocument): boolean {
   return Object.entries(filter).every(([name, wanted]) => {
     if (name === "$and" || name === "$or") {

@@ -12,9 +12,9 @@ export interface MongoHeartbeat {
   readonly term: number;
   readonly role: MongoRole;
   readonly config: MongoSetConfig;
-  /** The length of its oplog. */
+  /** The length of the sender's oplog. */
   readonly position: number;
-  /** The term in which it is a candidate. */
+  /** The term in which the sender is a candidate. */
   readonly candidacy?: number | undefined;
   readonly vote?: { readonly term: number; readonly host: string } | undefined;
 }

@@ -99,7 +99,7 @@ export class MongoServer implements PeerHandler {
     this.onChange();
   }
 
-  /** Throws MongoError when this server is not the primary. */
+  /** Applies changes. Throws MongoError if this server is not the primary. */
   write(changes: readonly Omit<MongoChange, "id">[]): void {
     if (changes.length === 0) return;
     const from = this.store.length;

@@ -48,7 +48,7 @@ function hello(word: "isWritablePrimary" | "ismaster"): MongoHandler {
   };
 }
 
-/** Throws MongoError when there is no configuration. */
+/** Returns the replica set's configuration. Throws MongoError if there is none. */
 function configOf({ view, set }: MongoServer): MongoSetConfig {
   if (set === undefined) throw new MongoError("NoReplicationEnabled", "not running with --replSet");
   if (!view.config) throw new MongoError("NotYetInitialized", "no replset config has been received");

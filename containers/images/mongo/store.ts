@@ -62,7 +62,9 @@ export class MongoStore {
     else documents.delete(key);
   }
 
-  /** Throws MongoError if the size limit is reached, and SystemError if the folder is not writable. */
+  /**
+   * Appends changes to the oplog. Throws MongoError at the size limit, and SystemError if the folder is not writable.
+   */
   add(changes: readonly MongoChange[]): void {
     const lines = changes.map((change) => `${JSON.stringify(change)}\n`);
     const size = lines.reduce((sum, { length }) => sum + length, 0);

@@ -34,7 +34,7 @@ const keyOf = (value: MongoValue): MongoValue =>
 export const isSame = (a: MongoValue, b: MongoValue): boolean =>
   JSON.stringify(a ?? null) === JSON.stringify(b ?? null);
 
-/** Negative when `a` comes before `b`. Values of different types are not ordered: undefined. */
+/** Compares two values, returning a negative number if `a` comes first. Returns undefined if their types differ. */
 export function compare(a: MongoValue, b: MongoValue): number | undefined {
   const [left, right] = [keyOf(a), keyOf(b)];
   if (typeof left === "number" && typeof right === "number") return left - right;

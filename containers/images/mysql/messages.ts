@@ -9,7 +9,7 @@ interface MysqlRun {
   readonly version: string;
   readonly ms: number;
   readonly pid: number;
-  /** 0 for the entry point's temporary server. */
+  /** The server's port, or 0 for the entry point's temporary server. */
   readonly port: number;
 }
 
@@ -105,7 +105,7 @@ const MYSQL_8_LOG: MysqlLogFormat = {
 
 const MARIADB_BUILD = "MariaDB-ubu2404";
 
-/** Hours have no leading zero. */
+/** Formats MariaDB log lines, whose hours have no leading zero. */
 function mariadbLines(ms: number, texts: readonly string[], level = "Note"): string {
   const at = new Date(ms);
   const time = `${at.toISOString().slice(0, 10)} ${String(at.getUTCHours()).padStart(2)}:${at.toISOString().slice(14, 19)}`;

@@ -41,7 +41,7 @@ function validateDirective({ name, args, block }: NginxDirective, context: strin
     : `invalid value "${args[0]}" in "${name}" directive, it must be "on" or "off"`;
 }
 
-/** Throws NginxConfigError. */
+/** Validates directives and their nested blocks. Throws NginxConfigError. */
 export function checkDirectives(directives: readonly NginxDirective[], context = "main"): void {
   // the directives of loaded modules are not listed
   if (directives.some(({ name }) => name === "load_module")) return;

@@ -10,7 +10,7 @@ export interface NginxDirective {
   readonly at: string;
 }
 
-/** Its message is the text after `[emerg]`. */
+/** A configuration error, whose message follows `[emerg]` in the log. */
 export class NginxConfigError extends Error {}
 
 interface NginxToken {

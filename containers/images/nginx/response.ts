@@ -84,7 +84,7 @@ function redirectUrl(context: NginxRequest, location: NginxLocation | undefined,
   return `${context.isSecure ? "https" : "http"}://${hostOf(context)}${isUsual || isOff("port_in_redirect") ? "" : `:${context.port}`}${to}`;
 }
 
-/** `return 200 "text"`, `return 301 URL`, `return URL`. */
+/** Handles the `return` directive: `return 200 "text"`, `return 301 URL` or `return URL`. */
 function handleReturn(context: NginxRequest, { args }: NginxDirective, type: string): NginxResponse {
   const isCode = /^\d{3}$/.test(args[0] ?? "");
   const status = isCode ? Number(args[0]) : 302;

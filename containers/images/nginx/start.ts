@@ -31,7 +31,7 @@ function attempt(call: string, path: string, work: () => void): void {
   }
 }
 
-/** Throws NginxConfigError if a folder cannot be created. Source: ngx_file.c ngx_create_paths. */
+/** Creates nginx's temporary folders. Throws NginxConfigError on failure. Source: ngx_file.c ngx_create_paths. */
 export function makeTemporaryFolders({ files }: Process, config: readonly NginxDirective[]): void {
   const http = config.flatMap(({ name, block = [] }) => (name === "http" ? block : []));
   for (const [directive, folder] of Object.entries(TEMPORARY)) {
@@ -43,7 +43,7 @@ export function makeTemporaryFolders({ files }: Process, config: readonly NginxD
 export const pidFile = (config: readonly NginxDirective[]): string =>
   config.find(({ name }) => name === "pid")?.args[0] ?? "/run/nginx.pid";
 
-/** Throws NginxConfigError. */
+/** Writes the PID file. Throws NginxConfigError on failure. */
 export function writePid({ files, pid }: Process, config: readonly NginxDirective[]): void {
   attempt("open", pidFile(config), () => files.write(pidFile(config), `${pid}\n`));
 }

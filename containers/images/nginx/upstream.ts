@@ -30,7 +30,7 @@ interface ProxyPass {
   readonly uri: string;
 }
 
-/** Returns undefined for an invalid URL. */
+/** Parses a `proxy_pass` URL. Returns undefined if it is invalid. */
 function targetOf(url: string): ProxyPass | undefined {
   const [, scheme, host, uri = ""] = /^(https?):\/\/([^/?]+)(.*)$/s.exec(url) ?? [];
   return scheme === undefined || host === undefined ? undefined : { scheme, host, uri };
@@ -44,7 +44,7 @@ function resolveServers(host: string, scheme: string): { readonly name: string; 
 const flattenDirectives = (config: readonly NginxDirective[]): readonly NginxDirective[] =>
   config.flatMap((directive) => [directive, ...flattenDirectives(directive.block ?? [])]);
 
-/** Throws NginxConfigError if a host name does not resolve. */
+/** Resolves the upstream servers. Throws NginxConfigError if a host name does not resolve. */
 export async function upstreamsOf(process: Process, config: readonly NginxDirective[]): Promise<Upstreams> {
   const groups = new Map<string, UpstreamGroup>();
   const places = async (

@@ -22,7 +22,7 @@ interface PostgresTarget {
   readonly timeout: number | undefined;
 }
 
-/** The name of the database can also be a URL, or settings such as `host=db user=app`. */
+/** Parses a database name, which can also be a URL or a connection string such as `host=db user=app`. */
 function parseConnection(name: string): Record<string, string | undefined> {
   if (/^postgres(?:ql)?:\/\//.test(name)) {
     const { hostname, port, username, password, pathname } = new URL(name);
@@ -51,7 +51,7 @@ function targetOf({ env, files }: Process, options: CommandOptions): PostgresTar
 const dial = (process: Process, { host, port, timeout }: PostgresTarget) =>
   dialSql(process, host[0] === "/" ? "localhost" : host, port, timeout);
 
-/** Returns the reason if the login fails. */
+/** Connects and logs in. Returns an error message on failure. */
 async function connect(
   process: Process,
   target: PostgresTarget,
@@ -94,7 +94,7 @@ class Psql {
     this.stopsOnError = options.values("v").some((assignment) => /^ON_ERROR_STOP=(?:1|on|true)$/i.test(assignment));
   }
 
-  /** Returns the reason if the login fails. */
+  /** Logs in, prompting for the password if `isAsked` is set. Returns an error message on failure. */
   async login(target: PostgresTarget, isAsked = false): Promise<string | undefined> {
     const password = isAsked ? await askPassword(this.process, `Password for user ${target.user}: `) : target.password;
     const session = await connect(this.process, { ...target, password });
@@ -163,7 +163,7 @@ class Psql {
     return 0;
   }
 
-  /** Returns psql's exit code. */
+  /** Runs statements and backslash commands, and returns psql's exit code. */
   async run(inputs: AsyncIterable<SqlInput>, file?: string, depth = 0): Promise<number> {
     for await (const { sql, command, lines } of inputs) {
       if (/^(?:\\q|\\quit|exit|quit)$/.test(command ?? "")) return 0;
@@ -178,7 +178,7 @@ class Psql {
     return 0;
   }
 
-  /** `-c`: its statements form one transaction. */
+  /** Runs the argument of `-c`, whose statements form one transaction. */
   async runText(text: string): Promise<number> {
     if (text[0] === "\\") return text === "\\q" ? 0 : this.command(text, "", 0);
     const statements: string[] = [];

@@ -8,7 +8,7 @@ import { mountOf } from "./stat.js";
 
 const unitOf = (options: CommandOptions): number => (options.has("m") ? 1024 ** 2 : 1024);
 
-/** GNU rounds up, busybox to the nearest number. */
+/** Returns the used percentage. GNU rounds up, and busybox rounds to the nearest integer. */
 function percentOf({ size, used }: MountInfo, round: (value: number) => number): number {
   const all = Math.max(size, used);
   return all === 0 ? 0 : round((100 * used) / all);

@@ -85,7 +85,7 @@ class Listing {
   private readonly groups;
   private readonly zone;
   readonly isGnu: boolean;
-  /** 1 after an error with a folder. */
+  /** The exit code, which becomes 1 if a folder cannot be listed. */
   code = 0;
 
   constructor(

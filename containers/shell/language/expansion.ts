@@ -113,7 +113,7 @@ function* collect(
   }
 }
 
-/** `$x`, the most common case. */
+/** Whether the parameter is a plain `$x`, the most common case. */
 const isPlain = ({ operator, index, name }: Parameter): boolean =>
   operator === undefined && index === undefined && name !== "@" && name !== "*";
 

@@ -43,7 +43,7 @@ function namesIn(shell: Shell, folder: string, step: string, isLast: boolean): s
   return isLast ? names : names.filter((name) => files.kind(`${folder}/${name}`) === "directory");
 }
 
-/** `**`: all folders below a folder, and at the end of a pattern all files, too. */
+/** Expands `**` to all nested folders, plus all files if it ends the pattern. */
 function below(shell: Shell, folder: string, withFiles: boolean): string[] {
   const { files } = shell.process;
   return namesIn(shell, folder || ".", "*", true).flatMap((name) => {

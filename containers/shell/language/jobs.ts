@@ -8,9 +8,9 @@ export interface ShellJob {
   /** The processes of a pipeline. */
   readonly children: readonly Child[];
   readonly text: string;
-  /** Its exit code, once it has ended. */
+  /** The job's exit code, once it has ended. */
   status?: number;
-  /** Its terminal, in an interactive shell. */
+  /** The job's access to the terminal, in an interactive shell. */
   readonly gate?: TerminalGate | undefined;
 }
 
@@ -64,7 +64,7 @@ export function stateOf({ status, children, gate }: ShellJob): string {
   );
 }
 
-/** Dash and busybox show the command's text only in interactive shells. */
+/** Formats a line of `jobs`. Dash and busybox include the command only in interactive shells. */
 export function jobLine(
   { isBash, isDash, isInteractive }: Shell,
   { number, text, status }: ShellJob,

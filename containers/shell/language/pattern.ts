@@ -102,7 +102,7 @@ export const patternOf = memoize((text): GlobPattern => {
   };
 });
 
-/** The end of a match that begins here; -1 when there is none. */
+/** Matches a segment at a position. Returns the end of the match, or -1. */
 function matchSegment(segment: Segment, text: string, at: number): number {
   if (segment.text !== undefined) return text.startsWith(segment.text, at) ? at + segment.text.length : -1;
   let end = at;

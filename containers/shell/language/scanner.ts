@@ -19,7 +19,7 @@ const MAX_DEPTH = 200;
 
 /** Where a sequence of parts ends, and which characters are special in it. */
 interface QuoteContext {
-  /** Undefined: at the end of the text, for a here-document. */
+  /** The closing delimiter. Undefined for a here-document, which runs to the end of the input. */
   readonly end: string | undefined;
   /** As between double quotes: quotes, and most backslashes, are plain text. */
   readonly isQuoted: boolean;
@@ -76,7 +76,7 @@ export abstract class ShellScanner {
   protected abstract inner(): CommandList;
   protected abstract parse(text: string): CommandList;
 
-  /** `message` uses dash's wording. */
+  /** Creates a syntax error. `message` uses dash's wording. */
   syntaxError(message: string, isUnfinished = false, bash = `syntax error: ${message}`): ShellSyntaxError {
     const words = [
       `Syntax error: ${message}`,
@@ -280,7 +280,7 @@ export abstract class ShellScanner {
     return undefined;
   }
 
-  /** `$[…]`, which bash still has for old scripts. */
+  /** Reads `$[…]`, bash's legacy syntax for arithmetic expansion. */
   private oldArithmetic(): WordPart {
     this.at += 2;
     const expression = this.expression("]");

@@ -58,7 +58,7 @@ interface CommandBase {
   readonly line: number;
 }
 
-/** `text`: as written in the script, for bash's `set -x`. */
+/** A parsed command. `text` is its source code, kept for bash's `set -x`. */
 export type ShellCommand = CommandBase &
   (
     | { readonly kind: "simple"; readonly assignments: readonly Assignment[]; readonly words: readonly ShellWord[] }
@@ -92,7 +92,7 @@ export interface ShellFunction {
 export interface Branch {
   readonly patterns: readonly ShellWord[];
   readonly body: CommandList;
-  /** `;;`, `;&` or `;;&`. */
+  /** The branch's terminator: `;;`, `;&` or `;;&`. */
   readonly end: string;
 }
 
@@ -113,7 +113,7 @@ export interface Chain {
   readonly first: Pipeline;
   readonly rest: readonly { readonly isAnd: boolean; readonly pipeline: Pipeline }[];
   readonly isBackground: boolean;
-  /** As written in the script, for `jobs`. */
+  /** The source code, as shown by `jobs`. */
   readonly text: string;
 }
 

@@ -176,7 +176,7 @@ export class ShellVariables {
   }
 }
 
-/** Keys in order. */
+/** Returns an array's keys in order. */
 export function keysOf({ items, hasKeys }: Variable): string[] {
   const keys = [...(items?.keys() ?? [])];
   return hasKeys ? keys : keys.sort((a, b) => Number(a) - Number(b));

@@ -53,7 +53,7 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
 /** How long Linux waits for an answer to a connection attempt. Source: tcp_syn_retries in the kernel's ip-sysctl. */
 const CONNECT_TIMEOUT_MS = 131_000;
 
-/** As `dial`, but reports a timeout at once. */
+/** Opens a TCP connection, and reports a timeout immediately instead of waiting. */
 export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     const connection = await process.until(process.machine.network.connect(address, port));

@@ -8,7 +8,7 @@ interface UdpPeer {
   readonly port: number;
 }
 
-/** Each write is one message, and so is each read. */
+/** Wraps a UDP socket as a stream in which each read or write is one datagram. */
 function streamTo(peer: UdpPeer, port: () => Datagrams): Duplex {
   const stream: Duplex = new Duplex({
     read() {},

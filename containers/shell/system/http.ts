@@ -8,7 +8,7 @@ import { dialHost, wrapConnection } from "./connection.js";
 export interface HttpRequest {
   readonly method: string;
   readonly url: URL;
-  /** In order; a name can appear several times. */
+  /** The request headers in order. A name can appear more than once. */
   readonly headers: readonly (readonly [string, string])[];
   readonly body?: Uint8Array;
   /** The HTTP version; 1.1 when absent. */

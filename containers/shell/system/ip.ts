@@ -34,12 +34,12 @@ const devicesOf = ({ address, broadcast, hardware }: InterfaceInfo): readonly Ne
 interface IpOptions {
   readonly isOneLine: boolean;
   readonly isBrief: boolean;
-  /** `inet`, `inet6` or `link`; undefined: all. */
+  /** The address family to show: `inet`, `inet6` or `link`. Undefined shows all. */
   readonly family: string | undefined;
   readonly words: readonly string[];
 }
 
-/** Throws UsageError for an option that the simulated `ip` lacks. */
+/** Parses the options of `ip`. Throws UsageError for an unsupported option. */
 function optionsOf(args: readonly string[]): IpOptions {
   let [isOneLine, isBrief] = [false, false];
   let family: string | undefined;

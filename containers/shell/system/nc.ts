@@ -50,7 +50,7 @@ async function relay(process: Process, connection: ClientConnection, limit?: num
   connection.end();
 }
 
-/** UDP has no EOF in either direction. */
+/** Relays the standard streams over UDP, which has no EOF in either direction. */
 async function relayUdp(
   process: Process,
   options: CommandOptions,

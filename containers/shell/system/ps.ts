@@ -25,7 +25,7 @@ export const shortName = ({ args }: Pick<ProcessInfo, "args">): string =>
 
 interface PsColumn {
   readonly title: string;
-  /** Negative: aligned to the right. */
+  /** The column width. A negative width aligns to the right. */
   readonly width: number;
   text(info: ProcessInfo): string | number;
 }

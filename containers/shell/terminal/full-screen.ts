@@ -9,7 +9,7 @@ import { KeyReader } from "./reader.js";
 export interface ScreenFrame {
   /** The rows from top to bottom. Missing rows are blank. */
   readonly rows: readonly string[];
-  /** Zero-based. */
+  /** The zero-based cursor position. */
   readonly cursor: readonly [row: number, column: number];
 }
 
@@ -47,7 +47,7 @@ export const terminalIn = ({ descriptors }: Process): (Descriptor & { readonly t
       (descriptor): descriptor is Descriptor & { readonly terminal: Terminal } => descriptor?.terminal !== undefined,
     );
 
-/** `hasAlt`: Escape followed by a key means Alt plus that key. */
+/** Runs a full-screen program. With `hasAlt`, Escape followed by a key means Alt plus that key. */
 export async function runFullScreen(
   process: Process,
   stream: Descriptor & { readonly terminal: Terminal },

@@ -4,7 +4,7 @@ const COMBINING = /^[\p{Mn}\p{Me}\u1160-\u11ff\u200b-\u200f]/u;
 const WIDE =
   /^[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\ua960-\ua97f\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}\p{Emoji_Presentation}]/u;
 
-/** 0, 1 or 2; control characters are shown as `^A`. */
+/** Returns a character's width in columns: 0, 1 or 2. Control characters are shown as `^A`. */
 export function widthOf(char: string): number {
   if (char < "\u0300") return char < " " || char === "\x7f" ? 2 : 1;
   return COMBINING.test(char) ? 0 : WIDE.test(char) ? 2 : 1;

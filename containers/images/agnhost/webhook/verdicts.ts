@@ -31,7 +31,7 @@ export interface AgnhostVerdict {
     readonly reason?: string;
     readonly code?: number;
   };
-  /** Base64. */
+  /** The base64-encoded JSON patch. */
   readonly patch?: string;
   readonly patchType?: "JSONPatch";
 }
@@ -131,7 +131,7 @@ const containersOf = (
 const has = (object: ReviewedObject | null | undefined, list: ContainerList, name: string): boolean =>
   containersOf(object, list).some((container) => container.name === name);
 
-/** `forever`: the webhook hangs. */
+/** Admits or denies a pod. Returns `forever` if the webhook should hang. */
 export const pods = (request: AdmissionRequest): AgnhostVerdict | "forever" => {
   if (!isOf(request, "pods")) return failed(`expect resource to be ${PODS}`);
   const label = request.object?.metadata?.labels?.["webhook-e2e-test"];

@@ -6,7 +6,7 @@ export interface ShellServer {
   /** The current database. */
   db: string;
   now(): number;
-  /** Throws ScriptError when the reply is an error. */
+  /** Runs a database command. Throws ScriptError if the reply is an error. */
   runCommand(db: string, command: MongoDocument): Promise<MongoDocument>;
 }
 

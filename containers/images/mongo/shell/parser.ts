@@ -269,5 +269,5 @@ function templateOf(text: string): ScriptNode {
   return parts.reduce((left, right) => ({ kind: "binary", sign: "+", left, right }));
 }
 
-/** Throws ScriptSyntaxError. */
+/** Parses a mongosh script. Throws ScriptSyntaxError. */
 export const parseScript = (text: string): readonly ScriptStatement[] => new MongoshParser(tokensOf(text)).script();

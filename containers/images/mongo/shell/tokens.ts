@@ -1,6 +1,6 @@
 /** The tokenizer for mongosh scripts. */
 
-/** `isOpen`: the text ends too early, and more lines can complete it. */
+/** A syntax error. `isOpen` means that the input ended early, and more lines can complete it. */
 export class ScriptSyntaxError extends Error {
   constructor(
     message: string,

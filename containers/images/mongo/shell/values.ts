@@ -8,7 +8,7 @@ export abstract class ScriptObject {
   abstract get(name: string): ScriptValue;
   /** What is shown when it is the result of a script. */
   abstract value(): ScriptValue | Promise<ScriptValue>;
-  /** Its string conversion. */
+  /** Converts the object to a string. */
   text(): string {
     return "[object Object]";
   }

@@ -99,7 +99,7 @@ function numberAt(header: Buffer, at: number, length: number): number {
   return Number.parseInt(textAt(header, at, length).trim() || "0", 8);
 }
 
-/** Returns undefined if the block is not a valid header. */
+/** Parses a tar header. Returns undefined if the block is invalid. */
 export function readHeader(header: Buffer): MemberHeader | undefined {
   if (numberAt(header, 148, 8) !== checksumOf(header)) return undefined;
   const prefix = header.toString("latin1", 257, 263) === "ustar\0" ? textAt(header, 345, 155) : "";
@@ -118,6 +118,6 @@ export function readHeader(header: Buffer): MemberHeader | undefined {
   };
 }
 
-/** In older archives, only a slash at the end of the name marks a folder. */
+/** Returns a member's type. Older archives mark a folder only by a trailing slash. */
 export const kindOf = ({ flag, name }: MemberHeader): MemberKind | undefined =>
   name.endsWith("/") && KINDS[flag] === "file" ? "directory" : KINDS[flag];

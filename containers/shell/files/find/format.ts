@@ -78,7 +78,7 @@ export function compilePrintf(process: Process, format: string): (file: FindEntr
     });
 }
 
-/** `-ls`, in the widths of findutils' lib/listfile.c. */
+/** Compiles `-ls`, using the column widths of findutils' lib/listfile.c. */
 export function compileLs(process: Process): (file: FindEntry) => string {
   const print = compilePrintf(process, "%9i %6k %M %3n %-8u %-8g %8s ");
   const zone = zoneOf(process.env.get("TZ"));

@@ -142,7 +142,7 @@ const PLAIN: Readonly<Record<string, (process: Process) => FindTest>> = {
   },
 };
 
-/** Returns undefined for an unknown test. Calls `value` to read the test's argument, if it has one. */
+/** Compiles a test, calling `value` for its argument if it takes one. Returns undefined for an unknown test. */
 export function testOf(process: Process, word: string, value: () => string): FindTest | undefined {
   const name = word.slice(1);
   const known = Object.hasOwn(TEST_ALIASES, name) ? TEST_ALIASES[name] : name;

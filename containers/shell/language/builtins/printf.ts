@@ -126,7 +126,7 @@ const shellQuote = (text: string): string => {
   return text.replace(/[\s'"\\|&;()<>!{}*[\]?^$`,]|^[~#]/g, "\\$&");
 };
 
-/** `%-8.3f`: letter `f`, flag `-`, width 8, precision 3. */
+/** A parsed directive. For `%-8.3f`, the letter is `f`, the flag `-`, the width 8 and the precision 3. */
 interface FormatDirective {
   readonly letter: string;
   readonly flags: string;

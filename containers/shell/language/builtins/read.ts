@@ -16,14 +16,14 @@ const TIMED_OUT = 128 + 14;
 
 interface InputLine {
   readonly text: string;
-  /** 0 when the end of the line was found. */
+  /** The exit status, which is 0 if the line's delimiter was found. */
   readonly status: number;
 }
 
 interface ReadLimits {
   /** The delimiter byte. */
   readonly end: number;
-  /** In bytes. */
+  /** The maximum number of bytes to read. */
   readonly max: number;
   readonly timer?: Child | undefined;
 }

@@ -201,7 +201,7 @@ export const umask: ShellBuiltin = async (shell, args) => {
   return 0;
 };
 
-/** Containers have no limits here. Scripts may set them, without an effect. */
+/** Accepts `ulimit` settings without enforcing them. */
 export const ulimit: ShellBuiltin = async (shell, args) => {
   const words = args.slice(1);
   if (words.some((word) => !word.startsWith("-") || word === "-a"))

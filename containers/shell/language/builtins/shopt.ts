@@ -19,7 +19,7 @@ promptvars sourcepath",
 const UNSIMULATED =
   /^(?:cdable_vars|compat\d\d|extdebug|localvar_inherit|localvar_unset|noexpand_translation|restricted_shell|varredir_close|xpg_echo)$/;
 
-/** The shell stores only the options that differ from their defaults. */
+/** Whether a `shopt` option is on. The shell stores only options that differ from their defaults. */
 const isOn = ({ extras }: Shell, name: string): boolean => extras.has(name) !== DEFAULT_ON.has(name);
 
 function setShopt(shell: Shell, name: string, wanted: boolean): void {

@@ -100,7 +100,7 @@ export class Editor {
     this.history.add(text);
   }
 
-  /** The next line; "interrupted" after ^C, undefined at the end. */
+  /** Reads a line. Returns "interrupted" after ^C, and undefined at EOF. */
   async read(prompt: string): Promise<string | "interrupted" | undefined> {
     const { terminal } = this.stream;
     const marks = this.options.marksPastes?.() === true;

@@ -13,7 +13,7 @@ export class CommandHistory {
   /** The number of the first line. */
   first = 1;
 
-  /** Returns false if the line is ignored. `histControl`: the value of HISTCONTROL. */
+  /** Adds a line to the history. Returns false if the line is ignored, for example because of HISTCONTROL. */
   add(text: string, histControl = "ignoredups", max = DEFAULT_HISTSIZE): boolean {
     if (text.trim() === "") return false;
     if (/ignoredups|ignoreboth/.test(histControl) && text === this.lines.at(-1)) return false;

@@ -34,7 +34,7 @@ async function begin(shell: Shell, options: StartupOptions): Promise<CommandHist
   return history;
 }
 
-/** ^X^E: the user edits the line in an editor. Empty when the editor has failed. */
+/** Opens the line in an editor, for ^X^E. Returns an empty string if the editor fails. */
 async function editInEditor(shell: Shell, text: string): Promise<string> {
   const { files, pid } = shell.process;
   const path = `/tmp/bash-fc.${pid}`;

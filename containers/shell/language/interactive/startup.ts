@@ -4,9 +4,9 @@ import { Interrupted, ShellError, ShellSyntaxError } from "../errors.js";
 import type { Shell } from "../shell.js";
 
 export interface StartupOptions {
-  /** `bash --login` */
+  /** Whether the shell is a login shell (`bash --login`). */
   readonly isLogin?: boolean;
-  /** `--rcfile`; empty for `--norc`. */
+  /** The file given by `--rcfile`, or an empty string for `--norc`. */
   readonly rcFile?: string;
   readonly hasNoProfile?: boolean;
 }

@@ -1,7 +1,7 @@
 /** The lines of crontabs, as busybox's crond reads them. */
 
 export interface CrontabJob {
-  /** Undefined for `@reboot`. */
+  /** The job's schedule. Undefined for `@reboot`. */
   readonly times: CronTimes | undefined;
   readonly command: string;
   readonly shell?: string;

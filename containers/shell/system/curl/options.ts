@@ -41,7 +41,7 @@ export class CurlError extends Error {
 /** The file with the public CAs, in images that have it. */
 const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
-/** Throws CurlError 58 or 77 if a file cannot be read. */
+/** Loads curl's TLS settings. Throws CurlError 58 or 77 if a file cannot be read. */
 function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
   const given = options.value("cacert") ?? env.get("CURL_CA_BUNDLE") ?? env.get("SSL_CERT_FILE");
   const isThere = (path: string): boolean => files.kind(path) === "file" && files.may(path, "read");

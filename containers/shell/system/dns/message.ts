@@ -17,7 +17,7 @@ export type RecordType = keyof typeof TYPES;
 
 export interface DnsRecord {
   readonly name: string;
-  /** `A`; `TYPE65` for an unknown type. */
+  /** The record type, such as `A`, or `TYPE65` for an unknown type. */
   readonly type: string;
   readonly ttl: number;
   /** The record's data fields, as in a zone file: `0 50 80 web-0.nginx.default.svc.cluster.local`. */
