@@ -221,7 +221,7 @@ export const adminConnection = ({ host, credentials }: SharedClusterConfig, port
 });
 
 interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context" | "stop"> {
-  /** The file of the option `kubeconfig`. */
+  /** The path given in the `kubeconfig` option. */
   readonly kubeconfigPath?: string;
   /** The DNS port of a fork, which is open before its DNS starts. */
   readonly dnsPort?: number | undefined;
@@ -229,7 +229,10 @@ interface ClusterHandleOptions extends Pick<Cluster, "port" | "made" | "context"
   forkCluster(origin: ControlPlane): Promise<Cluster>;
 }
 
-/** Ending this fault is a write, which a stopped cluster skips: cleanup code may run in any order. */
+/**
+ * Injects a node fault. Removing the fault does nothing on a stopped cluster, because cleanup code may run in any
+ * order.
+ */
 function addNodeFault(plane: ControlPlane, options: NodeFault): Promise<Fault> {
   if (plane.childForks.isClosed) return Promise.reject(clusterStoppedError());
   // invalid options throw synchronously, as for other faults
@@ -257,7 +260,7 @@ export function createClusterHandle(
     rest.context,
   );
   const check = (): void => assertRunning(plane);
-  /** A synchronous method that throws once the cluster has stopped. */
+  /** Wraps a synchronous method so that it throws once the cluster has stopped. */
   const guarded =
     <Args extends unknown[], Result>(method: (...args: Args) => Result) =>
     (...args: Args): Result => {

@@ -1,7 +1,4 @@
-/**
- * Assembles the parts that each cluster and each fork has of its own: API server, clients, informers and simulated
- * pods.
- */
+/** Assembles the control plane of a cluster or fork: API server, clients, informers and simulated pods. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath } from "node:url";
@@ -48,9 +45,9 @@ import { manualTime } from "./time/settle.js";
 import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane, ControlPlaneOptions } from "./types.js";
 
-/** Connections to Services have their own random sequence, so that their number does not change the names of pods. */
+/** Service connections use a separate random sequence, so that they do not affect generated pod names. */
 const PROXY_SEED = 0x70726f;
-/** The same for faults with a probability. */
+/** Probabilistic faults use a separate random sequence, so that they do not affect generated pod names. */
 const FAULT_SEED = 0x666c74;
 
 /** A third more than the 150,000 pods that Kubernetes supports. */
@@ -100,7 +97,7 @@ function createClusterAuthenticator(
 interface ApiServerParts extends Pick<ControlPlane, "random" | "tokens"> {
   readonly usage: ReturnType<typeof createUsage>;
   readonly heartbeats: Heartbeats;
-  /** A function, because the simulated pods are created after the server. */
+  /** Returns the simulated pods. They are resolved lazily because they are created after the server. */
   pods(): SimulatedPods["serving"] | undefined;
 }
 

@@ -53,7 +53,7 @@ export function idleRule(): (sample: IdleSample) => boolean {
   };
 }
 
-/** Measures once a second until the process ends. For a process that is only a server. */
+/** Samples the process every second and releases memory when it is idle. Use it only in a dedicated server process. */
 export function releaseMemoryWhenIdle(): void {
   const decide = idleRule();
   const live = trackLiveBytes();
@@ -98,7 +98,7 @@ const GROWTH_BYTES = 300 * 1024 * 1024;
 /** With less growth, V8 would spend most of its time collecting. */
 const MIN_GROWTH_PERCENT = 15;
 
-/** By how many percent the heap may grow until the next full collection; 0: as V8 decides. */
+/** Returns the percentage by which the heap may grow before the next full collection, or 0 for V8's default. */
 export const heapGrowth = (live: number): number =>
   live > LARGE_BYTES ? Math.max(MIN_GROWTH_PERCENT, Math.round((100 * GROWTH_BYTES) / live)) : 0;
 

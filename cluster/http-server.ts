@@ -73,8 +73,8 @@ export async function listen(
 ): Promise<number> {
   let port = requestedPort;
   const { tls } = plane.config;
-  // To send the list of client certificate authorities, Node first parses all authorities that it knows, which takes a
-  // tenth of the start. So the list is empty until the cluster is ready.
+  // Advertise no client CAs until the cluster is ready. Doing so makes Node parse all its CAs, which takes a tenth of
+  // the startup time.
   const clients = (): ClientCaBundle => (ready() ? tls.clients() : NO_CLIENT_CAS);
   const httpServer = plane.server.http({ ...httpServerOptions(plane, () => port, ready), tls: { ...tls, clients } });
   if (isSkipping(plane.clock)) plane.clock.clientTracker.observe(httpServer.server, ready);

@@ -18,7 +18,7 @@ export function seededRandom(seed: number): Random {
   return Object.assign(draw, { next: () => state });
 }
 
-/** `00` to `ff`. */
+/** The two-digit hex string for each byte value. */
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 const hex16 = (word: number, shift: number): string => HEX[(word >>> (shift + 8)) & 255] + HEX[(word >>> shift) & 255];
 

@@ -1,4 +1,4 @@
-/** What is decided once at the start of a cluster. It never changes, and the cluster shares it with its forks. */
+/** Immutable configuration that is resolved at startup and shared with all forks. */
 
 import { type Release, releaseOf } from "../api/kinds/releases/index.js";
 import { silentLog } from "../client/component/context.js";
@@ -31,7 +31,7 @@ interface ClusterSettings {
   readonly environment: Environment;
   /** The address at which the API server listens. */
   readonly host: string;
-  /** The names in its certificate. */
+  /** The subject alternative names of the server certificate. */
   readonly names: ServerNames;
   readonly ranges: ServiceRanges;
   /** Programs outside the cluster that answer for Services. */
@@ -48,10 +48,7 @@ export interface SharedClusterConfig extends ClusterSettings {
   readonly clientCas: () => ClientCaBundle;
   readonly tokens: Awaited<ReturnType<typeof tokenSettings>>;
   readonly tls: TlsOptions;
-  /**
-   * The certificate that the API server shows to the servers of aggregated APIs; undefined without its own certificate
-   * authority.
-   */
+  /** Returns the client certificate for aggregated API servers, or undefined if the cluster has no CA. */
   frontProxy(): KeyAndCert | undefined;
   /** Terminates TLS for all forks, which present the same certificate. */
   readonly tlsTerminator: () => TlsTerminator;

@@ -1,6 +1,6 @@
-/** Stops the parts of a cluster, the last one first. */
+/** Stops a cluster's components in reverse order of startup. */
 export interface ShutdownStack {
-  /** Adds the step that stops a new part. If the others have stopped already, the step runs at once. */
+  /** Registers a shutdown step. After shutdown, the step runs immediately. */
   add(step: () => unknown): void;
   /** Stops all parts, once. */
   unwind(): Promise<void>;

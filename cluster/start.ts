@@ -78,7 +78,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const clock = await createClock(options.clock ?? "real", savedClock);
     const lost = createDeferred();
     const onLost = (): void => {
-      // both would change the files of the folder's next owner
+      // skip cleanup and rollback, because another cluster may own the folder now
       cleanUp = upgrade = undefined;
       lost.fulfill();
     };

@@ -26,7 +26,7 @@ import type { SharedClusterConfig } from "./shared-config.js";
 import type { ShutdownStack } from "./shutdown-stack.js";
 import type { ManualTime } from "./time/settle.js";
 
-/** The inputs of one control plane: that of a cluster, or of a fork. */
+/** The options for creating the control plane of a cluster or fork. */
 export interface ControlPlaneOptions {
   readonly store: Store;
   readonly clock: Clock;
@@ -50,7 +50,7 @@ export interface ControlPlaneOptions {
   readonly snapshots?: SnapshotsFolder;
   /** Only for a fork that a client created over HTTP or gRPC. */
   readonly forkLease?: ForkLease;
-  /** Passed in, because the control API creates forks, which serve a control API of their own. */
+  /** Injected to avoid an import cycle: the control API creates forks, and forks serve the control API. */
   readonly createControlRoutes: (plane: ControlPlane) => ControlRoutes;
 }
 
@@ -62,14 +62,14 @@ export interface ControlPlane extends ControlPlaneOptions {
   readonly tokens: ServiceAccountTokens;
   /** Receives all requests. */
   readonly auditBroadcaster: AuditBroadcaster;
-  /** Receives the requests of clients, without those of the cluster's own controllers. */
+  /** Receives client requests, excluding requests from built-in controllers. */
   readonly externalAudit: AuditBroadcaster;
   readonly requests: RequestRecorder;
   /** Functions that describe the calls of `wait` in progress, for the report of a failed test. */
   readonly pendingWaits: Set<() => string>;
   readonly faults: ClusterFaults;
   readonly client: Client;
-  /** The client behind the calls of a test, such as `cluster.get`. */
+  /** The client used by library methods, such as `cluster.get`. */
   readonly libraryClient: Client;
   readonly informers: Informers;
   /** What controllers get when they start. */
@@ -85,7 +85,6 @@ export interface ControlPlane extends ControlPlaneOptions {
   apiListener: InProcessListener | undefined;
   /** Undefined if DNS is off or has not started. */
   dns: DnsResponder | undefined;
-  /** All its forks. */
   readonly childForks: ChildForks;
   /** The forks that clients created over HTTP or gRPC, by id. */
   readonly forks: Map<string, LeasedFork>;

@@ -53,7 +53,7 @@ export async function openAudit(
 /** Identifies the fork that an event comes from. The original cluster's events do not have it. */
 const FORK_ANNOTATION = "mockube.dev/fork";
 
-/** The same log for a fork. `url`: the address at which the fork listens. */
+/** Wraps an audit log so that each event is annotated with the fork's `url`. */
 export const createForkAuditLog = (
   { evaluatePolicy, emit }: AuditSink,
   now: () => number,

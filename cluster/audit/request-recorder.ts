@@ -33,7 +33,7 @@ export interface RequestRecordingOptions {
   readonly calls?: boolean;
 }
 
-/** The settings of the option `requests`: `true` also records the test's own calls. */
+/** Normalizes the `requests` option. `true` also records the test's library calls. */
 export const resolveRecordingOptions = (
   options: RequestRecordingOptions | boolean = {},
 ): RequestRecordingOptions | false => (options === true ? { calls: true } : options);

@@ -1,6 +1,6 @@
 /**
- * Whether an object is in the state that a test waits for. Pure. Sources: kubectl's polymorphichelpers
- * rollout_status.go and cmd/wait; Helm's pkg/kube ready.go.
+ * Pure checks for the states that `cluster.wait` can wait for. Sources: kubectl's polymorphichelpers rollout_status.go
+ * and cmd/wait; Helm's pkg/kube ready.go.
  */
 
 import type { ConventionalObject } from "../../api/kinds/conventions.js";
@@ -21,7 +21,7 @@ import type { ReplicationController, Service } from "../../api/kinds/schema/api/
 import type { Condition } from "../../api/kinds/schema/api/meta.v1.js";
 import { badRequest } from "../../server/errors.js";
 
-/** True if the object is in that state. Otherwise the reason, and whether it can never get there. */
+/** True if the object is in the desired state. Otherwise the reason, with `never` set if the state is unreachable. */
 export type WaitVerdict = true | { readonly because: string; readonly never?: true };
 type WaitCheck<T extends ApiObject = ConventionalObject> = KindHook<[object: T], WaitVerdict>;
 

@@ -14,7 +14,7 @@ import type { ObjectLike } from "./types.js";
 
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
-/** Ranks pods: ready ones before running ones, and these before the rest. */
+/** Ranks pods by preference: ready, then running, then all others. */
 const podRank = ({ status }: Pod): number =>
   status?.conditions?.some(({ type, status: conditionStatus }) => type === "Ready" && conditionStatus === "True")
     ? 2
@@ -22,7 +22,10 @@ const podRank = ({ status }: Pod): number =>
       ? 1
       : 0;
 
-/** The named pod, or the best pod of a workload. Source: kubectl's polymorphichelpers GetFirstPod. */
+/**
+ * Returns the named pod, or the highest-ranked pod of the named workload. Source: kubectl's polymorphichelpers
+ * GetFirstPod.
+ */
 async function resolvePod(
   { kinds, client }: CallContext,
   text: string | ObjectLike,

@@ -6,8 +6,8 @@ import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import type { TypeRef } from "../../api/kinds/schema/types.js";
 
 /**
- * `spec.containers[0].imge` → spec, containers, [0], imge. A key of a map may contain dots, but there are no known
- * fields below it.
+ * Splits a path such as `spec.containers[0].imge` into segments. Map keys that contain dots are split too, which is
+ * harmless because they have no known subfields.
  */
 const splitFieldPath = (path: string): string[] => path.replaceAll("[", ".[").split(".");
 
@@ -31,9 +31,7 @@ function customFields(structural: Structural | undefined, parents: readonly stri
   return current?.properties.keys() ?? [];
 }
 
-/**
- * An error of strict decoding, with the most similar field: `unknown field "spec.replcas". Did you mean "replicas"?`
- */
+/** Appends the most similar field name to a strict decoding error, such as `Did you mean "replicas"?`. */
 export function withFieldSuggestion(schema: KindSchema, finding: string): string {
   const path = /^unknown field "(.+)"$/.exec(finding)?.[1];
   if (!path) return finding;

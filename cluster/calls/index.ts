@@ -1,4 +1,4 @@
-/** The methods of a cluster for tests. Each has its own file. */
+/** Assembles the cluster's kubectl-like methods, such as `apply`, `get` and `wait`. */
 
 import { isSkipping } from "../time/skipping/clock.js";
 import type { ControlPlane } from "../types.js";

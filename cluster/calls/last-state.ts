@@ -3,7 +3,7 @@ import { oneLine } from "../../api/kinds/text.js";
 import { exactText } from "../../api/machinery/exact.js";
 
 const MAX_FIELD_LENGTH = 2000;
-/** A spec is long, and the test usually wrote it itself. */
+/** Limits how much of a spec is printed, because the test usually wrote the spec itself. */
 const MAX_SPEC_LENGTH = 300;
 
 const hideValues = (data: object): object => Object.fromEntries(Object.keys(data).map((key) => [key, "(hidden)"]));

@@ -18,7 +18,7 @@ interface LibraryClientDeps {
   readonly externalAudit: AuditBroadcaster;
 }
 
-/** The client behind the calls of a test, such as `cluster.get`. */
+/** Creates the client used by library methods, such as `cluster.get`. */
 export function createLibraryClient(
   { calls = false }: RequestRecordingOptions,
   { client, rawClient, faults, externalAudit }: LibraryClientDeps,

@@ -7,8 +7,8 @@ import { type ManifestObject, readObjects, readPath } from "../copies/import-exp
 import { toPlainJson } from "./plain-json.js";
 
 /**
- * Whether a string is the text of manifests, and not a path. An object in YAML has more than one line, and one in JSON
- * begins with a brace. So the result does not depend on the files that exist.
+ * Whether a string is manifest content rather than a path: multi-line YAML, or JSON that starts with a brace. It does
+ * not check the file system.
  */
 export const isManifestText = (input: string): boolean => /[\r\n]/.test(input) || /^\s*[[{]/.test(input);
 

@@ -6,7 +6,7 @@ export const NAMESPACE_RULES: Readonly<Record<keyof NamespacedOptions, OptionRul
   namespace: { ...text, expected: "a namespace name" },
 };
 
-/** Accepts any value as a boolean, except for non-empty text. */
+/** Accepts any value as a boolean, except a non-empty string. */
 export const BOOLEAN_RULE: OptionRule = { ...flag, isValid: (value) => typeof value !== "string" || value === "" };
 export const LINE_COUNT_RULE: OptionRule = {
   expected: "a number of lines",
@@ -21,7 +21,7 @@ export const TIMEOUT_RULE: OptionRule = {
   isValid: (value) => (typeof value === "number" || isNonEmptyString(value)) && Number(value) <= MAX_TIMER_MS,
 };
 
-/** `{ app: "web" }`, or the text of a selector. */
+/** Accepts a selector string, or a map such as `{ app: "web" }`. */
 export const SELECTOR_RULE: OptionRule = {
   expected: 'a selector: { app: "web" }, or "app=web"',
   isValid: (value) =>

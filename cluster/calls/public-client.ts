@@ -79,7 +79,7 @@ const OBJECT_ARGUMENT: Readonly<Record<string, number>> = {
   createSubresource: 3,
 };
 
-/** Its methods also work on their own: `const { get } = client.resource(pods)`. */
+/** Creates `cluster.client`. Its methods can be destructured, as in `const { get } = client.resource(pods)`. */
 export function createPublicClient(client: Client, plane: Stoppable): ClusterClient {
   const resource = (ref: ResourceRef): object => {
     const methods = Object.entries(bindResource(client.resource(ref))).map(([name, method]) => [

@@ -32,7 +32,7 @@ export interface ListCall {
   <T extends object>(kind: string, options?: ListOptions): Promise<T[]>;
 }
 
-/** A copy, because tests may change what they get, and the original is shared. */
+/** Copies a shared object so that a test can modify it, and sets its `apiVersion` and `kind`. */
 export const copyWithTypeMeta = (kind: Kind, object: ApiObject): AnyObject =>
   cloneJson({ ...object, apiVersion: apiVersionOf(kind), kind: kind.kind }) as AnyObject;
 

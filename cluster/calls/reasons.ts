@@ -67,7 +67,7 @@ export const explainObject = ({ why }: CallContext, { kind, namespace, name }: O
 
 /** The explanation of `mockube why`, and the last log lines of a container that crashed. */
 export async function formatExplanation(context: CallContext, explanation: Explanation): Promise<string> {
-  // the explanation suggests a command, and a test needs the method that does the same
+  // replace the suggested CLI command with the equivalent library method
   const text = explanation.text.replace(
     / \(--clock manual\): mockube clock advance (\d+)s$/m,
     ": await cluster.time.advance($1_000)",
@@ -75,7 +75,7 @@ export async function formatExplanation(context: CallContext, explanation: Expla
   return text + (await crashLogTail(context, explanation));
 }
 
-/** What an object waits for, or where a missing one may be, to append to a sentence. */
+/** Returns a message suffix that explains what blocks the object, or where to find it if it is missing. */
 export async function explainTarget(context: CallContext, target: ObjectTarget): Promise<string> {
   try {
     const explanation = await explainObject(context, target);

@@ -24,7 +24,7 @@ export interface ObjectSelection {
   readonly namespace: string;
   /** Undefined if the objects are selected by labels. */
   readonly name?: string;
-  /** `pod/web-0 in namespace shop`, or `pods with labels app=web in namespace shop`. */
+  /** The selection as shown in messages, such as `pods with labels app=web in namespace shop`. */
   readonly description: string;
   /** Whether an object matches. Assumes that its kind and namespace do. */
   selects(object: ApiObject): boolean;

@@ -5,7 +5,10 @@ export interface Stoppable {
   readonly childForks: Pick<ChildForks, "isClosed" | "onClose" | "stopCause">;
 }
 
-/** How long a request in flight may still take. One that waits for a webhook or an injected delay might never end. */
+/**
+ * The grace period for in-flight requests at shutdown. A request blocked on a webhook or an injected delay might never
+ * finish.
+ */
 const GRACE_MS = 1000;
 
 /** Throws if the cluster is stopping. Closing `childForks` is the first step of a shutdown. */
@@ -39,7 +42,7 @@ export async function guardCall<T>(plane: Stoppable, call: () => Promise<T>, gra
 
 type AsyncMethod = (...args: never[]) => Promise<unknown>;
 
-/** The same methods, each run by `guardCall`. */
+/** Wraps each method in `guardCall`. */
 export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
   plane: Stoppable,
   methods: T,
@@ -52,6 +55,9 @@ export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
     ]),
   ) as T;
 
-/** For methods that would mistake the shutdown for their result, such as an exit code or an idle cluster. */
+/**
+ * Wraps methods to reject as soon as shutdown begins. Otherwise they would report its effects, such as an exit code, as
+ * their result.
+ */
 export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(plane: Stoppable, methods: T): T =>
   whileRunning(plane, methods, 0);

@@ -22,7 +22,7 @@ export function resolveKind(kinds: KindCatalogue, name: string): Kind {
   return kind;
 }
 
-/** One object by its name, whether it exists or not. */
+/** A reference to a named object, which may not exist. */
 export interface ObjectTarget {
   readonly kind: Kind;
   /** "" for cluster-scoped kinds. */
@@ -31,8 +31,8 @@ export interface ObjectTarget {
 }
 
 /**
- * An empty namespace is the default one, as for kubectl. A name that no object can have is refused, because it would be
- * mistaken for a deleted object.
+ * Creates a target, defaulting the namespace as kubectl does. Rejects an invalid name, which would otherwise look like
+ * a deleted object.
  */
 const createTarget = (kind: Kind, namespace: string | undefined, name: string): ObjectTarget => ({
   kind,
@@ -64,6 +64,6 @@ export function resolveTarget(kinds: KindCatalogue, reference: string | ObjectLi
   return createTarget(resolveKind(kinds, type), namespace, name);
 }
 
-/** `statefulset/db in namespace shop`, for messages. */
+/** Formats a target for messages, such as `statefulset/db in namespace shop`. */
 export const formatTarget = ({ kind, namespace, name }: ObjectTarget): string =>
   `${kind.singular}/${name}${namespace ? ` in namespace ${namespace}` : ""}`;

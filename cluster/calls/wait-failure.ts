@@ -9,7 +9,7 @@ import type { CheckedObject, WaitProgress } from "./wait-progress.js";
 
 export interface WaitGoal {
   readonly selection: ObjectSelection;
-  /** Such as `ready`. Undefined for a predicate. */
+  /** The name of the desired state, such as `ready`. Undefined when waiting for a predicate. */
   readonly state: string | undefined;
   /** How many objects must be selected. */
   readonly count?: number;
@@ -18,7 +18,7 @@ export interface WaitGoal {
 
 const MAX_NAMES = 5;
 
-/** The object to report: one that can never get there, or else the first that is not there yet. */
+/** Picks the object to report. An object that can never reach the goal takes priority over a pending object. */
 function findBlocker({
   selection,
   progress,
@@ -37,7 +37,10 @@ export async function findPermanentBlocker(context: CallContext, goal: WaitGoal)
 const namedTarget = ({ selection: { kind, namespace, name } }: WaitGoal): ObjectTarget | undefined =>
   name === undefined ? undefined : { kind, namespace, name };
 
-/** `failure`: what is wrong with an object, such as `is not ready after 4 s`. `cause` replaces the check's reason. */
+/**
+ * Summarizes an unmet goal. `failure` is a phrase such as `is not ready after 4 s`, and `cause` overrides the check's
+ * reason.
+ */
 function summarize(goal: WaitGoal, failure: string, when: string, cause?: string): string {
   const { selection, state, count, progress } = goal;
   const { objects } = progress;
@@ -65,7 +68,7 @@ function summarize(goal: WaitGoal, failure: string, when: string, cause?: string
 export const describePendingWait = (goal: WaitGoal): string =>
   summarize(goal, goal.state ? `is not ${goal.state}` : "does not satisfy the predicate", "");
 
-/** `statefulset/db in namespace default is not ready after 4 s: …`. `waitedMs`: undefined if it gave up early. */
+/** Builds the error message for a failed wait. `waitedMs` is undefined if the wait failed before its timeout. */
 export async function describeWaitFailure(context: CallContext, goal: WaitGoal, waitedMs?: number): Promise<string> {
   const seconds = `${(waitedMs ?? 0) / 1000} s`;
   const when = waitedMs === undefined ? " and will not be" : ` after ${seconds}`;

@@ -32,7 +32,7 @@ export function trackState(
   check: AsyncWaitCheck,
   count?: number,
 ): WaitProgress {
-  /** By name. `sequence` orders the checks, because an async one may finish after a later one. */
+  /** The latest check of each object, by name. `sequence` is needed because async checks can finish out of order. */
   const checked = new Map<string, CheckedObject & { readonly sequence: number }>();
   const unsatisfied = new Set<string>();
   let lastSequence = 0;
@@ -72,7 +72,7 @@ export function trackState(
   };
 }
 
-/** Waits until these objects are gone, or others have taken their names. */
+/** Tracks objects until each is deleted or replaced by a new object with the same name. */
 export function trackDeletion(objects: readonly ApiObject[]): WaitProgress {
   const remaining = new Map(objects.map((object) => [object.metadata.name, object]));
   return {

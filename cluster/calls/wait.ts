@@ -74,8 +74,8 @@ const STATES_NEEDING_VOLUMES: readonly string[] = [
   "bound",
 ] satisfies WaitCondition[];
 /**
- * For this long, the test may still create what is missing, such as a StorageClass. A caller that wants to wait longer
- * sets `timeoutMs`.
+ * How long a test has to create a missing dependency, such as a StorageClass, before the wait fails early. Set
+ * `timeoutMs` to wait longer.
  */
 const FAIL_FAST_DELAY_MS = 1000;
 

@@ -28,7 +28,7 @@ export const NOT_RUN = "NotRun";
 export interface RawFinding extends Omit<Finding, "message" | "fix" | "log"> {
   readonly message: Phrase;
   readonly fix: Phrase;
-  /** It adds only the field to the reasons that `why` prints. */
+  /** True if the finding duplicates the reasons that `why` prints, apart from naming the field. */
   readonly repeatsReasons?: boolean;
   readonly failedContainer?: { readonly pod: string; readonly container: string };
 }

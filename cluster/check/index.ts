@@ -23,7 +23,7 @@ export interface CheckReport {
 const SEVERITIES: readonly Finding["severity"][] = ["error", "warning", "note"];
 const LOG_LINES = 5;
 const MAX_LOG_LINE_LENGTH = 300;
-/** Other clients are served after this many objects. */
+/** How many objects to check before yielding to the event loop. */
 const BATCH_SIZE = 50;
 
 /** Under `mockube exec`, the cluster and its logs are gone by the time that the user reads the report. */

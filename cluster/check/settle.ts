@@ -41,7 +41,7 @@ async function isSettled(plane: ControlPlane, { namespace, minUptimeMs }: CheckO
   return (await findFailingLivenessProbes(checkContext, plane.client, namespace)).length === 0;
 }
 
-/** Like `cluster.wait`, it advances a manual clock. The timeout is then measured on that clock. */
+/** Waits for workloads to settle. A manual clock is advanced as in `cluster.wait`, and also measures the timeout. */
 export async function settle(plane: ControlPlane, options: CheckOptions): Promise<void> {
   const { clock, context } = plane;
   const time = isSkipping(clock) ? undefined : plane.time;

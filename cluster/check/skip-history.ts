@@ -29,9 +29,9 @@ export interface SkippedContainer {
 }
 
 interface NamespaceHistory {
-  /** Workloads, oldest first. */
+  /** The skipped workloads that had permission to create Secrets, oldest first. */
   readonly secretCreators: readonly NamedObject[];
-  /** From the latest run of each hook, unless that was deleted without having succeeded. */
+  /** The skipped containers from each hook's latest run. Excludes runs that were deleted before they succeeded. */
   readonly hooks: readonly (SkippedContainer & { readonly isTest: boolean })[];
 }
 
@@ -51,7 +51,7 @@ const MAX_HOOK_CONTAINERS = 200;
 
 export class SkipHistory implements SecretCreators, Controller {
   readonly name = "skip-history";
-  /** By the UID of the namespace. */
+  /** Histories, keyed by namespace UID. */
   private readonly cache = new Map<string, NamespaceHistory>();
   private readonly listeners = new Set<(namespace: string) => void>();
 
@@ -98,7 +98,7 @@ export class SkipHistory implements SecretCreators, Controller {
     return () => void this.listeners.delete(listener);
   }
 
-  /** Call it at the moment of skipping, because Helm deletes a hook's Role together with its Job. */
+  /** Records a skipped command. Call it immediately, because Helm deletes a hook's Role together with its Job. */
   record(pod: Pod, container: string, skip: Skip): void {
     if (!isMainProcess(skip)) return;
     const { namespace = "", name = "" } = pod.metadata;
@@ -175,6 +175,6 @@ export class SkipHistory implements SecretCreators, Controller {
   }
 }
 
-/** As opposed to a probe or a lifecycle hook. */
+/** Whether the skipped command is the container's main process, rather than a probe or lifecycle hook. */
 export const isMainProcess = ({ source }: Skip): boolean =>
   source === "image" || source === "opaque" || source === "command";

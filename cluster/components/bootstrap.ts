@@ -48,9 +48,8 @@ interface BootstrapOptions {
 }
 
 /**
- * Creates the objects that kube-apiserver creates itself (namespaces, the kubernetes Service and its endpoints). In a
- * new cluster it also creates those that come with the environment: classes, CSI drivers, snapshot kinds, nodes, the
- * kube-dns Service and its configuration. Existing objects stay as they are.
+ * Creates the system namespaces and the `kubernetes` Service with its endpoints, as kube-apiserver does. A new cluster
+ * also gets classes, CSI drivers, snapshot CRDs, nodes and the DNS objects. Existing objects are left unchanged.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
   const ensure = async (group: string, resource: string, namespace: string, object: ApiObject): Promise<void> => {
@@ -67,7 +66,8 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
     kind: string,
     objects: readonly T[],
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
-  // created before the default namespace, which marks a completed first start, so that an interrupted one is repeated
+  // The default namespace marks the first start as complete. Create these objects before it, so that an interrupted
+  // start is retried.
   const defaultObjects = options.first
     ? [
         ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((c) =>

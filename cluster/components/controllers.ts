@@ -75,7 +75,7 @@ export const apiServerControllers = (
   customResourceDefinitionController,
 ];
 
-/** Resources that can be listed and deleted. Those that are not stored, such as reviews, are left out. */
+/** Provides the resources that can be listed and deleted. Excludes virtual resources, such as reviews. */
 export function servedResources(kinds: KindCatalogue): ServedResources {
   let cachedKinds: readonly Kind[] = [];
   let resources: readonly ServedResource[] = [];
@@ -119,7 +119,7 @@ const withCsiNodes = (kubelet: Controller, environment: Environment): Controller
   },
 });
 
-/** All components that act on objects, in the order in which they start: those that others need come first. */
+/** Creates all controllers in startup order, dependencies first. */
 export function createControllers({
   kinds,
   caCert,

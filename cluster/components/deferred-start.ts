@@ -16,7 +16,7 @@ import { componentStartSteps } from "./start.js";
 
 /** Up to this many pods, startup takes only seconds, and waits for the controllers' initial sync. */
 const LARGE_CLUSTER_PODS = 10_000;
-/** Scheduler and kubelets must know all of these before they act. */
+/** The resources that must be fully loaded before the scheduler and kubelets start. */
 const READ_FIRST: readonly string[] = ["pods", "nodes"];
 /**
  * Controllers need all objects of these resources. Preloading them in key order is several times faster than individual
@@ -33,8 +33,8 @@ export const isLargeCluster = (store: Pick<Store, "count">): boolean =>
   store.count("/registry/pods/") > LARGE_CLUSTER_PODS;
 
 /**
- * A restarted cluster is idle after few writes. With this many, it has work that may not end, such as a workload with
- * millions of replicas.
+ * After this many writes, stop waiting for a restarted cluster to become idle. A workload with millions of replicas
+ * might keep it busy forever.
  */
 const BUSY_WRITES = 1000;
 

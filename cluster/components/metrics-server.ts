@@ -8,7 +8,7 @@ const HELM_RELEASE_METADATA = {
   annotations: { "meta.helm.sh/release-name": "metrics-server", "meta.helm.sh/release-namespace": "kube-system" },
 };
 
-/** Without a Service, because the API server answers for this API itself. */
+/** The APIService for metrics. It needs no backing Service, because the API server serves metrics itself. */
 const metricsApiService: APIService = {
   metadata: { name: METRICS_API, ...HELM_RELEASE_METADATA },
   spec: { group: "metrics.k8s.io", version: "v1beta1", groupPriorityMinimum: 100, versionPriority: 100 },

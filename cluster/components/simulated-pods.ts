@@ -40,9 +40,9 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   readonly clusterIPs: string;
   /** The cluster DNS address for pods. Default: the tenth address of the Service CIDR. */
   readonly nameServer?: string;
-  /** A function, because the informers are created after the pods. */
+  /** Returns the informers. They are resolved lazily because they are created after the pods. */
   informers(): Informers;
-  /** Chooses one of a service's pods. */
+  /** The random source for choosing a Service endpoint. */
   readonly random: () => number;
   /** The cluster's DNS; undefined if it is off or has not started. */
   dns(): Pick<DnsResponder, "exchange" | "inPod"> | undefined;
@@ -90,7 +90,7 @@ export interface SimulatedPods {
   bind(onMessage: (message: Uint8Array) => void): Datagrams;
   /** Lets `find` choose the programs of containers that start from now on, until the returned function is called. */
   standIn(find: FindStandIn): () => void;
-  /** Drops what is cached about the folders of volumes, pods and nodes, because they were replaced. */
+  /** Clears the cached state of volume, pod and node folders after the folders are replaced. */
   forgetDisks(): void;
   /** Writes buffered container output to the state folder, before that is copied. */
   flushLogs(): void;

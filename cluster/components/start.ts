@@ -11,7 +11,7 @@ import { startSkipping } from "../time/skipping/index.js";
 import type { ControlPlane } from "../types.js";
 import { apiServerControllers, createControllers } from "./controllers.js";
 
-/** DNS has its own random numbers, so that the number of queries does not change the names of pods. */
+/** DNS uses a separate random sequence, so that queries do not affect generated pod names. */
 const DNS_SEED = 0x646e73;
 
 interface StartComponentsOptions {
@@ -48,7 +48,7 @@ export async function startComponentsAndDns(
   await startClusterDns(plane, dnsPort, shutdown);
 }
 
-/** Starts the components that act on objects: those of the API server itself, the controllers and the kubelets. */
+/** Starts the API server's internal controllers, the other controllers and the kubelets. */
 export function startComponents(plane: ControlPlane): void {
   for (const { start } of componentStartSteps(plane)) start();
 }

@@ -12,16 +12,19 @@ const POLL_INTERVAL_MS = 50;
 interface DeferredComponents {
   /** Resolves when the components have started. Absent if they start with the cluster. */
   ensureStarted?(): Promise<void>;
-  /** Only in a large cluster. `acceptingWork` resolves when they take new work, which is sooner. */
+  /**
+   * Set only for a large cluster. `acceptingWork` resolves once components accept new work, before their initial sync
+   * ends.
+   */
   readonly deferredStart?: { acceptingWork(): Promise<void> } | undefined;
 }
 
 interface StartupGates {
-  /** For requests that need controller state, or that access the containers of the pod with this UID. */
+  /** Delays a request until controller state, or the containers of the pod with this UID, are available. */
   waitForComponents(uid?: string): Promise<void>;
   /**
-   * For connections to pods. It does not wait until the controllers are idle, because one of them may be waiting for
-   * this webhook.
+   * Delays a connection to a pod during startup. It cannot wait for idle controllers, because a controller may be
+   * blocked on this webhook call.
    */
   waitForQuiet(): Promise<void>;
 }

@@ -4,7 +4,9 @@ import { checkCluster } from "../check/index.js";
 import type { ControlPlane } from "../types.js";
 import { durationParameter } from "./parameters.js";
 
-/** A POST request, because the report contains logs, and waiting advances a manual clock. */
+/**
+ * The route for `mockube check`. It uses POST because the report contains logs, and waiting advances a manual clock.
+ */
 export const checkRoutes = (plane: ControlPlane, logs: LogsCall): ControlRoutes => ({
   "POST check": (query) =>
     checkCluster(plane, logs, {

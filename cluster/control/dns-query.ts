@@ -39,7 +39,8 @@ const endpointHasName = ({ addresses, hostname, targetRef }: Endpoint, name: str
   (addresses ?? []).some((address) => address.replace(/[.:]/g, "-") === name);
 
 /**
- * For a service: the Service, its EndpointSlices and their targets. For a single endpoint: the objects that list it.
+ * Lists the objects behind a DNS name: the Service, its EndpointSlices and their targets. For an endpoint's name, lists
+ * only the objects that contain that endpoint.
  */
 async function describeBackingObjects(
   client: Client,

@@ -7,8 +7,8 @@ import type { ClusterFaults, FaultOptions } from "../faults/index.js";
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, false: false };
 
 /**
- * Reads the options of a fault from a URL: `verb=update&resource=pods&error=409&times=3`. A repeated name makes a list.
- * The options are checked later.
+ * Parses fault options from a query such as `verb=update&error=409`, without validating them. A repeated parameter
+ * becomes an array.
  */
 function parseFaultQuery(query: URLSearchParams): FaultOptions {
   const options: Record<string, unknown> = {};

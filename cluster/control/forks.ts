@@ -16,8 +16,8 @@ import { durationParameter } from "./parameters.js";
 /** The maximum number of forks at a time. Each takes a port and about a megabyte, and more when it is used. */
 const MAX_FORKS = 200;
 /**
- * How long an unused fork is kept: a developer may stop a test in a debugger before its first request. Later an open
- * connection keeps the fork.
+ * The idle timeout of a fork without open connections. It is long because a test may be paused in a debugger before its
+ * first request.
  */
 const IDLE_MS = 60 * 60_000;
 

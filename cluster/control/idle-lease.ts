@@ -3,14 +3,14 @@ import type { Timer } from "../../client/component/types.js";
 
 /** A lease that expires after it has had no holder for some time. */
 export interface IdleLease {
-  /** Marks it as used until the returned function is called. */
+  /** Keeps the lease alive until the returned function is called. */
   hold(): () => void;
   /** Ends the lease without calling `onIdle`. */
   end(): void;
 }
 
 /**
- * Calls `onIdle` once, when there was no user for `idleMs`. It uses the machine's clock, because the users are outside
+ * Calls `onIdle` once, after the lease has had no holder for `idleMs`. It uses real time, because holders are outside
  * the cluster.
  */
 export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {

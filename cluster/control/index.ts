@@ -1,7 +1,4 @@
-/**
- * The control API: what clients in any language can ask of a cluster beyond the Kubernetes API. Each subject has a
- * file.
- */
+/** Assembles the control API, which offers mockube's extra features to clients in any language. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import { createClusterMethods } from "../calls/index.js";
 import { createSnapshots } from "../copies/snapshots/index.js";
@@ -29,7 +26,7 @@ export function createControlRoutes(plane: ControlPlane): ControlRoutes {
   const calls = createClusterMethods(plane);
   const tracked = trackCalls(clock, calls);
   const { apply, wait } = tracked;
-  // these belong to the first cluster, not to its forks
+  // forks do not inherit the web UI or the lifecycle routes
   const { page, lifecycle }: ClusterOptions = ensureStarted && !deferredStart ? {} : config.options;
   return {
     ...forkRoutes(plane),

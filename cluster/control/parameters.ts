@@ -13,20 +13,20 @@ export function parseDurationMs(text: string): number {
   }
 }
 
-/** Undefined if the parameter is absent. */
+/** Parses a duration parameter, or returns undefined if it is absent. */
 export const durationParameter = (query: URLSearchParams, name: string): number | undefined => {
   const text = query.get(name);
   return text ? parseDurationMs(text) : undefined;
 };
 
-/** False if the parameter is absent. */
+/** Parses a boolean parameter, which defaults to false. */
 export function booleanParameter(query: URLSearchParams, name: string): boolean {
   const text = query.get(name) || "false";
   if (text !== "true" && text !== "false") throw badRequest(`${name} must be true or false`);
   return text === "true";
 }
 
-/** Undefined if the parameter is absent. */
+/** Parses an integer parameter, or returns undefined if it is absent. */
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text && !/^\d{1,15}$/.test(text)) throw badRequest(`${name} must be a non-negative integer`);

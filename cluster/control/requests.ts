@@ -9,13 +9,13 @@ import { booleanParameter } from "./parameters.js";
 /** A client that falls this far behind is disconnected. */
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
-/** A repeated name makes a list. */
+/** Parses a request filter from a query string. A repeated parameter becomes an array. */
 const parseRequestSelection = (query: URLSearchParams, names: readonly string[]): RequestSelection =>
   Object.fromEntries(names.filter((name) => query.has(name)).map((name) => [name, query.getAll(name)]));
 
 /**
- * The requests so far: `POST /mockube/requests/recorded` forgets them and starts recording again, `GET` returns those
- * that match, such as `?verb=patch&resource=pods`.
+ * The routes for `/mockube/requests/recorded`. GET returns the recorded requests that match a filter such as
+ * `?verb=patch`. POST clears them and restarts recording.
  */
 export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
   "POST requests/recorded"() {
@@ -29,8 +29,8 @@ export const recordedRoutes = (requests: RecordedRequests): ControlRoutes => ({
 });
 
 /**
- * `GET /mockube/requests`: all requests from now on, as audit events, one on each line; with `objects` also their
- * bodies. `?verb=patch&resource=pods`: only requests that match.
+ * `GET /mockube/requests` streams new requests as audit events, one per line. The `objects` parameter adds bodies, and
+ * parameters such as `verb=patch` filter the stream.
  */
 export const requestRoutes = (
   broadcaster: AuditBroadcaster,

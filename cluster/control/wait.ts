@@ -12,8 +12,8 @@ export function rethrowAsTimeout(error: unknown): never {
 }
 
 /**
- * Waits until an object is in the wanted state, and returns the object. A 504 says what it waits for. With
- * `for=changed=VERSION`, a client gets the next state of the object, to check it with a function of its own.
+ * Waits for an object to reach a state and returns it, or responds 504 with the reason. `for=changed=VERSION` returns
+ * the object's next version, so that clients can apply custom predicates.
  */
 export const waitRoutes = (wait: Wait): ControlRoutes => ({
   async "POST wait"(query) {

@@ -53,7 +53,7 @@ export interface ClusterFaults {
   readonly add: AddFault;
   /** The active faults, the oldest first. */
   list(): readonly FaultSummary[];
-  /** False if there is no fault with this id. */
+  /** Removes a fault. Returns false if the ID is unknown. */
   end(id: string): Promise<boolean>;
   readonly requests: RequestFaults;
   readonly names: NameFaults;
@@ -95,7 +95,7 @@ function withClaimFaults(driver: VolumeDriver, faults: Faults<ClaimReference, st
   };
 }
 
-/** `revision`: returns the store's revision. */
+/** Creates a cluster's fault registry. `revision` returns the store's current revision. */
 export function createFaults(
   kinds: KindCatalogue,
   random: () => number,

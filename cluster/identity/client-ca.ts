@@ -10,16 +10,16 @@ import { type ClientCaBundle, readAuthorities } from "../../server/auth/client-c
 /** The minimum time between two checks of the file. */
 const POLL_INTERVAL_MS = 1000;
 
-/** A text that changes when the file changes. */
+/** Returns a fingerprint that changes whenever the file does. */
 const fileFingerprint = (file: string): string => {
   const { ino, size, mtimeMs } = statSync(file, { throwIfNoEntry: false }) ?? {};
   return `${ino} ${size} ${mtimeMs}`;
 };
 
 /**
- * The certificate authorities for client certificates: the cluster's own ("": it has none), and those of a file. The
- * file is read again when it changes; if that fails, the earlier authorities stay valid. Throws if the first read
- * fails. Source: apiserver pkg/server/dynamiccertificates DynamicFileCAContent.
+ * Provides the client CAs: the cluster's CA ("" if none) and the CAs in a file. The file is reloaded when it changes,
+ * and a failed reload keeps the previous CAs. Throws if the first read fails. Source: apiserver
+ * pkg/server/dynamiccertificates DynamicFileCAContent.
  */
 export function createClientCaProvider(
   own: string,
@@ -82,9 +82,9 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
 });
 
 /**
- * Publishes the certificate authorities for client certificates to other API servers in the cluster. Published
- * authorities stay until they expire. `own`: the CA of this server's front proxy certificate; "" if it has none. `now`:
- * milliseconds since the epoch. Source: pkg/controlplane/controller/clusterauthenticationtrust.
+ * Publishes the client CAs for extension API servers. Previously published CAs are kept until they expire.
+ * `frontProxyCa` is "" if there is none, and `now` is in epoch milliseconds. Source:
+ * pkg/controlplane/controller/clusterauthenticationtrust.
  */
 export async function publishClientCas(client: Client, pem: string, own: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);

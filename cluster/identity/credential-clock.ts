@@ -6,8 +6,8 @@ import { isSkipping } from "../time/skipping/clock.js";
 const MACHINE_TIME = { now: () => systemClock.now(), at: () => systemClock.now() };
 
 /**
- * The clock by which credentials expire. With a skipping clock it is the machine's, because they would otherwise expire
- * at once. `at` converts a time from the cluster's clock.
+ * Returns the clock for credential expiry. A skipping clock would expire credentials at once, so real time is used
+ * instead. `at` converts from cluster time.
  */
 export const credentialClock = (clock: Clock): { now(): number; at(moment: number): number } =>
   isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };

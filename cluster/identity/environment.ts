@@ -1,8 +1,8 @@
 /** The environment variables by which programs find their cluster. */
 
 /**
- * Variables that programs read before or instead of KUBECONFIG: client-go in a pod and the Java client; Helm; the
- * providers of Terraform.
+ * Variables that take precedence over KUBECONFIG in in-cluster client-go, the Java client, Helm and Terraform
+ * providers.
  */
 const OVERRIDING_VARIABLES = [
   "KUBERNETES_SERVICE_HOST",
@@ -18,7 +18,7 @@ const KUBECONFIG_VARIABLES = ["KUBECONFIG", "KUBE_CONFIG_PATH"] as const;
 
 export const CLUSTER_ENV_VARIABLES: readonly string[] = [...KUBECONFIG_VARIABLES, ...OVERRIDING_VARIABLES];
 
-/** Changes an environment so that programs find the cluster of this kubeconfig, and not one of the caller's. */
+/** Modifies an environment so that programs use this kubeconfig instead of the caller's cluster. */
 export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): void {
   for (const name of OVERRIDING_VARIABLES) delete env[name];
   for (const name of KUBECONFIG_VARIABLES) env[name] = kubeconfig;

@@ -1,6 +1,6 @@
 /**
- * Kubeconfigs for programs that a test starts. There must always be one: if `KUBECONFIG` is not set or names a missing
- * file, clients use the cluster of the user who runs the test, or the one that the test itself runs in.
+ * Kubeconfig files for a test's child processes. The file must always exist. Otherwise clients fall back to the user's
+ * real cluster, or to in-cluster configuration.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -62,8 +62,8 @@ function pointsToServer(server: string, file: string, { context }: ContextChange
 }
 
 /**
- * Returns a function that gives the path of a kubeconfig for a cluster: `requestedFile` while its current context is
- * this cluster, else a file of its own.
+ * Returns a getter for the kubeconfig path: `requestedFile` while its current context is this cluster, otherwise a
+ * temporary file.
  */
 export function kubeconfigFileGetter(
   { server, kubeconfig }: { readonly server: string; readonly kubeconfig: string },

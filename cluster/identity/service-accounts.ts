@@ -56,10 +56,7 @@ async function readKeyFile<T>(file: string, what: string, parse: (text: string) 
   }
 }
 
-/**
- * The settings for issuing and verifying tokens. `own`: the cluster's key in PEM, which is parsed only when it is
- * needed.
- */
+/** Builds the settings for issuing and verifying tokens. `clusterKey` is in PEM and is parsed lazily. */
 export async function tokenSettings(options: ServiceAccountOptions, own: string): Promise<TokenSettings> {
   const {
     serviceAccountIssuer = [],

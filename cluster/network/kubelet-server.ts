@@ -30,7 +30,7 @@ export interface KubeletServer {
    * authorization.
    */
   trust(connection: Duplex): void;
-  /** Accepts a connection from any other client. */
+  /** Accepts a connection from a client other than the API server. */
   enter(connection: InProcessConnection): void;
 }
 
@@ -46,7 +46,7 @@ export function asSocket(connection: Duplex): Duplex {
   });
 }
 
-/** `host`: returns what is known about the node; undefined if the node has been deleted. */
+/** Creates a kubelet's HTTP server. `host` returns the node's state, or undefined if the node was deleted. */
 export function createKubeletServer(
   host: () => KubeletHost | undefined,
   { pods, authenticator, authorizer, secure }: KubeletServerOptions,

@@ -21,12 +21,12 @@ import { API_ADDRESS } from "../components/bootstrap.js";
 import { createKubeletServer, type KubeletServer, type KubeletServerOptions } from "./kubelet-server.js";
 
 interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "room"> {
-  /** The number of bytes that a PersistentVolume contains; undefined for one that is a part of the node's disk. */
+  /** Returns the bytes used by a PersistentVolume, or undefined if the volume is part of the node's disk. */
   usedBy(volume: PersistentVolume, node: string): number | undefined;
 }
 
 export interface NodeServers {
-  /** Accepts connections for the kubelet at an address; undefined if no running kubelet has it. */
+  /** Returns the connection handler of the running kubelet at an address, if any. */
   at(address: string, port: number): ((connection: InProcessConnection) => void) | undefined;
   /** The server of a node's kubelet. */
   of(node: string): KubeletServer;

@@ -6,7 +6,7 @@ import type { DnsResponder } from "../../dns/index.js";
 import type { PodDnsOptions, PodDnsServer } from "../../dns/pod-server.js";
 import { serveDnsOverTcp } from "./pod-network.js";
 
-/** `responder`: the cluster's DNS; undefined if it is off. */
+/** Creates the factory. `responder` provides the cluster DNS, or undefined if DNS is disabled. */
 export function createPodDnsFactory(
   responder: () => Pick<DnsResponder, "inPod"> | undefined,
 ): NonNullable<ContainersOptions["serveNames"]> {

@@ -23,7 +23,7 @@ export interface InProcessListener {
 interface NetworkOptions {
   informers(): Informers;
   readonly journal: DecisionJournal;
-  /** Chooses one of a service's pods. */
+  /** The random source for choosing a Service endpoint. */
   readonly random: () => number;
   now(): number;
   api(): InProcessListener | undefined;

@@ -7,12 +7,12 @@ export interface ListeningPort {
   close(): void;
 }
 
-/** After this time of silence the system checks whether the peer still exists. */
+/** The idle time before TCP keep-alive probes start. */
 const KEEP_ALIVE_DELAY_MS = 60_000;
 
 /**
- * How many new connections may wait to be accepted. Node's default is 511, but thousands of clients may connect at
- * once. The system's own limit also applies; Go uses only that.
+ * The listen backlog. Node's default of 511 is too small for thousands of simultaneous clients. The OS limit, which Go
+ * uses, still applies.
  */
 export const BACKLOG = 4096;
 

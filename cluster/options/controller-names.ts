@@ -74,8 +74,8 @@ const CANONICAL_NAMES = new Map(
 export type ControllerFilter = (component: string) => boolean;
 
 /**
- * Selects the components to run: all, none, or those of a list. The list is read as the controller manager does: `*`
- * (or `all`) means all, and `-NAME` leaves one out. Throws for an unknown name.
+ * Selects the components to run. A list uses kube-controller-manager's syntax: `*` (or `all`) enables all, and `-NAME`
+ * disables one. Throws for an unknown name.
  */
 export function createControllerFilter(selection: boolean | readonly string[]): ControllerFilter {
   if (typeof selection === "boolean") return () => selection;

@@ -15,7 +15,7 @@ function readHeapSize(): number {
 
 const HEAP_SIZE = readHeapSize();
 
-/** What must stay free to serve requests, to delete pods, and to start again. */
+/** The heap space reserved for serving requests, deleting pods and restarting. */
 const RESERVE = Math.max(HEAP_SIZE / 4, 70 * MIB);
 
 /**

@@ -99,7 +99,7 @@ export interface ClusterOptions extends ServiceAccountOptions {
    */
   readonly images?: Images;
   /**
-   * Creates a container, probe or hook fail with exit code 127 if mockube does not simulate its command. By default the
+   * Makes a container, probe or hook fail with exit code 127 if mockube does not simulate its command. By default the
    * command is skipped, and `cluster.why` says so.
    */
   readonly strict?: boolean;

@@ -25,7 +25,7 @@ export const quoted = (choices: readonly string[]): string[] => choices.map((cho
 export const isObject: OptionPredicate = (value) =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 export const isNonEmptyString: OptionPredicate = (value) => typeof value === "string" && value !== "";
-/** Also accepts text, because environment variables are text. */
+/** Also accepts numeric strings, because values may come from environment variables. */
 export const isNonNegativeInteger: OptionPredicate = (value) =>
   (typeof value === "number" || isNonEmptyString(value)) && /^\d+$/.test(String(value));
 export const isPort: OptionPredicate = (value) => isNonNegativeInteger(value) && Number(value) < 65_536;
@@ -50,7 +50,7 @@ export const within = (
   expected = `an object: { ${Object.keys(rules).join(", ")} }`,
 ): OptionRule => ({ expected, isValid: isObject, within: rules });
 
-/** A short form of a value for messages, without the source of functions. */
+/** Formats a value briefly for error messages, omitting function bodies. */
 export function formatOptionValue(value: unknown): string {
   if (typeof value === "function") return "a function";
   const text = typeof value === "object" || typeof value === "string" ? JSON.stringify(value) : String(value);
@@ -62,8 +62,8 @@ interface OptionProblem {
   /** The path of the option: `dns.pods`. */
   readonly path: string;
   /**
-   * True if no option has a similar name, so that the given one may be meant for other code. Undefined if the option
-   * exists, but its value is wrong.
+   * True if the option is unknown and not a likely typo, so it may be meant for other code. Undefined for a known
+   * option with an invalid value.
    */
   readonly isForeign?: boolean;
   /** The value worked in a released version, so it only causes a warning. */

@@ -227,7 +227,10 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   apiAudiences: stringList("audiences"),
 };
 
-/** Places where the first release ignored unknown options: at the top level, and in options that were objects then. */
+/**
+ * Whether the first release ignored unknown options at this path. It did so at the top level and inside its
+ * object-valued options.
+ */
 const allowsUnknownOptions = (path: string): boolean => !path.includes(".") || /^(dns|audit)\./.test(path);
 
 /** Checks the options of `startCluster`. Throws a TypeError for an invalid option. */
@@ -246,8 +249,8 @@ export function validateClusterOptions(options: ClusterOptions): ClusterOptions 
 }
 
 /**
- * Checks the options of a call that the first release did not have, so nothing is tolerated. `without`: options that
- * the call does not accept.
+ * Validates options without backward-compatible leniency, for calls added after the first release. `without` lists
+ * options that the call rejects.
  */
 export function validateOptionsStrictly(
   call: string,

@@ -42,7 +42,7 @@ const CLIENT_CA_REFRESH_MS = 60_000;
 const NO_CLIENT_CAS: ClientCaBundle = { certificates: [], pem: "" };
 
 interface KubeletAuth extends Pick<KubeletServerOptions, "authenticator" | "authorizer"> {
-  /** The accepted authorities of client certificates: the same object until they change. */
+  /** Returns the trusted client CAs. The same object is returned until the CAs change. */
   clients(): ClientCaBundle;
   stop(): void;
 }

@@ -41,9 +41,9 @@ import { informerSelections, WATCHED_RESOURCES } from "./watched-resources.js";
 
 export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "containerMode" | "shortestStopMs"> {
   readonly access: ServerAccess;
-  /** The nodes that the cluster should have. Processes share all simulated nodes, also those of earlier starts. */
+  /** The desired node pools. All processes share all simulated nodes, including nodes from earlier runs. */
   readonly pools: readonly NodePool[];
-  /** The taints of new nodes; by default one that keeps other pods away. */
+  /** The taints of new nodes. The default taint keeps ordinary pods off them. */
   readonly taints?: readonly core.Taint[];
   /**
    * The folder for volumes, logs and the disks of nodes. Processes on one machine share it, so that files survive when
@@ -52,11 +52,11 @@ export interface JoinOptions extends Pick<KubeletOptions, "pace" | "images" | "c
   readonly folder: string;
   /** The local address that the API server connects to. Default: detected automatically. */
   readonly address?: string;
-  /** The StorageClass for volumes on these nodes; "": none. */
+  /** The StorageClass for volumes on these nodes, or "" for none. */
   readonly storageClass: string;
   readonly programs?: Programs;
   readonly log?: Logger | undefined;
-  /** By default the time of the machine. */
+  /** Defaults to the system clock. */
   readonly clock?: Clock;
   onProgress?(step: string): void;
 }

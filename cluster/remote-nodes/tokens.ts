@@ -44,14 +44,14 @@ interface CachedToken {
   readonly audience: string | undefined;
   readonly seconds: number;
   token?: string;
-  /** The API server has issued or refused it. */
+  /** Whether the API server has issued or refused the token. */
   isSettled?: boolean;
   /** The latest request got an error from the API server. */
   isFailing?: boolean;
   /** When the token is due for renewal. Infinite while a request is in flight. */
   renewAt: number;
   timer?: Timer;
-  /** The latest request that a reader has caused. */
+  /** The latest token request that was triggered by a read. */
   awaited?: Promise<void>;
   wake?: (() => void) | undefined;
 }
@@ -111,7 +111,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
     const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
     cache.set(key, entry);
-    // it is new, or its timer is late because the machine was asleep
+    // the token is new, or its renewal timer is late because the machine was asleep
     if (clock.now() > entry.renewAt) entry.awaited = renew(entry);
     return entry;
   };

@@ -33,7 +33,7 @@ export interface RunContainer {
 
 export interface RequestedPort {
   readonly port: number;
-  /** The container or a Service names it. */
+  /** Whether the container or a Service declares the port. */
   readonly isNamed: boolean;
   /** The connection comes from inside the pod, as with port forwarding, so it may reach 127.0.0.1. */
   readonly isLocal: boolean;
@@ -55,12 +55,15 @@ export type ToProcess =
 export type FromProcess =
   /** `bytes` is in base64. */
   | { readonly type: "output"; readonly start: number; readonly stream: "stdout" | "stderr"; readonly bytes: string }
-  /** `isLast`: `mockube run` ends, too. */
+  /** The process exited. `isLast` is true if `mockube run` is exiting too. */
   | { readonly type: "exit"; readonly start: number; readonly code: number; readonly isLast: boolean }
   | { readonly type: "refused"; readonly id: number }
   | { readonly type: "ask"; readonly id: number; readonly message: string };
 
-/** Returns the function that sends. A message that cannot be handled ends the connection. */
+/**
+ * Exchanges JSON messages over a connection, and returns the send function. A message that cannot be handled closes the
+ * connection.
+ */
 export function exchangeMessages<In, Out>(
   connection: Duplex,
   onMessage: (message: In) => void,

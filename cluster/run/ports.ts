@@ -9,7 +9,7 @@ import { type ApiObject, ENDPOINT_SLICES, SERVICES } from "../../client/api.js";
 import type { Informers, ResourceRef } from "../../client/index.js";
 
 export interface ClusterPorts {
-  /** In ascending order. It is the same array until the ports change. */
+  /** Returns the ports in ascending order. The same array is returned until the ports change. */
   list(): readonly number[];
   stop(): void;
 }

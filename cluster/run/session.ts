@@ -1,8 +1,8 @@
 /**
- * One `mockube run`, as the cluster sees it. Each pod of the workload runs a program that passes connections on to the
- * user's process. One of them also owns the process: the process has that pod's variables and files, writes into its
- * log, and gets its signals. When this pod stops, the newest other one takes over. So does the first pod of a new
- * template: its probes must not be answered by the process of the old one, or a broken rollout would succeed.
+ * The cluster side of a `mockube run` session. Every pod of the workload forwards connections to the user's process.
+ * One pod, the owner, also supplies the process's environment, files, log and signals. When the owner stops, the newest
+ * remaining pod takes over. The first pod of a new template also takes over, so that the old process cannot answer its
+ * probes and hide a broken rollout.
  */
 import type { Duplex } from "node:stream";
 import type { Container } from "../../api/kinds/schema/api/core.v1.js";
@@ -17,8 +17,8 @@ export interface SessionOptions {
   /** The target ports of the Services that select the pod. */
   targetPorts(pod: Pod): readonly number[];
   /**
-   * The ports of all Services and their endpoints: the same array until they change. Absent if the process has no
-   * network of its own.
+   * Returns all Service and endpoint ports, as the same array until they change. Absent if the process uses the host
+   * network.
    */
   clusterPorts?(): readonly number[];
   onEnd(): void;
@@ -30,7 +30,7 @@ interface RunMember {
   readonly container: Container;
   readonly config: ContainerConfig;
   readonly process: Process;
-  /** Ends its program with this exit code. */
+  /** Exits the container's program with this code. */
   end(code: number): void;
 }
 
@@ -80,7 +80,7 @@ export class RunSession {
     return this.owner?.member.process.machine.network;
   }
 
-  /** The program of a container. */
+  /** Creates the program that runs in place of a container. */
   standIn(pod: Pod, container: Container): StandIn {
     return (config) => async (process) => {
       if (this.isEnded) return 0;
@@ -110,7 +110,7 @@ export class RunSession {
     };
   }
 
-  /** Returns the function that takes the tunnel for a waiting client; undefined if there is no such client. */
+  /** Returns the callback that hands a tunnel to the waiting client with this ID, if any. */
   accepted(id: number): ((tunnel: Duplex) => void) | undefined {
     const waiting = this.pendingConnections.get(id);
     this.pendingConnections.delete(id);

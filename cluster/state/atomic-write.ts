@@ -6,7 +6,7 @@ import { promisify } from "node:util";
 /** Like `FileHandle.sync`, which Yarn Plug'n'Play does not implement. */
 export const syncFile = (file: FileHandle): Promise<void> => promisify(fsync)(file.fd);
 
-/** Writes a file so that a reader sees either the whole new text or the old one, even after a power cut. */
+/** Writes a file atomically, so that readers never see partial content, even after a power failure. */
 export async function writeFileAtomic(file: string, text: string): Promise<void> {
   const folder = path.dirname(file);
   await mkdir(folder, { recursive: true });
@@ -14,7 +14,7 @@ export async function writeFileAtomic(file: string, text: string): Promise<void>
   const written = await open(temporary, "w", 0o600);
   try {
     await written.writeFile(text);
-    // before the rename: a file system may otherwise keep the name and lose the content
+    // flush before renaming, or a crash could leave the file without its content
     await syncFile(written);
   } finally {
     await written.close();

@@ -35,8 +35,8 @@ export const isClusterFile = (name: string): boolean =>
   STATE_ENTRIES.includes(name) || isStoreFile(name) || isLogFile(name) || isStagingFolder(name);
 
 /**
- * To be called before a new cluster is created in a folder. The returned function removes what was created since, so
- * that the next start can use the folder if this one fails. Earlier files stay, except for the store, which was empty.
+ * Call this before creating a cluster in a folder. Returns a function that cleans up after a failed start, by removing
+ * the new files and the previously empty store.
  */
 export function prepareStateCleanup(folder: string): () => void {
   const before = tryReadDir(folder);
@@ -70,7 +70,7 @@ export function removeStoreFiles(folder: string, names: readonly string[]): void
     rmSync(path.join(folder, name), { recursive: true, force: true });
 }
 
-/** Undefined if the folder does not exist. */
+/** Lists a folder, or returns undefined if it does not exist. */
 function tryReadDir(folder: string): readonly string[] | undefined {
   try {
     return readdirSync(folder);

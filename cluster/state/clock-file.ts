@@ -4,7 +4,7 @@ import { writeFileAtomic } from "./atomic-write.js";
 
 /** Keeps the time of a clock that was moved by hand, so that the cluster's time does not go back after a restart. */
 export interface ClockFile {
-  /** Milliseconds since the epoch; undefined if no clock was moved. */
+  /** Returns the saved time in epoch milliseconds, or undefined if the clock was never advanced. */
   read(): Promise<number | undefined>;
   /** How far the clock was ahead of the machine's when the file was written. */
   ahead(): Promise<number | undefined>;

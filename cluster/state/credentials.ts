@@ -31,7 +31,7 @@ const RENEW_BEFORE_MS = 60 * 24 * 3600_000;
 interface LoadedCredentials {
   readonly credentials: Credentials;
   /**
-   * Resolves when the credentials are on the disk. The start can go on before, but clients must not get them earlier.
+   * Resolves when the credentials are on disk. Startup may continue meanwhile, but must not give them to clients yet.
    */
   readonly saved: Promise<void>;
 }
@@ -51,7 +51,7 @@ export async function loadCredentials(
   const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
   const isSaved = credentials === stored?.credentials && !stored.isOld;
   const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
-  // the caller of `saved` gets the error; until then it must not end the process as an unhandled rejection
+  // avoid an unhandled rejection; the error surfaces when `saved` is awaited
   saved.catch(() => {});
   return { credentials, saved };
 }
@@ -91,7 +91,7 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
     if (error.code === "ENOENT") return "";
     throw error;
   });
-  // empty, or zeros: a power cut came before the content was on the disk, so there is nothing to restore
+  // a power failure can leave the file empty or zero-filled, with nothing to recover
   if (/^[\s\0]*$/.test(text)) return undefined;
   try {
     const stored = JSON.parse(text) as Partial<Credentials> & Omit<Credentials, "serviceAccountKey">;

@@ -77,7 +77,7 @@ async function removeFromKubeconfigs(
   const own = path.join(folder, "kubeconfig");
   const cleaned = [];
   for (const file of new Set([...files, own])) {
-    // other files are not parsed, so one that is damaged is no obstacle
+    // skip unrelated kubeconfigs, so that a damaged file cannot block the deletion
     if (!readRegularFile(file).includes("mockube")) continue;
     const { contexts } = await cleanKubeconfig(file, folder);
     if (contexts.length > 0 && file !== own) cleaned.push({ file, contexts });
@@ -86,7 +86,7 @@ async function removeFromKubeconfigs(
   return cleaned;
 }
 
-/** Empty for anything else, because a kubeconfig may have been written to a pipe. */
+/** Reads a regular file. Returns "" for other file types, because a kubeconfig may have been written to a pipe. */
 const readRegularFile = (file: string): string =>
   existsSync(file) && statSync(file).isFile() ? decodeText(readFileSync(file)) : "";
 
@@ -106,7 +106,7 @@ async function removeFiles(folder: string, store: Store | undefined, except: rea
   }
 }
 
-/** A link is the user's, and on Windows `rmdir` would remove it. */
+/** Removes a folder if it is empty. Skips a user's symlink, which `rmdir` would remove on Windows. */
 async function removeIfEmpty(folder: string): Promise<void> {
   if (!lstatSync(folder).isSymbolicLink()) await removeEmpty([folder]);
 }

@@ -18,7 +18,7 @@ const VOLUME = /^(pvc-[0-9a-f-]{36}|snapshot_[0-9a-f]{32})$/;
 /** A folder that is being removed, or the record of the owners of a folder's files. */
 const BOOKKEEPING = /^\..+\.(gone|owners|owners\.new)$/;
 
-/** For each of the cluster's folders, whether an entry of it belongs to the cluster. */
+/** Returns a predicate for each subfolder, which tests whether an entry belongs to the cluster. */
 export function entryRules(folder: string, store: Store | undefined): ReadonlyMap<string, (name: string) => boolean> {
   const isStored = (kind: Kind, name: string): boolean => store?.get(storagePrefix(kind) + name) !== undefined;
   const isSnapshot = (name: string): boolean => existsSync(path.join(folder, "snapshots", name, "snapshot.json"));

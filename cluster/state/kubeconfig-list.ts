@@ -5,7 +5,7 @@ import { writeFileAtomic } from "./atomic-write.js";
 
 export const KUBECONFIG_LIST = "kubeconfig-paths.json";
 
-/** Empty if the list is missing or damaged. */
+/** Returns the recorded kubeconfig paths, or an empty array if the list is missing or damaged. */
 export async function rememberedKubeconfigs(folder: string): Promise<readonly string[]> {
   try {
     const files: unknown[] = JSON.parse(await readFile(path.join(folder, KUBECONFIG_LIST), "utf8"));

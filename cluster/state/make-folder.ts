@@ -22,7 +22,7 @@ export async function makeFolder(folder: string): Promise<readonly string[]> {
   return [folder, ...createdParents];
 }
 
-/** Removes those of the folders that are empty. */
+/** Removes each folder if it is empty. */
 export async function removeEmpty(folders: readonly string[]): Promise<void> {
   for (const folder of folders) await rmdir(folder).catch(() => {});
 }

@@ -32,7 +32,7 @@ export function removeProcessFile(folder: string): void {
   }
 }
 
-/** Undefined if there is no file. A file that is incomplete gives an empty record. */
+/** Reads the process record, or returns undefined if there is no file. An incomplete file yields an empty record. */
 export function readProcessFile(folder: string): ProcessRecord | undefined {
   try {
     const { pid, url } = JSON.parse(readFileSync(path.join(folder, PROCESS_FILE), "utf8"));

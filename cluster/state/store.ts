@@ -43,7 +43,10 @@ export function openClusterStore(
   return store;
 }
 
-/** Call this before using a path in the state folder, which may by now be that of another cluster. */
+/**
+ * Throws if the store has lost its state folder. Call it before using a path there, because another cluster may own the
+ * folder now.
+ */
 export function assertFolderOwned(store: Store): void {
   const loss = store.findLoss?.();
   if (loss) throw loss;

@@ -9,7 +9,7 @@ import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
 import { writeVersionFile } from "./version-file.js";
 
 export interface Upgrade {
-  /** The start has succeeded. */
+  /** Makes the upgrade permanent after a successful start. */
   commit(): Promise<void>;
   /**
    * Brings back the earlier objects and version. Call it when the cluster's store is closed, so that no late write can
@@ -33,7 +33,7 @@ export function beginUpgrade(folder: string, opened: Store, previous: Kubernetes
         );
         // watches must not replay objects of the newer version
         if (store.revision > before.revision) await store.compact(store.revision);
-        // last, so that after a crash the folder never has objects that are newer than its version
+        // write the version last, so that a crash cannot leave objects newer than the recorded version
         writeVersionFile(folder, previous);
       } finally {
         await Promise.all([store?.close(), before.close()]);

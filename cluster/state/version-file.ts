@@ -9,8 +9,7 @@ const UNRECORDED_VERSION = "1.36";
 const versionFilePath = (folder: string): string => path.join(folder, "kubernetes-version");
 
 /**
- * The version that a cluster starts with. Throws if that would be older than the one in its folder: objects may have
- * fields that it does not know.
+ * Returns the Kubernetes version to start with. Throws on a downgrade, because stored objects may have newer fields.
  */
 export function resolveKubernetesVersion(folder: string | undefined, requested: string | undefined): KubernetesVersion {
   const { version } = releaseOf(requested);
@@ -23,7 +22,9 @@ export function resolveKubernetesVersion(folder: string | undefined, requested: 
   );
 }
 
-/** Throws for a version that this mockube does not have, because any other would be an upgrade or a downgrade. */
+/**
+ * Reads the recorded version. Throws if it is unsupported, because falling back would upgrade or downgrade the cluster.
+ */
 function readVersionFile(folder: string): KubernetesVersion {
   const file = versionFilePath(folder);
   // a power cut may have left the file empty, or full of zeros

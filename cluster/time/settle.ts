@@ -35,10 +35,7 @@ function checkMs(call: string, ms: unknown): void {
 
 /** If only leases and Events have changed for this long, all periodic work has run and found nothing to do. */
 const QUIET_MS = 20_000;
-/**
- * The last part before the target time is always passed timer by timer, so that work which a leap has started can
- * finish.
- */
+/** The clock steps timer by timer for this long before the target time, so that work triggered by a jump can finish. */
 const FINAL_STEPPING_MS = 120_000;
 
 /**

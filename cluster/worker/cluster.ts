@@ -35,7 +35,7 @@ function toCloneable(what: unknown): unknown {
   return JSON.parse(jsonText(toPlainJson(what)).text);
 }
 
-/** `onStopped` is called when the cluster has stopped; `kubeconfigPath` is the file of the option `kubeconfig`. */
+/** Creates the main thread's proxy for a cluster. `kubeconfigPath` is the path given in the `kubeconfig` option. */
 export function createThreadClusterProxy(
   thread: WorkerThread,
   description: ClusterDescription,
@@ -100,7 +100,7 @@ export function createThreadClusterProxy(
   const file = kubeconfigFileGetter({ server: plain.url, kubeconfig: plain.kubeconfig }, kubeconfigPath, plain.context);
   const forks = new Set<Promise<ThreadCluster>>();
   const end = async (): Promise<void> => {
-    // includes forks that are still starting; the caller has already got the error of one that failed
+    // also stop forks that are still starting; startup errors were already reported to the caller
     await Promise.all([...forks].map((fork) => fork.then((cluster) => cluster.stop()).catch(() => {})));
     // if the thread has ended, its cluster has stopped
     if (!thread.hasEnded) await callAsync("stop");

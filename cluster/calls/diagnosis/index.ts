@@ -19,7 +19,7 @@ interface DiagnosisSection {
   readonly title: string;
   /** The maximum number of entries that are shown. */
   readonly max: number;
-  /** One text for each finding, the most important first. It may have several lines. */
+  /** Returns one message per finding, most important first. A message may span several lines. */
   find(context: CallContext): readonly string[] | Promise<readonly string[]>;
 }
 

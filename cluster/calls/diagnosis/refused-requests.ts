@@ -5,7 +5,7 @@ import type { CallContext } from "../context.js";
 
 const MAX_MESSAGE_LENGTH = 500;
 
-/** `create deployments.apps/web in namespace shop by jane` */
+/** Formats a request, such as `create deployments.apps/web in namespace shop by jane`. */
 function describeRequest({ verb, objectRef = {}, user, impersonatedUser }: AuditEvent): string {
   const { resource, apiGroup, name, subresource, namespace } = objectRef;
   const path = [apiGroup ? `${resource}.${apiGroup}` : resource, name, subresource].filter(Boolean).join("/");
@@ -19,7 +19,7 @@ const isRoutine = ({ verb, responseStatus }: AuditEvent): boolean =>
   responseStatus?.code === 410 ||
   responseStatus?.reason === "AlreadyExists";
 
-/** The recorded requests that got an error. Repeated ones share an entry, which has the latest message. */
+/** Lists the recorded requests that failed. Repeated failures are merged and show the latest message. */
 export function describeRefusedRequests({ recordedRequests }: Pick<CallContext, "recordedRequests">): string[] {
   const refusals = new Map<string, { readonly text: string; readonly times: number }>();
   for (const event of recordedRequests()) {

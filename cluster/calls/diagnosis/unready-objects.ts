@@ -26,11 +26,11 @@ function* dependencyKeys(reasons: readonly Reason[]): Iterable<string> {
   }
 }
 
-/** Explains the workloads, pods and claims that wait for something, unless the entry of another one covers them. */
+/** Explains each blocked workload, pod and claim, unless another entry of the report already covers it. */
 export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
   /** The objects that entries mention. */
   const mentioned = new Set<string>();
-  /** The UIDs of the objects that have an entry, and of all that they control. */
+  /** The UIDs of the objects already reported, and of their dependents. */
   const covered = new Set<string | undefined>();
   const entries: string[] = [];
   for (const kind of KINDS.map((resource) => resolveKind(context.kinds, resource))) {

@@ -24,7 +24,7 @@ function runsServer({ command = [], args = [] }: Container, { server }: Database
   return [words.join(" "), ...words.filter((word) => /\s/.test(word))].some((line) => invocation.test(line));
 }
 
-/** "" if the variable is set, but its value is unknown. */
+/** Returns the value of a container's environment variable, or "" if it is set to an unknown value. */
 function readVariable({ env = [], envFrom = [] }: Container, name: string, read: ReadConfig): string | undefined {
   const variable = env.findLast((candidate) => candidate.name === name);
   const { configMapKeyRef: configMap, secretKeyRef: secret } = variable?.valueFrom ?? {};
@@ -40,7 +40,7 @@ function readVariable({ env = [], envFrom = [] }: Container, name: string, read:
     .findLast((value) => value !== undefined);
 }
 
-/** Undefined if the directory is computed at run time. */
+/** Returns the database's data directory, or undefined if it is computed at run time. */
 function findDataDirectory(
   spec: PodSpec,
   container: Container,

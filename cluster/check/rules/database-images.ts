@@ -9,7 +9,7 @@ export interface DatabaseImage {
   readonly volume: string;
   /** A regular expression for the flags and configuration keys that set the data directory. */
   readonly setting: string;
-  /** The environment variable that sets it. */
+  /** The environment variable that sets the data directory. */
   readonly variable?: string;
   readonly usesWorkingDir?: true;
 }

@@ -59,7 +59,7 @@ function findUnreadyContainer(pod: Pod): PodCause | undefined {
     const failedContainer = { pod: pod.metadata.name ?? "", container: container.name };
     const exit = state.running ? undefined : (state.terminated ?? lastState?.terminated);
     if (exit?.exitCode === 0 && pod.spec.restartPolicy !== "Always") continue;
-    // such a container has no log
+    // a container that failed to start has no log
     if (exit?.reason === "StartError" && exit.message)
       return {
         field: `${field}.${exit.message.includes("error mounting") ? "volumeMounts" : "command"}`,

@@ -8,7 +8,10 @@ import { formatList, type RawFinding } from "../finding.js";
 import { podSpecField, templateOf } from "../workloads.js";
 import { selectedPodSpecs } from "./services.js";
 
-/** The containers of a pod share their ports. Source: pkg/api/v1/pod/util.go FindPort. */
+/**
+ * Lists the ports declared by all containers of a pod, because they share one network namespace. Source:
+ * pkg/api/v1/pod/util.go FindPort.
+ */
 const declaredPorts = ({ containers, initContainers = [] }: PodSpec): ContainerPort[] =>
   [...containers, ...initContainers.filter(isSidecar)].flatMap(({ ports = [] }) => ports);
 

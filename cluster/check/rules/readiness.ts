@@ -42,7 +42,7 @@ export function readinessOf(context: CheckContext, subject: Subject): WaitVerdic
   return createWaitCheck(kind, "ready")(judged.object);
 }
 
-/** What unblocks the last link of the chain, which is the root cause. */
+/** Returns the fix for the root cause, which is the last reason in the chain. */
 function fixFromReason(reason: DecisionChain | undefined): Phrase {
   const unblocks = reason && chain(reason).findLast((link) => link.unblocks)?.unblocks;
   return unblocks ? say`it continues when ${unblocks}` : say`look at its Events, or wait longer`;

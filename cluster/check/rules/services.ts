@@ -16,7 +16,7 @@ import { podsOf, type Subject, templateOf } from "../workloads.js";
 
 type Labels = Readonly<Record<string, string>>;
 
-/** Undefined if Kubernetes does not manage the Service's endpoints. */
+/** Returns a Service's selector, or undefined if Kubernetes does not manage its endpoints. */
 const selectorOf = ({ spec }: Service): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 

@@ -1,4 +1,4 @@
-/** What was not really run. */
+/** Reports the commands that were skipped instead of simulated. */
 
 import { isKind } from "../../../api/kinds/conventions.js";
 import { type Phrase, say } from "../../../client/component/phrase.js";
@@ -63,7 +63,7 @@ export const checkSkipped: Rule = (context, subject) => {
   return [...(test ? [toTestWarning(test)] : []), ...skipped.map(toNote)];
 };
 
-/** Helm usually deletes a hook as soon as it has succeeded. */
+/** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */
 export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, namespace: string): RawFinding[] =>
   skipHistory.of(namespace).hooks.flatMap((hook) => {
     const resource = WORKLOADS.get(hook.workload.kind);

@@ -13,7 +13,7 @@ import { removeEmpty } from "../../state/make-folder.js";
 import type { ControlPlane, EtcdPort } from "../../types.js";
 import { createValueCodec } from "./value-codec.js";
 
-/** The content of `env`, which a shell reads. The folder's name is quoted, because it may contain any character. */
+/** Builds the `env` shell script for etcdctl. The folder name is quoted because it may contain any character. */
 function etcdctlEnvFile(url: string, folder: string): string {
   const values = {
     ENDPOINTS: url,

@@ -15,10 +15,10 @@ import type { EncodedValue } from "../../../storage/store.js";
 /** The first bytes of values in protobuf. Source: apimachinery serializer/protobuf. */
 const PROTOBUF = Buffer.from("k8s\0");
 
-/** `stored`: returns the current kinds, as a new list after each change. */
+/** Creates the codec. `stored` returns the current kinds, and must return a new array whenever they change. */
 export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
   let cache: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
-  /** Undefined if the key does not belong to an object. */
+  /** Returns the kind stored at a key, or undefined if the key is not an object's. */
   const kindAt = (key: string): Kind | undefined => {
     const list = stored();
     if (cache?.list !== list)

@@ -9,10 +9,10 @@ import type { ControlPlane } from "../../types.js";
 
 /** A gRPC call, as the equivalent HTTP request. */
 interface ControlRequest {
-  /** `POST forks` */
+  /** The HTTP method and path, such as `POST forks`. */
   readonly route: string;
   readonly query: URLSearchParams;
-  /** `authorization`, `user-agent` */
+  /** The request headers, such as `authorization` and `user-agent`. */
   readonly headers: IncomingHttpHeaders;
   readonly address: string;
 }

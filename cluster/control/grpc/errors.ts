@@ -2,7 +2,7 @@ import { status } from "../../../api/grpc/server.js";
 import { publicMessage } from "../../../api/machinery/engine-errors.js";
 import { ApiError } from "../../../server/errors.js";
 
-/** gRPC codes by the HTTP code of a Status, or by its reason if one code has several. */
+/** Maps a Status's HTTP code to a gRPC code. Ambiguous HTTP codes are mapped by reason. */
 const CODES: Readonly<Record<string, number>> = {
   400: status.INVALID_ARGUMENT,
   401: status.UNAUTHENTICATED,
@@ -20,7 +20,7 @@ const CODES: Readonly<Record<string, number>> = {
 /** The message travels in a header, whose length is limited. */
 const MAX_MESSAGE_LENGTH = 4000;
 
-/** An error as a gRPC client gets it, with the message of the Status. */
+/** Converts an error to a gRPC status code and message. */
 export function toGrpcError(error: unknown): { readonly code: number; readonly details: string } {
   const message = publicMessage(error);
   const code = error instanceof ApiError ? (CODES[error.reason] ?? CODES[error.code]) : undefined;

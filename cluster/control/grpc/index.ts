@@ -28,7 +28,7 @@ function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFiel
   return query;
 }
 
-/** Each line is an event of the audit log. */
+/** Converts audit log lines to gRPC messages. */
 async function* streamRequestMessages(lines: Readable): AsyncGenerator<GrpcJson> {
   let rest = "";
   for await (const chunk of lines.setEncoding("utf8")) {
@@ -52,7 +52,7 @@ const createMethodHandler =
     return result instanceof Readable ? streamRequestMessages(addAbortSignal(gone, result)) : answer(result);
   };
 
-/** Handles the connections of clients. `serving`: whether the cluster is ready. */
+/** Creates the gRPC server of the control API. `serving` reports whether the cluster is ready. */
 export function createControlGrpcServer(
   plane: ControlPlane,
   serving: () => boolean,

@@ -15,7 +15,7 @@ export interface ChildForks {
   add(stop: () => Promise<void>): void;
   /** Unregisters a fork that has stopped. */
   delete(stop: () => Promise<void>): void;
-  /** Stops all forks, and their own forks. */
+  /** Stops all forks recursively. */
   end(): Promise<void>;
 }
 

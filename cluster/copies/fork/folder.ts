@@ -7,8 +7,8 @@ import { removeFolder, reserveTempPath } from "../../state/temporary/index.js";
 export const POD_DATA_FOLDERS = ["logs", "nodes", "pods", "volumes"];
 
 /**
- * Copies the folders in one turn of the event loop. The simulated programs run in this process, so they write nothing
- * meanwhile. `to` is their new parent, or gives the destination of each.
+ * Copies the pod data folders synchronously, so that no simulated program can write during the copy. `to` is the new
+ * parent folder, or a function that returns each destination.
  */
 export function copyPodData(from: string, to: string | ((part: string) => string)): void {
   for (const part of POD_DATA_FOLDERS) {

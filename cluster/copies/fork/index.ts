@@ -23,7 +23,7 @@ import { copyPodDataToTemp } from "./folder.js";
 import { listenForFork, openDnsPort } from "./listener.js";
 import type { ForkLease } from "./types.js";
 
-/** Each copy of a cluster has its own manual clock. Other clocks follow the machine's. */
+/** Whether the clock advances only manually, so that each fork needs a separate instance. */
 const isStoppedClock = (clock: Clock): clock is ManualClock => isManual(clock) && !isSkipping(clock);
 function forkClock(clock: Clock): Clock {
   if (isStoppedClock(clock)) return manualClock(clock.now());
@@ -39,7 +39,7 @@ export const forkCluster = async (origin: ControlPlane): Promise<Cluster> => (aw
 
 export interface Fork {
   readonly cluster: Cluster;
-  /** The server for its port. */
+  /** Returns the fork's HTTP server. */
   server(): Promise<Server>;
 }
 
@@ -121,7 +121,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   try {
     const { port, dnsPort, server } = await open;
     if (stopping) throw clusterStoppedError();
-    // if the origin has unfinished work, the fork has the same
+    // the fork inherits any unfinished work from its origin
     if (origin.context.activity.busy) void ensureStarted();
     return {
       server,

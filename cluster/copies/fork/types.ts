@@ -30,6 +30,6 @@ export interface LeasedFork extends ForkHandle {
 
 /** Keeps a fork that was created over HTTP or gRPC alive while clients use it. */
 export interface ForkLease extends Pick<ForkHandle, "hold"> {
-  /** The number of forks of the same cluster, including forks of forks. */
+  /** Counts all forks of the root cluster, including nested forks. */
   readonly family: { size: number };
 }

@@ -67,7 +67,7 @@ function splitJsonStream(document: SourceDocument): SourceDocument[] {
   return [...objects, { text: text.slice(start), line }];
 }
 
-/** The text with as many lines before it as in its file, so that a parser's errors have the file's line numbers. */
+/** Prepends blank lines to a document, so that parser errors report its line numbers in the file. */
 const padToSourceLine = ({ text, line }: SourceDocument): string => "\n".repeat(line - 1) + text;
 
 const describeTrailingText = (source: string, line: number): string =>

@@ -8,7 +8,7 @@ import type { ConfigMap } from "../../../api/kinds/schema/api/core.v1.js";
 import { DEFAULT_COREFILE, defaultCorefile } from "../../../dns/corefile/default.js";
 import { isBuiltIn } from "./groups.js";
 
-/** What is known of the other objects in the cluster. */
+/** Lookups of related objects, used to decide what to export. */
 export interface ClusterLookup {
   /** Whether an object with this uid exists. */
   exists(uid: string): boolean;
@@ -91,7 +91,7 @@ function isControllerGenerated({ apiVersion, kind, metadata }: ApiObject, { exis
 export const isTransientKind = ({ apiVersion, kind }: Pick<ApiObject, "apiVersion" | "kind">): boolean =>
   TRANSIENT_KINDS.has(`${groupOf(apiVersion)}/${kind}`);
 
-/** Whether a new cluster would have the object anyway, or would make it from others. */
+/** Whether to skip an object because a new cluster would already have it or would regenerate it. */
 export function isExcludedFromExport(object: ConventionalObject, lookup: ClusterLookup): boolean {
   const key = `${groupOf(object.apiVersion)}/${object.kind}`;
   return (

@@ -17,9 +17,9 @@ import { type FolderSyncResult, syncExportFolder } from "./folder.js";
 import { toPortable } from "./portable.js";
 
 export interface ExportOptions {
-  /** Also exports the objects that every cluster has, and those that controllers make from others. */
+  /** Also exports built-in objects and controller-generated objects. */
   readonly all?: boolean;
-  /** Default true. */
+  /** Whether to export Secrets. Default: true. */
   readonly secrets?: boolean;
   /** Exports only these namespaces. Default: all. */
   readonly namespaces?: readonly string[];
@@ -80,8 +80,8 @@ export async function exportTo(
 }
 
 /**
- * Whether a file belongs to a resource that could not be read, or to a group version that could not: its object may
- * still exist.
+ * Whether an exported file belongs to the given resource or group version. Used to keep the files of resources that
+ * could not be read.
  */
 function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): boolean {
   const resource = relativePath.split("/")[1];
@@ -92,8 +92,8 @@ function fileBelongsTo(resourceOrGroupVersion: string, relativePath: string): bo
 }
 
 /**
- * Leaves out resources that cannot be listed, such as reviews, and those that clients cannot create, such as metrics.
- * Events are served by two API groups, and are exported from the core group only.
+ * Whether to export a resource. It must support list and create, which excludes reviews and metrics. Events are
+ * exported from the core group only.
  */
 function shouldExport(
   { apiVersion, kind, name, namespaced, verbs }: ResourceDescription,

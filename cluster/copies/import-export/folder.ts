@@ -18,7 +18,7 @@ export interface FolderSyncResult {
 }
 
 interface FolderRules {
-  /** Whether a file stays although its object was not read. */
+  /** Whether to keep a file even though its object was not exported this time. */
   readonly stays?: (relativePath: string) => boolean;
   /** Whether only the owner of the folder may read the file. */
   readonly isSecret?: (relativePath: string) => boolean;

@@ -205,8 +205,8 @@ class Importer {
   }
 
   /**
-   * Owners with their uids in this cluster. Owners that do not exist here are left out, because the garbage collector
-   * would delete the object.
+   * Resolves owner references to UIDs in this cluster. Drops missing owners, which would make the garbage collector
+   * delete the object.
    */
   async #owners({ metadata }: ApiObject, namespace: string): Promise<ObjectMeta["ownerReferences"]> {
     if (!metadata.ownerReferences) return undefined;

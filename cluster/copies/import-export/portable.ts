@@ -52,7 +52,7 @@ const omitEmpty = <T extends object>(value: T): T =>
 const without = (map: Readonly<Record<string, string>>, keys: readonly string[]): Record<string, string> =>
   Object.fromEntries(Object.entries(map).filter(([key]) => !keys.includes(key)));
 
-/** Annotations of controllers, and of kubectl, which writes its own again. */
+/** Annotations to strip, because controllers and kubectl set them again. */
 const ANNOTATIONS = [
   "batch.kubernetes.io/job-tracking",
   "control-plane.alpha.kubernetes.io/leader",
@@ -171,8 +171,8 @@ const PORTABLE_STATUS: Readonly<Record<string, KindHook<[object: ApiObject], obj
 };
 
 /**
- * The status that must be exported. The status of a custom object belongs to its operator, which may not run in the
- * other cluster. For other kinds, it is the status that no controller of mockube's would write again.
+ * Returns the status to export, if no built-in controller would recreate it. Custom objects keep their status, because
+ * their operator may not run in the target cluster.
  */
 export function portableStatus(object: ConventionalObject): ConventionalObject["status"] {
   if (!object.status || !isBuiltIn(object.apiVersion)) return object.status;

@@ -6,7 +6,7 @@ import { readTextFile } from "../../options/text-file.js";
 import { parseDocument, type SourceDocument, splitDocuments } from "./documents.js";
 import { isTemplate, templateLine } from "./templates.js";
 
-/** An object, and the place where it was found: `web.yaml`, or `all.yaml, line 12`. */
+/** A parsed object with its source location, such as `all.yaml, line 12`. */
 export interface ManifestObject {
   readonly object: ApiObject;
   readonly source: string;
@@ -55,9 +55,8 @@ const GENERATOR_FILES: Readonly<Record<string, (inputPath: string) => string>> =
 };
 
 /**
- * The objects in the text of a file: YAML or JSON, in UTF-8 or UTF-16, with or without a byte order mark, with any line
- * endings, as several documents or as lists. Each must have an apiVersion, a kind and metadata. Errors say where the
- * error is.
+ * Parses the objects in a YAML or JSON file, including multiple documents and lists. Accepts UTF-8 or UTF-16, a byte
+ * order mark and any line endings. Each object needs apiVersion, kind and metadata. Errors include the source location.
  */
 export async function readObjects(content: string | Uint8Array, source: string): Promise<ManifestObject[]> {
   const text = (typeof content === "string" ? content.replace(/^\ufeff/, "") : textOfFile(content, source)).replace(

@@ -5,7 +5,7 @@ import { isBuiltIn } from "./groups.js";
 const HELM =
   /\{\{-?\s*(?:\.(?:Values|Release|Chart|Capabilities|Template|Files)\b|include\s+"|(?:if|with|range|end|else)\b)/;
 
-/** The number of the first line with `{{`, counted from 1; a line that only Helm could mean is preferred. */
+/** Returns the 1-based number of the first line with `{{`, preferring lines with Helm-specific syntax. */
 export function templateLine(text: string): number | undefined {
   const lines = text.split("\n");
   const found = lines.findIndex((line) => HELM.test(line));

@@ -27,7 +27,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       if (error.code === "ENOENT") return [];
       throw error;
     });
-  /** Undefined for a folder that is not a snapshot. */
+  /** Reads a snapshot's summary, or returns undefined if the folder is not a snapshot. */
   const read = async (name: string): Promise<SnapshotSummary | undefined> => {
     const text = await readFile(path.join(snapshotFolder({ name }), "snapshot.json"), "utf8").catch(
       (error: NodeJS.ErrnoException) => {
@@ -42,7 +42,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     mkdirSync(folder, { recursive: true });
     return mkdtempSync(path.join(folder, PARTIAL));
   };
-  // removes what a killed process has left
+  // remove partial folders left by a killed process
   const cleanup = names()
     .then((entries) =>
       Promise.all(
@@ -63,7 +63,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     async put(summary) {
       const partialFolder = createPartialFolder();
       try {
-        // copied in one turn of the event loop, so that both parts show the same moment
+        // copy the store and the files synchronously, so that they are consistent
         store.copyTo(path.join(partialFolder, "store.db"));
         copyPodData(plane.folder, partialFolder);
         const { revision, created } = summary;

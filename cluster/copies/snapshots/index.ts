@@ -10,7 +10,7 @@ import type { SnapshotSummary } from "./types.js";
 
 /** All methods reject with an `ApiError`. */
 export interface Snapshots {
-  /** Oldest first. */
+  /** Lists the snapshots, oldest first. */
   list(): Promise<readonly SnapshotSummary[]>;
   save(name: string): Promise<SnapshotSummary>;
   restore(name: string): Promise<SnapshotSummary>;

@@ -1,4 +1,4 @@
-/** Creates the objects of one store equal to those of another. */
+/** Computes and commits the changes that make one store's objects match another's. */
 import { type Kind, storagePrefix } from "../../../api/kinds/kind.js";
 import { encodeAt, readWrittenObject, sameContent } from "../../../server/pipeline/objects.js";
 import type { EncodedValue, KeyValue, Store, StoreView, WriteDecision } from "../../../storage/index.js";
@@ -48,7 +48,8 @@ export function diffObjects(current: StoredObjects, desired: StoredObjects): Map
 }
 
 /**
- * Commits all changes or none. Each must change its key: the store drops all of them if the last one changes nothing.
+ * Commits the changes atomically. No change may be a no-op, because the store drops the batch if its last change is
+ * one.
  */
 export async function commitAll(
   store: Store,

@@ -57,7 +57,7 @@ interface FilesAndStore {
 }
 
 type PodDataEntry = readonly [part: string, name: string];
-/** Gives the folder that holds the entries of a part, such as `volumes`. */
+/** Returns the path of a pod data folder, such as `volumes`. */
 type Location = (part: string) => string;
 
 const inPlace =
@@ -134,7 +134,7 @@ export function rollBackFiles(folder: string, store: Store): void {
     if (existsSync(list)) {
       const added: PodDataEntry[] = JSON.parse(readFileSync(list, "utf8"));
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
-      // before the old files return, or a second attempt would remove them
+      // remove the list before restoring the old files, or a retry would delete them
       rmSync(list);
     }
     const old = staged(folder, id, "old");

@@ -20,7 +20,7 @@ export interface SnapshotContent extends Snapshot {
 export interface SnapshotSummary {
   readonly name: string;
   readonly revision: number;
-  /** RFC 3339, by the machine's clock. */
+  /** The creation time by the system clock, in RFC 3339 format. */
   readonly created: string;
 }
 

@@ -69,7 +69,7 @@ export async function openIngress(
     });
     return boundPort;
   };
-  /** The certificate that an Ingress names for a host; undefined: the cluster's own certificate is used. */
+  /** Returns the Ingress certificate for a host, or undefined to use the cluster's certificate. */
   const certificateOf = (host: string): SecureContext | undefined => {
     const [namespace = "", name = ""] = matchHost(table(), host.toLowerCase())?.secret?.split("/") ?? [];
     const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};

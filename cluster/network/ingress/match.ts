@@ -2,7 +2,7 @@
 import { goRegExp, RegExpError } from "../../../api/regexp/index.js";
 import { ANY_HOST, type IngressHost, type IngressPath, type ServiceBackend, toWildcard } from "./table.js";
 
-/** The rules of a host: its own, those of a wildcard for its first label, or those without a host. */
+/** Finds a host's rules: exact match, then wildcard, then catch-all. */
 export function matchHost(sites: ReadonlyMap<string, IngressHost>, host: string): IngressHost | undefined {
   return sites.get(host) ?? sites.get(toWildcard(host)) ?? sites.get(ANY_HOST);
 }
@@ -15,7 +15,7 @@ const PATTERN_SUFFIXES: readonly (readonly [end: string, groups: (rest: string) 
   ["(.*)", (rest) => [rest]],
 ];
 
-/** The groups of the match; undefined if the path does not match. nginx ignores case in patterns. */
+/** Returns the capture groups, or undefined if the path does not match. Matching is case-insensitive, as in nginx. */
 function matchPattern(pattern: string, path: string): readonly string[] | undefined {
   const suffix = PATTERN_SUFFIXES.find(([end]) => pattern.endsWith(end));
   const start = suffix ? pattern.slice(0, -suffix[0].length) : pattern;
@@ -48,11 +48,11 @@ function matchPath({ matches, path: rulePath }: IngressPath, path: string): read
 export interface IngressRoute {
   readonly backend: ServiceBackend;
   readonly maxBodyBytes: number;
-  /** The path for the backend, if it differs from that of the request. */
+  /** The rewritten path to send to the backend, if any. */
   readonly target?: string;
 }
 
-/** `path`: unescaped. Undefined if no rule matches. */
+/** Finds the route for an unescaped path, or returns undefined if no rule matches. */
 export function matchRoute(site: IngressHost | undefined, path: string): IngressRoute | undefined {
   for (const location of site?.locations ?? []) {
     const groups = matchPath(location, path);

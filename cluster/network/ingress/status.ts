@@ -15,7 +15,7 @@ const CLASSES = ref("ingressclasses");
 const CONTROLLER = "k8s.io/ingress-nginx";
 const NAME = "nginx";
 const OLD_ANNOTATION = "kubernetes.io/ingress.class";
-/** kubectl shows it in the column ADDRESS. */
+/** The address that kubectl shows in an Ingress's ADDRESS column. */
 const ADDRESS = { hostname: "localhost" };
 
 /** Creates the class if it is missing. It becomes the default if there is no other default class. */
@@ -28,7 +28,7 @@ export async function ensureIngressClass(client: Client): Promise<void> {
   await classes.create("", { metadata: { name: NAME, annotations }, spec: { controller: CONTROLLER } });
 }
 
-/** The Ingresses that mockube serves: those of this class, and those without a class. */
+/** Watches the Ingresses that have mockube's class or no class. */
 export function watchIngresses(informers: Informers) {
   const ingresses = informers.informer<Ingress>(INGRESSES);
   const classes = informers.informer<IngressClass>(CLASSES);

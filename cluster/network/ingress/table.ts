@@ -13,22 +13,22 @@ export interface ServiceBackend extends IngressServiceBackend {
 export interface IngressPath {
   readonly path: string;
   /**
-   * text: the path begins with this text. elements: it begins with these path elements. pattern: its beginning matches
-   * a regular expression.
+   * How the path is matched. `text` is a string prefix, `elements` is a prefix of path segments, and `pattern` is a
+   * regular expression anchored at the start.
    */
   readonly matches: "exact" | "elements" | "text" | "pattern";
   /** Undefined if the backend is not a Service. */
   readonly backend: ServiceBackend | undefined;
   /** The path for the backend, from `rewrite-target`. */
   readonly target?: string;
-  /** In bytes, from `proxy-body-size`. */
+  /** The request body limit, from the `proxy-body-size` annotation. */
   readonly maxBodyBytes: number;
 }
 
 export interface IngressHost {
   /** The first location that matches is used. */
   readonly locations: readonly IngressPath[];
-  /** For paths that match no location. */
+  /** The default backend, for paths that match no location. */
   readonly fallback?: Pick<IngressPath, "maxBodyBytes"> & { readonly backend: ServiceBackend };
   /** `namespace/name` of the Secret with the certificate. */
   readonly secret?: string;
@@ -47,7 +47,7 @@ const toServiceBackend = ({ metadata }: Ingress, { service }: IngressBackend): S
 const creationSortKey = ({ metadata }: ApiObject): string =>
   `${metadata.creationTimestamp} ${metadata.namespace}/${metadata.name}`;
 
-/** `*.example.com` for `a.example.com`. */
+/** Replaces the first label with a wildcard: `a.example.com` becomes `*.example.com`. */
 export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
 
 /** Source: config.go, the default of `proxy-body-size`. */

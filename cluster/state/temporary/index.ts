@@ -41,7 +41,7 @@ const onSignal = Object.assign(
 
 function listen(): void {
   process.on("exit", removeAll);
-  // first, because other listeners may remove themselves when they are called
+  // run before other listeners, which may remove themselves when called
   for (const signal of SIGNALS) process.prependListener(signal, onSignal);
 }
 
@@ -50,7 +50,7 @@ function unlisten(): void {
   for (const signal of SIGNALS) process.off(signal, onSignal);
 }
 
-/** Creates a new folder for this process. `prefix`: for a folder that stays when the process is killed. */
+/** Creates a temporary folder. With a custom `prefix`, the folder is not cleaned up after the process is killed. */
 export function temporaryFolder(prefix = processPrefix()): string {
   if (folders.size === 0) listen();
   const folder = mkdtempSync(path.join(os.tmpdir(), prefix));
@@ -70,8 +70,8 @@ export function processTempFolder(): string {
 }
 
 /**
- * The parent folder of all reserved paths. It stays while there are other folders, because making and removing it takes
- * longer than the rest of a fork's start.
+ * The parent of all reserved paths. It is kept while other temporary folders exist, because recreating it would
+ * dominate a fork's startup time.
  */
 let sharedParent: string | undefined;
 const reservedPaths = new Set<string>();
@@ -92,7 +92,7 @@ export function keepFolder(folder: string): void {
 
 export async function removeFolder(folder: string): Promise<void> {
   try {
-    // ten times faster, and enough for most folders, which are empty or were never made
+    // try `rmdir` first: it is ten times faster, and most folders are empty or missing
     rmdirSync(folder);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") await rm(folder, REMOVAL);

@@ -23,8 +23,8 @@ export function setProcessTempFolder(folder: string): void {
 }
 
 /**
- * For a worker thread, which may be ended without notice. If it writes to the folder later, the folder is created
- * again.
+ * Removes the folder early, because a worker thread may be terminated without notice. A later write recreates the
+ * folder.
  */
 export function removeProcessTempFolder(): void {
   if (processGlobals[FOLDER_KEY] !== undefined) rmSync(processGlobals[FOLDER_KEY], { recursive: true, force: true });

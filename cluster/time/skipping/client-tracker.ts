@@ -40,7 +40,7 @@ const POD_DELETE_HOLD_MS = 500;
 export function createClientTracker(onChange: () => void): ClientTracker {
   const pendingResponses = new Set<ServerResponse>();
   const containerStreams = new Set<Socket>();
-  /** Clients that have deleted a pod and do not watch yet, and how long time stands still for them. */
+  /** Clients that have deleted a pod but not yet started watching, and how long skipping is paused for each. */
   const podDeleteHolds = new Map<Socket, number>();
   let isReady = (): boolean => true;
   let connections = 0;

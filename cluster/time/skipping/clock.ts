@@ -14,13 +14,13 @@ export interface SkippingClock extends ManualClock {
 
 export const isSkipping = (clock: object): clock is SkippingClock => "clientTracker" in clock;
 
-/** `start` in milliseconds since the epoch. */
+/** Creates a skipping clock that begins at `start`, in epoch milliseconds. */
 export function skippingClock(start: number): SkippingClock {
   const realClock = steadyClock();
-  // its time stays at the last timer that has run
+  // this inner clock stays at the time of the last timer that fired
   const timers = manualClock(start);
   let offsetMs = start - realClock.now();
-  /** The number of current leaps: `advance` may be called while the clock skips. */
+  /** The number of jumps in progress. It can exceed 1, because `advance` may be called during a skip. */
   let leaps = 0;
   let stopped = false;
   let notifyChange = (): void => {};

@@ -18,14 +18,14 @@ export const REACTION_MS = 20;
 /** After this time without a request, time skips more and more slowly. */
 const SLOWDOWN_AFTER_MS = 1000;
 /**
- * The length of each pause then, as a share of the time since the last request: this slows down endless processes such
- * as a crashing container.
+ * The pause between skips, as a fraction of the time since the last request. It slows endless cycles, such as a crash
+ * loop.
  */
 const SLOWDOWN_RATIO = 1 / 8;
 /** The number of leaps without a pause if no client is connected. */
 const FREE_LEAPS = 100;
 
-/** How long to wait before time may skip, in milliseconds; 0: now. */
+/** Returns how many milliseconds to wait before skipping, or 0 to skip now. */
 export function delayBeforeSkip({
   now,
   dueIn,

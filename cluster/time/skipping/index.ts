@@ -9,7 +9,7 @@ interface SkippingOptions {
   readonly clock: SkippingClock;
   readonly activity: Pick<ActivityTracker, "idle">;
   readonly store: Pick<Store, "watch" | "revision">;
-  /** Saves the new time before anything happens at it. */
+  /** Persists the new time before any timer fires at that time. */
   readonly keep?: (now: number) => Promise<void>;
   /** Called if saving fails. Time skips all the same. */
   onError(error: unknown): void;

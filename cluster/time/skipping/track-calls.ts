@@ -10,7 +10,9 @@ type AnyFunction = (...args: unknown[]) => unknown;
 export const trackCalls = <T extends object>(clock: Clock, client: T): T =>
   isSkipping(clock) ? reportCalls(client, clock.clientTracker.noteRequest) : client;
 
-/** An object that reports its calls, and those of the clients that it returns: `client.as(…)`, `client.resource(…)`. */
+/**
+ * Wraps an object so that each method call triggers `onCall`. Clients returned by `as` and `resource` are wrapped too.
+ */
 function reportCalls<T extends object>(inner: T, onCall: () => void): T {
   return new Proxy(inner, {
     get(target, name) {
