@@ -81,7 +81,9 @@ export interface AdmissionVariables {
   readonly patches?: boolean;
   /** The types of `variables.…`, by name, for the variables that are declared already. */
   readonly variables?: ReadonlyMap<string, CelType>;
-  /** The type names of `object` and `params`, if known. With these, upstream omits `authorizer.requestResource`. */
+  /**
+   * The type names of `object` and `params`, if known. Upstream omits `authorizer.requestResource` when they are set.
+   */
   readonly types?: { readonly object: string; readonly params: string; readonly provider: TypeProvider };
 }
 

@@ -35,7 +35,7 @@ export interface Declarations {
   readonly patches: boolean;
 }
 
-/** The dotted name that a chain of field selections spells. */
+/** Returns the dotted name of a field selection chain, such as `a.b.c`. */
 function qualifiedName(e: Expr): string | undefined {
   if (e.kind === "ident") return e.name;
   if (e.kind !== "select" || e.testOnly) return undefined;
@@ -207,7 +207,7 @@ export class Checker {
     const { at, args } = e;
     const nodes = target ? [target, ...args] : args;
     const types = nodes.map((node) => this.rawType(node));
-    // These two are not looked up as functions.
+    // Logical operators are checked directly, without overload resolution.
     if (name === "_&&_" || name === "_||_") {
       const bad = args.filter((arg, i) => {
         const wrong = !this.isAssignable([types[i]], [BOOL]);

@@ -209,7 +209,7 @@ const ACCESS: Readonly<Record<string, string>> = {
   reason: `.(${AUTHORIZATION}.Decision) -> string`,
 };
 
-/** A type as a signature or a declaration writes it: `map(string, list(int))`, `kubernetes.Quantity`, `A`. */
+/** Parses a type expression, such as `map(string, list(int))`, `kubernetes.Quantity` or `A`. */
 export function parseType(text: string): CelType {
   const open = text.indexOf("(");
   if (open < 0) {

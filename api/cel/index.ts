@@ -30,7 +30,7 @@ interface EnvironmentOptions {
   readonly bind?: boolean;
 }
 
-/** An expression without errors: its type, its syntax tree, and the facts about its nodes. */
+/** A successfully checked expression, with its type, syntax tree and per-node type information. */
 export interface CheckedExpression {
   readonly type: CelType;
   readonly tree: Expr;
@@ -78,7 +78,7 @@ export class CelEnvironment {
     try {
       return this.compileText(expression);
     } catch (e) {
-      // Go's stack grows; the JavaScript stack ends, with chains of thousands of operators.
+      // Chains of thousands of operators overflow the JavaScript stack, unlike Go's growable stack.
       if (!(e instanceof RangeError)) throw e;
       return { error: "ERROR: <input>:-1:0: expression is too deep" };
     }
@@ -98,7 +98,7 @@ export class CelEnvironment {
   }
 }
 
-/** Upstream's error for a type that is not in `wanted`; [] accepts any type. Undefined when the type is right. */
+/** Returns upstream's error message if the type is not in `wanted`. An empty `wanted` accepts any type. */
 export function typeError(found: CelType, wanted: readonly string[]): string | undefined {
   const type = typeText(found);
   if (wanted.length === 0 || wanted.includes(type)) return undefined;

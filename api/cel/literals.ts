@@ -4,7 +4,7 @@ const SIMPLE: Readonly<Record<string, string>> = { a: "\x07", b: "\b", f: "\f", 
 
 const isScalar = (code: number): boolean => code <= 0x10ffff && !(code >= 0xd800 && code <= 0xdfff);
 
-/** One escape sequence without the backslash: its value, or the error. */
+/** Decodes an escape sequence, given without its backslash. Returns the value or an error. */
 function unescapeOne(sequence: string, bytes: boolean): string | { readonly error: string } {
   const [c] = sequence;
   if (c === undefined) return { error: "unable to textValue string, found '\\' as last character" };
@@ -17,10 +17,7 @@ function unescapeOne(sequence: string, bytes: boolean): string | { readonly erro
   return String.fromCodePoint(code);
 }
 
-/**
- * The value of a string literal in the source, quotes and prefix included; for bytes a string with one character for
- * each byte.
- */
+/** Decodes a string literal, given with its quotes and prefix. A bytes literal yields one character per byte. */
 export function textValue(literal: string, bytes: boolean): { readonly value: string } | { readonly error: string } {
   let text = literal.replace(/\r\n?/g, "\n");
   const raw = /^[rR]/.test(text);

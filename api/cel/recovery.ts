@@ -127,8 +127,8 @@ export class Recovery {
   }
 
   /**
-   * Parses a rule. `broken` is its value when no alternative fits. Deeply nested rules do the same without this
-   * function, to save stack.
+   * Parses a grammar rule, and returns `broken` if no alternative matches. Deeply nested rules inline this logic to
+   * save stack space.
    */
   protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, broken: () => T): T {
     this.enter(name, state, follow);
@@ -227,7 +227,10 @@ export class Recovery {
     );
   }
 
-  /** No alternative fits: the error shows the text from the first token of the choice to the one that decided. */
+  /**
+   * Creates ANTLR's "no viable alternative" error, which quotes the tokens from the start of the choice to the
+   * mismatch.
+   */
   protected noViable(n: number): Mismatch {
     const last = this.token(n);
     const input =
@@ -247,10 +250,7 @@ export class Recovery {
     } else if (!this.singleTokenDeletion(local)) throw this.mismatch(local);
   }
 
-  /**
-   * Takes a token of one type. `after` has the tokens that may follow: if one of them comes instead, the missing token
-   * is added.
-   */
+  /** Consumes a token of the given type. If the next token is in `after` instead, inserts the missing token. */
   protected match(state: number, type: CelTokenKind, after: TokenSet): CelToken {
     this.state = state;
     const token = this.token();

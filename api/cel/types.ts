@@ -1,5 +1,5 @@
 /**
- * CEL's types, their text, and which type can be assigned to which. Source: cel-go common/types/types.go,
+ * Defines CEL types, their formatting and their assignability rules. Source: cel-go common/types/types.go,
  * checker/types.go, checker/format.go.
  */
 
@@ -82,7 +82,7 @@ export const unwrapOptional = (t: CelType): [CelType, boolean] =>
 /** The types that type parameters are bound to so far. */
 type Bindings = ReadonlyMap<string, CelType>;
 
-/** Bindings that can be undone: an overload that does not fit leaves none. */
+/** Binds type parameters, and rolls the bindings back if an overload does not match. */
 export class Unifier {
   readonly bindings = new Map<string, CelType>();
   private readonly undo: [string, CelType | undefined][] = [];

@@ -5,9 +5,7 @@ import { KINDS } from "./registry.js";
 import { NEWEST, type Release, serves } from "./releases/index.js";
 import type { TypedResource } from "./resources.js";
 
-/**
- * The kinds that one change adds and removes: a kind whose definition changed is removed, and added as another object.
- */
+/** The kinds added and removed by one change. A modified kind appears in both lists, as different objects. */
 export interface KindChange {
   readonly added: readonly Kind[];
   readonly removed: readonly Kind[];
@@ -17,9 +15,8 @@ const resourceKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kin
 const kindKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.kind}`;
 
 /**
- * The kinds that one cluster serves, which change while it runs. Code that keeps data about a kind must follow the
- * changes.
- * The lists are never modified: a change makes new ones.
+ * The kinds that a cluster currently serves. Code that caches data per kind must subscribe to changes. Each change
+ * replaces the lists rather than modifying them.
  */
 export class KindCatalogue {
   /** The kinds that every cluster begins with: made once, and never changed. */
@@ -37,7 +34,7 @@ export class KindCatalogue {
   #lists: Lists | undefined;
   #groups: ServedGroups | undefined;
 
-  /** `kinds`: by default the built-in ones that the release serves. */
+  /** `kinds` defaults to the release's built-in kinds. */
   constructor(
     kinds?: readonly Kind[],
     readonly release: Release = NEWEST,
@@ -71,7 +68,7 @@ export class KindCatalogue {
     return this.#derived.groups;
   }
 
-  /** By plural resource name. */
+  /** Finds a kind by its plural resource name. */
   find(group: string, version: string, resource: string): Kind | undefined {
     // each request does a dozen lookups, and building the key costs more than the lookup itself
     const recent = this.#recent.get(resource);
@@ -110,7 +107,7 @@ export class KindCatalogue {
     return this.#derived.multiVersion.has(storedKind(kind));
   }
 
-  /** The kind of the same resource in another `apiVersion`; the kind itself for its own, undefined if there is none. */
+  /** Returns the same resource's kind in the given `apiVersion`, or undefined if there is none. */
   formOf(kind: Kind, apiVersion: string): Kind | undefined {
     const slash = apiVersion.indexOf("/");
     const found = this.findKind(slash < 0 ? "" : apiVersion.slice(0, slash), apiVersion.slice(slash + 1), kind.kind);

@@ -61,7 +61,7 @@ export interface PrepareContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly user: string;
-  /** The cluster's version of Kubernetes, on creates only. Absent: the newest. */
+  /** The cluster's Kubernetes version, set only on creates. Defaults to the newest. */
   readonly release?: Release;
   /** Further data about the user, on creates only. */
   readonly uid?: string;
@@ -72,7 +72,7 @@ export interface PrepareContext {
 }
 
 /**
- * Fields that a write ignores, so that no manager gets to own them. Each stands for all fields below it. Source: the
+ * Fields that a write ignores, including their subfields. No field manager takes ownership of them. Source: the
  * strategies' GetResetFields.
  */
 export interface FieldRules {
@@ -105,7 +105,7 @@ export interface ScaleSubresource<T extends ApiObject = ApiObject> {
   readonly replicasPath?: readonly string[];
   /** The path by apiVersion for kinds with several versions, null for versions without scale. */
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
-  /** Why an object has no scale, with Go's message: in custom objects the fields may have any type. */
+  /** Returns Go's error message if the scale fields are invalid, which can happen in custom objects. */
   fault?(object: T): string | undefined;
   /** Undefined if the field is absent; built-in kinds have a default for it. */
   getReplicas(object: T): number | undefined;
@@ -139,7 +139,7 @@ export interface StoredAs<T extends ApiObject = ApiObject> {
  * The versions of a custom kind. Each stored object says which version it has, because the storage version can change.
  */
 export interface Versions {
-  /** By `apiVersion`; finds versions that are not served, too. */
+  /** Finds a version by `apiVersion`, even if it is not served. */
   find(apiVersion: string): Kind | undefined;
   /** All versions, in the definition's order. */
   readonly all: readonly Kind[];
@@ -199,8 +199,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   readonly uncached?: true;
   /**
-   * Absent if the kind is the stored version. All other hooks get objects in the kind's own version. Source:
-   * runtime.Scheme's conversions.
+   * The conversion to the storage version, if this kind is another version. All other hooks receive unconverted
+   * objects. Source: runtime.Scheme's conversions.
    */
   readonly storedAs?: StoredAs<T>;
   /** Only for custom kinds. */
@@ -208,10 +208,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
 
   /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
   defaults?(object: T): void;
-  /**
-   * Why an object cannot be converted to upstream's internal type, with Go's message; undefined when it can. Such a
-   * body cannot be decoded.
-   */
+  /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
   conversionFault?(object: T): string | undefined;
   /**
    * Annotations that are fields of upstream's internal type: responses with metadata only do not show them. Source:
@@ -224,9 +221,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   validateName?(name: string, prefix: boolean, object?: T): string[];
   /**
-   * For kinds whose metadata has other rules: "plain" does not check the names of finalizers (ValidateObjectMeta of
-   * apimachinery), "apart" validates metadata only when there are no other errors, and accepts any name that is a path
-   * segment.
+   * Overrides metadata validation. "plain" skips finalizer names, like apimachinery's ValidateObjectMeta. "apart"
+   * accepts any path segment as a name, and runs only if there are no other errors.
    */
   readonly metadataRules?: "plain" | "apart";
   /** An object without a name gets a UID as its name; only LimitRange's strategy does this. */
@@ -244,8 +240,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   readBack?(object: T): void;
   /**
-   * Default: the status from `old`, for kinds with a status subresource. The pipeline increments the generation (see
-   * `generation`).
+   * Prepares an object for an update. By default, kinds with a status subresource keep the old status. The pipeline
+   * increments the generation.
    */
   prepareForUpdate?(object: T, old: T, ctx: PrepareContext): void;
   /** Validates everything except metadata, which the pipeline has already validated. */
@@ -255,8 +251,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   /** Texts for Warning headers. `old` is set on updates. */
   warnings?(object: T, old?: T): string[];
   /**
-   * When metadata.generation changes: "spec" raises it for any change outside of metadata and status; "none" leaves it
-   * unset; a function decides itself (for Deployments, annotations count too).
+   * When to increment metadata.generation. "spec" does so for any change outside metadata and status, and "none" leaves
+   * it unset. A function applies a custom rule.
    */
   readonly generation?: "spec" | "none" | KindHook<[object: T, old: T], boolean>;
   /** Upstream's AllowUnconditionalUpdate: accepts a PUT without resourceVersion. Default true. */
@@ -280,7 +276,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    * when absent).
    */
   readonly selectable?: Readonly<Record<string, KindHook<[object: T], string>>>;
-  /** The error about an unsupported field selector, where the kind has its own text. */
+  /** Overrides the error message for an unsupported field selector. */
   readonly unselectable?: (field: string) => string;
   readonly status?: ViewSubresource<T> | true;
   readonly scale?: ScaleSubresource<T>;
@@ -294,7 +290,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
     readonly version?: string;
     readonly verbs: readonly string[];
     readonly defaults?: Kind["defaults"];
-    /** apiVersions that its body may have besides its own. Source: GroupVersionAcceptor. */
+    /** Additional apiVersions accepted in the request body. Source: GroupVersionAcceptor. */
     readonly accepts?: readonly string[];
   }[];
   readonly printer?: Printer<T>;
@@ -302,10 +298,10 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly deprecated?: string;
 }
 
-/** `apps/v1`, or `v1` for the legacy group. */
+/** Returns a kind's apiVersion, such as `apps/v1` or `v1`. */
 export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string =>
   kind.group ? `${kind.group}/${kind.version}` : kind.version;
-/** `apps` of `apps/v1`; "" of `v1`. */
+/** Returns the group of an apiVersion: `apps` for `apps/v1`, and "" for `v1`. */
 export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max(apiVersion.lastIndexOf("/"), 0));
 
 /** The kind in its stored version, usually the kind itself. */

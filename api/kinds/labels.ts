@@ -163,8 +163,7 @@ function scan(text: string): ScannedItem[] {
       items.push({ token: LITERALS.has(literal) ? (literal as SelectorToken) : "identifier", literal });
       continue;
     }
-    // The longest known operator wins; symbols that begin no operator are an error with all symbols up to the next
-    // other character.
+    // Match the longest operator. For an unknown operator, the error quotes the entire run of symbols.
     let last = "";
     while (at < text.length && SYMBOLS.has(text[at])) {
       literal += text[at];

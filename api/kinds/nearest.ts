@@ -44,7 +44,7 @@ export function nearest(
 export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
   nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);
 
-/** ` Did you mean "pods"?`, or nothing. */
+/** Returns a suggestion such as ` Did you mean "pods"?`, or "" if no word is similar. */
 export function didYouMean(word: string, words: Iterable<string>): string {
   const meant = nearest(word, words);
   return meant === undefined ? "" : ` Did you mean ${JSON.stringify(meant)}?`;

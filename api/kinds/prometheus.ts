@@ -43,7 +43,7 @@ export type MetricLabels = Readonly<Record<string, string>>;
 export interface MetricSample {
   readonly labels?: MetricLabels;
   readonly value: number | Histogram;
-  /** Milliseconds. */
+  /** The sample's timestamp in milliseconds. */
   readonly time?: number;
 }
 
@@ -57,7 +57,7 @@ export interface MetricFamily {
 const ESCAPES: Readonly<Record<string, string>> = { "\\": "\\\\", '"': '\\"', "\n": "\\n" };
 const escaped = (text: string): string => text.replace(/[\\"\n]/g, (sign) => ESCAPES[sign] ?? sign);
 
-/** In the same order as Prometheus' own library. */
+/** Formats labels in the same order as the Prometheus client library. */
 export const labelText = (labels: MetricLabels): string =>
   Object.entries(labels)
     .sort(([a], [b]) => (a < b ? -1 : 1))

@@ -34,7 +34,7 @@ export const sortedAmounts = (list: SomeList): [string, string][] =>
 export const listOf = (list: SomeList): ResourceList =>
   Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
 
-/** a + b, by name. */
+/** Adds two resource lists. */
 export function addLists(a: SomeList, b: SomeList): ResourceList {
   const out: Record<string, string> = { ...listOf(a) };
   for (const [name, amount] of sortedAmounts(b)) {
@@ -44,7 +44,7 @@ export function addLists(a: SomeList, b: SomeList): ResourceList {
   return out;
 }
 
-/** The maximum by name; when both are equal, the text of the first. */
+/** Returns the larger quantity of each resource. A tie keeps the notation of `a`. */
 export function maxLists(a: SomeList, b: SomeList): ResourceList {
   const out: Record<string, string> = { ...listOf(a) };
   for (const [name, amount] of sortedAmounts(b)) {
@@ -54,7 +54,10 @@ export function maxLists(a: SomeList, b: SomeList): ResourceList {
   return out;
 }
 
-/** a - b by name, but never below zero; zero for names that only b has. Source: SubtractWithNonNegativeResult. */
+/**
+ * Subtracts `b` from `a`, clamping at zero. Resources that appear only in `b` become zero. Source:
+ * SubtractWithNonNegativeResult.
+ */
 export function subtractLists(a: SomeList, b: SomeList): ResourceList {
   const out: Record<string, string> = {};
   const less = listOf(b);

@@ -3,10 +3,9 @@ import type { Kind } from "./kind.js";
 export type NamedKind = Pick<Kind, "group" | "version" | "resource" | "singular" | "shortNames">;
 
 /**
- * The kind that a word on the command line means, as kubectl reads it: the resource, its singular or a short name, in
- * any case, optionally with a group (`deployments.apps`) or a version and group (`deployments.v1.apps`). `kinds` has
- * discovery's order, and the first match wins. Source: cli-runtime's shortcut expander and apimachinery's
- * ParseResourceArg.
+ * Resolves a plural, singular or short resource name case-insensitively, as kubectl does. It may be qualified, as in
+ * `deployments.apps` or `deployments.v1.apps`. The first match in discovery order wins. Source: cli-runtime's shortcut
+ * expander and apimachinery's ParseResourceArg.
  */
 export function kindNamed<K extends NamedKind>(kinds: readonly K[], text: string): K | undefined {
   const word = text.toLowerCase();

@@ -18,7 +18,8 @@ const HEADER =
   'struct { APIVersion string "json:\\"apiVersion,omitempty\\""; Kind string "json:\\"kind,omitempty\\"" }';
 
 /**
- * Why a response is not a review of this version, with Go's message. Source: the decoder of a webhook.ClientManager.
+ * Returns Go's error message if a response is not a review of the expected version. Source: the decoder of a
+ * webhook.ClientManager.
  */
 export function validateReviewType(
   response: unknown,

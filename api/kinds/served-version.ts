@@ -3,7 +3,7 @@ import type { Kind, PrepareContext, StoredAs, ViewSubresource } from "./kind.js"
 import type { ApiObject } from "./object.js";
 import { overwriteObject } from "./object.js";
 
-/** The parts that such a kind defines itself; all others come from the stored kind. */
+/** The fields that an additional served version overrides. It inherits the rest from the storage version. */
 type VersionOverrides = Pick<Kind, "group" | "version" | "schema"> &
   Partial<Pick<Kind, "defaults" | "deprecated" | "conversionFault" | "hiddenAnnotations">>;
 

@@ -36,7 +36,7 @@ export function emptyStatus(object: SpecAndStatus): void {
 /** The verbs of subresources that are views of an object. */
 export const VIEW_VERBS = ["get", "patch", "update"] as const;
 
-/** `/status` of a kind whose spec it cannot change; `prepareForUpdate` resets further fields. */
+/** Creates a `/status` subresource that cannot change the spec. `prepareForUpdate` can reset more fields. */
 export const statusView = <T extends SpecAndStatus>({
   prepareForUpdate,
   ...view

@@ -48,7 +48,7 @@ const SHORT: Readonly<Record<string, string>> = { "\n": "\\n", "\r": "\\r", "\t"
 
 const hex = (char: string, digits: number): string => char.charCodeAt(0).toString(16).padStart(digits, "0");
 
-/** Text from outside mockube as part of one line: control characters are shown as escapes such as `\n` and `\x1b`. */
+/** Makes untrusted text safe to print on one line, by escaping control characters as `\n` or `\x1b`. */
 export const oneLine = (text: string): string =>
   text.replace(
     CONTROL_CHARACTERS,

@@ -1,7 +1,7 @@
 /** Addresses and prefixes as Go's net/netip reads them, with its errors. Source: net/netip ParseAddr, ParsePrefix. */
 import { quote } from "./field.js";
 
-/** It is not an `Error`, because a stack trace costs more than parsing. */
+/** An address parse error. It does not extend `Error`, because capturing a stack trace costs more than parsing. */
 class BadAddress {
   constructor(readonly message: string) {}
 }
@@ -95,7 +95,7 @@ export function parseAddress(text: string): ParsedAddress {
   }
 }
 
-/** An address with a prefix length, or the error. */
+/** Parses an address with a prefix length, or returns an error. */
 export function parsePrefix(
   text: string,
 ): { readonly bytes: AddressBytes; readonly length: number } | { readonly error: string } {

@@ -18,8 +18,8 @@ export function publicMessage(error: unknown): string {
 }
 
 /**
- * The message of an error that our code threw to describe bad input. An error of the engine is a bug and not the
- * client's fault, so it is thrown again, to be logged and answered with 500.
+ * Returns the message of an error about bad input. JavaScript engine errors indicate bugs, so they are rethrown to be
+ * logged and answered with 500.
  */
 export function expectedMessage(error: unknown): string {
   if (isEngineError(error)) throw error;

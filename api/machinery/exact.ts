@@ -1,8 +1,8 @@
 /** Types for JSON that JavaScript's own values cannot represent exactly, and the functions that write it. */
 
 /**
- * A number with a fraction or an exponent, or more digits than a double holds: its text matters. Only exact reads make
- * this type.
+ * Preserves the source text of a number with a fraction, an exponent or more digits than a double holds. Only lossless
+ * parsing creates it.
  */
 export class NumberText {
   constructor(readonly text: string) {}
@@ -20,16 +20,16 @@ export class NumberText {
 }
 
 /**
- * The entries of an object, in order, where a JavaScript object would change them: a duplicate key, or keys that look
- * like indexes and would move to the front.
+ * The ordered entries of a JSON object that a JavaScript object cannot preserve, because of duplicate or integer-like
+ * keys.
  */
 export class ExactEntries<V = unknown> {
   constructor(readonly list: readonly (readonly [string, V])[]) {}
 }
 
 /**
- * JSON that stays text: values that are nested too deep, and free-form fields that JavaScript would change. Code that
- * walks over objects sees a value without parts.
+ * Unparsed JSON, for values that are nested too deeply or that parsing would alter. Object traversals treat it as a
+ * leaf.
  */
 export class RawText {
   constructor(readonly text: string) {}
@@ -49,7 +49,7 @@ export const isRawObject = (value: unknown): boolean =>
     ? value.text.startsWith("{")
     : typeof value === "object" && value !== null && !Array.isArray(value);
 
-/** Thrown within JSON.stringify to end it, when a value must be written exactly. */
+/** Thrown to abort JSON.stringify when a value needs lossless serialization. */
 const INEXACT = new Error("must be written exactly");
 let writing = false;
 
@@ -57,7 +57,7 @@ const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
 
 /**
- * JSON text that preserves numbers and raw parts, with the keys of maps in Go's order. Recursive: deep values are
+ * Serializes a value losslessly, with map keys in Go's order. Recursion is safe, because deeply nested values are
  * `RawText`.
  */
 export function exactText(value: unknown): string {
@@ -73,7 +73,7 @@ export function exactText(value: unknown): string {
   return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${exactText(item)}`).join(",")}}`;
 }
 
-/** The JSON text of a value, and whether JSON.parse would change it. */
+/** Serializes a value, and reports whether JSON.parse would lose information. */
 export function jsonText(value: unknown): { readonly text: string; readonly lossy: boolean } {
   const outer = writing;
   writing = true;

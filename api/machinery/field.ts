@@ -74,10 +74,7 @@ export class PrintedValue {
 }
 const formatValue = (value: unknown): string => (value instanceof PrintedValue ? value.text : showValue(value));
 
-/**
- * A string that Go prints as JSON instead of with %q: its type is not plain string (an enum, a resource name), or it is
- * a pointer.
- */
+/** Marks a string to be printed as JSON rather than with %q, as Go does for named string types and pointers. */
 export const typed = (text: string | undefined): PrintedValue => new PrintedValue(goJson(text ?? ""));
 
 /**
@@ -120,30 +117,30 @@ function newError(type: FieldErrorType, field: string, message: string): FieldEr
   return error;
 }
 
-/** `Required value` or `Required value: detail`. */
+/** Creates a `Required value` error. */
 export const required = (field: string, detail = ""): FieldError =>
   newError("FieldValueRequired", field, detail ? `Required value: ${detail}` : "Required value");
-/** `Invalid value: <value>: detail`. */
+/** Creates an `Invalid value` error. */
 export const invalid = (field: string, value: unknown, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
-/** `Invalid value: detail`, for errors that print no value (upstream's OmitValueType). */
+/** Creates an `Invalid value` error that omits the value (upstream's OmitValueType). */
 export const invalidWithoutValue = (field: string, detail: string): FieldError =>
   newError("FieldValueInvalid", field, `Invalid value: ${detail}`);
-/** `Invalid value: <value>: detail` of type TypeInvalid (wrong JSON type). */
+/** Creates an `Invalid value` error for a wrong JSON type (TypeInvalid). */
 export const typeInvalid = (field: string, value: unknown, detail: string): FieldError =>
   newError("FieldValueTypeInvalid", field, `Invalid value: ${formatValue(value)}${detail ? `: ${detail}` : ""}`);
-/** `Duplicate value: <value>`. */
+/** Creates a `Duplicate value` error. */
 export const duplicate = (field: string, value: unknown): FieldError =>
   newError("FieldValueDuplicate", field, `Duplicate value: ${formatValue(value)}`);
-/** `Not found: <value>`. */
+/** Creates a `Not found` error. */
 export const notFound = (field: string, value: unknown): FieldError =>
   newError("FieldValueNotFound", field, `Not found: ${formatValue(value)}`);
-/** `Forbidden: detail`. */
+/** Creates a `Forbidden` error. */
 export const forbidden = (field: string, detail: string): FieldError =>
   newError("FieldValueForbidden", field, detail ? `Forbidden: ${detail}` : "Forbidden");
 /**
- * `Unsupported value: <value>: supported values: "a", "b"`; `supported` has upstream's order (sorted for sets). For
- * strings of a named Go type, which most enums have; `notSupportedText` is for plain strings.
+ * Creates an `Unsupported value` error for a named Go string type, such as an enum. Pass `supported` in upstream's
+ * order, which is sorted for sets.
  */
 export const notSupported = (field: string, value: unknown, supported: readonly string[]): FieldError =>
   newError(
@@ -151,17 +148,17 @@ export const notSupported = (field: string, value: unknown, supported: readonly 
     field,
     `Unsupported value: ${formatValue(typeof value === "string" ? typed(value) : value)}${supported.length ? `: supported values: ${supported.map(quote).join(", ")}` : ""}`,
   );
-/** Like `notSupported`, for a plain string. */
+/** Creates an `Unsupported value` error for a plain Go string. */
 export const notSupportedText = (field: string, value: string, supported: readonly string[]): FieldError =>
   notSupported(field, new PrintedValue(quote(value)), supported);
-/** `Too long: may not be more than N bytes`. */
+/** Creates a `Too long` error. `max` is in bytes. */
 export const tooLong = (field: string, max: number): FieldError =>
   newError(
     "FieldValueTooLong",
     field,
     max >= 0 ? `Too long: may not be more than ${max} byte${max === 1 ? "" : "s"}` : "Too long: value is too long",
   );
-/** `Too many: N: must have at most M items`. */
+/** Creates a `Too many` error for a list. */
 export const tooMany = (field: string, actual: number, max: number): FieldError =>
   newError(
     "FieldValueTooMany",
@@ -170,6 +167,6 @@ export const tooMany = (field: string, actual: number, max: number): FieldError 
       ? `Too many: ${actual}: must have at most ${max} item${max === 1 ? "" : "s"}`
       : `Too many: ${actual}: has too many items`,
   );
-/** `Internal error: detail`. */
+/** Creates an `Internal error`. */
 export const internal = (field: string, detail: string): FieldError =>
   newError("InternalError", field, `Internal error: ${detail}`);

@@ -9,7 +9,9 @@ const ESCAPED: Readonly<Record<string, string>> = {
   "\u2029": "\\u2029",
 };
 
-/** Escapes these characters in JSON text. They occur only in strings, so replacing them is safe. */
+/**
+ * Applies Go's extra escapes to JSON. The affected characters occur only inside strings, so a global replace is safe.
+ */
 export const escaped = (text: string): string =>
   /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
 

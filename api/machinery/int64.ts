@@ -1,6 +1,6 @@
 /**
- * Go's int64 in JavaScript: a number up to 2^53, beyond that a bigint. `<` and `>` compare both; sums need the
- * functions of this file.
+ * Go's int64, represented as a number up to 2^53 and as a bigint beyond. Comparison operators work on both, but
+ * arithmetic needs this file's helpers.
  */
 export type Int64 = number | bigint;
 
@@ -37,12 +37,12 @@ export function parseInt64(text: string): Int64 | undefined {
 export const successor = (value: Int64): Int64 =>
   typeof value === "number" && value < Number.MAX_SAFE_INTEGER ? value + 1 : int64(BigInt(value) + 1n);
 
-/** -1, 0 or 1. */
+/** Compares two integers and returns -1, 0 or 1. */
 export const compareInt64 = (a: Int64, b: Int64): number => (a < b ? -1 : a > b ? 1 : 0);
 
 const MAX_SECONDS = 9_223_372_036;
 
-/** Seconds in milliseconds, as in Go's time.Duration: beyond 292 years they wrap around. */
+/** Converts seconds to milliseconds. Like Go's time.Duration, it wraps around beyond 292 years. */
 export const milliseconds = (seconds: Int64): number =>
   seconds <= MAX_SECONDS && seconds >= -MAX_SECONDS
     ? Number(seconds) * 1000

@@ -170,8 +170,8 @@ function strictIPErrors(value: string): string[] {
 }
 
 /**
- * An address in a field that is older than strict validation: every valid notation is accepted, unless `strict`
- * (StrictIPCIDRValidation) rejects leading zeros and mapped addresses.
+ * Validates an IP in a legacy field. `strict` (StrictIPCIDRValidation) also rejects leading zeros and IPv4-mapped
+ * addresses.
  */
 export function isValidIPForLegacyField(
   field: string,
@@ -194,7 +194,7 @@ export function canonicalIPErrors(value: string): string[] {
   return value === canonical ? [] : [`must be in canonical form (${quote(canonical)})`];
 }
 
-/** An address in canonical form. */
+/** Checks that an IP address is valid and canonical. */
 export const isValidIP = (field: string, value: string): FieldError[] =>
   canonicalIPErrors(value).map((text) => invalid(field, value, text));
 
@@ -215,7 +215,7 @@ export function isValidCIDRForLegacyField(
     : [];
 }
 
-/** A "subnet/mask" CIDR in canonical form. */
+/** Checks that a CIDR is valid and canonical. */
 export function isValidCIDR(field: string, value: string): FieldError[] {
   const out = isValidCIDRForLegacyField(field, value, true);
   if (out.length > 0) return out;

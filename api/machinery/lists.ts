@@ -3,7 +3,7 @@
  * minutes.
  */
 
-/** Whether each item has an equal one before it. */
+/** Flags each item that duplicates an earlier item. */
 export function repeats(items: readonly unknown[]): readonly boolean[] {
   const seen = new Set<unknown>();
   return items.map((item) => seen.size === seen.add(item).size);
@@ -13,7 +13,7 @@ export function repeats(items: readonly unknown[]): readonly boolean[] {
 const MIN_LENGTH_FOR_SET = 20;
 const sets = new WeakMap<readonly unknown[], ReadonlySet<unknown>>();
 
-/** The same as `includes`, for lists that are searched often and do not change. */
+/** A faster `includes` for immutable lists that are searched often. */
 export function contains(list: readonly unknown[], item: unknown): boolean {
   if (list.length < MIN_LENGTH_FOR_SET) return list.includes(item);
   let set = sets.get(list);

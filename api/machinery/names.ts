@@ -13,7 +13,7 @@ export const byteLength = (s: string): number => Buffer.byteLength(s, "utf8");
 
 const MUST_BE_NON_EMPTY = "must be non-empty";
 export const IS_NEGATIVE = "must be greater than or equal to 0";
-/** `must be between lo and hi, inclusive`. */
+/** Returns the error message for a value outside an inclusive range. */
 export const inclusiveRange = (lo: number, hi: number): string => `must be between ${lo} and ${hi}, inclusive`;
 
 const maxCharacters = (n: number): string => `must be no more than ${n} characters`;
@@ -118,7 +118,7 @@ const QUALIFIED_TEXT = regexError(
   "123-abc",
 );
 
-/** Label keys, annotation keys (lowercased first), finalizers, resource names: `[prefix/]name`. */
+/** Validates a `[prefix/]name`, as used for label keys, lowercased annotation keys, finalizers and resource names. */
 export function isQualifiedName(s: string): string[] {
   // a fast path, because most names are valid: an object may have a hundred thousand of them
   if (s.length <= 63 && RE.qualified.test(s)) return [];

@@ -95,7 +95,7 @@ function parse(text: string): Quantity {
   const signed = (n: bigint): bigint => (negative ? -n : n);
   const digits = BigInt(whole + fraction);
 
-  // Go's path for values that certainly fit an int64. Only there the original text is kept.
+  // Go's fast path for values that surely fit an int64. Only this path keeps the original string.
   const precision =
     base === 10
       ? 18 - whole.length - fraction.length
@@ -136,7 +136,7 @@ const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
 
 const of = (q: QuantityLike): Quantity => (typeof q === "object" ? q : parseQuantity(String(q)));
 
-/** The text of a quantity. Source: Quantity.String and CanonicalizeBytes. */
+/** Formats a quantity as Go does. Source: Quantity.String and CanonicalizeBytes. */
 export function formatQuantity(quantity: QuantityLike): string {
   const q = of(quantity);
   if (q.text !== undefined) return q.text;
@@ -172,7 +172,7 @@ export function formatQuantity(quantity: QuantityLike): string {
   return `${n}${DECIMAL_SUFFIX.get(exponent) ?? ""}`;
 }
 
-/** The text that Go writes after it read a quantity: "0.5" → "500m", "1024Mi" → "1Gi". Throws QuantityError. */
+/** Canonicalizes a quantity as Go does, for example "0.5" to "500m". Throws QuantityError. */
 export function canonicalQuantity(text: string): string {
   return formatQuantity(parseQuantity(text));
 }
@@ -184,7 +184,7 @@ function compare(a: Quantity, b: Quantity): number {
   return x < y ? -1 : x > y ? 1 : 0;
 }
 
-/** -1, 0 or 1. */
+/** Compares two quantities and returns -1, 0 or 1. */
 export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => compare(of(a), of(b));
 
 /** The sign as -1, 0 or 1. */
@@ -195,7 +195,7 @@ export function signQuantity(q: QuantityLike): number {
 
 export const isZeroQuantity = (q: QuantityLike): boolean => of(q).unscaled === 0n;
 
-/** a + b, in a's format (b's when a is zero). */
+/** Adds two quantities. The result has the format of `a`, or of `b` if `a` is zero. */
 export function addQuantity(a: QuantityLike, b: QuantityLike): Quantity {
   const x = of(a);
   const y = of(b);
@@ -212,7 +212,7 @@ export function negateQuantity(q: QuantityLike): Quantity {
   return { unscaled: -unscaled, scale, format };
 }
 
-/** a - b, in a's format (b's when a is zero). */
+/** Subtracts `b` from `a`. The result has the format of `a`, or of `b` if `a` is zero. */
 export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQuantity(a, negateQuantity(b));
 
 /** The value in units of 10^scale; smaller parts are rounded up, away from zero. */
@@ -238,10 +238,10 @@ export function int64Value(q: QuantityLike, scale: number): bigint {
   return value.big ? BigInt.asIntN(64, exact) : 0n;
 }
 
-/** Whole units, rounded up: bytes, cores. */
+/** Returns the value in whole units, such as bytes or cores, rounded up. */
 export const quantityValue = (q: QuantityLike): number => scaledValue(q, 0);
 
-/** Thousandths, rounded up: millicores. */
+/** Returns the value in thousandths, such as millicores, rounded up. */
 export const quantityMilliValue = (q: QuantityLike): number => scaledValue(q, -3);
 
 /** Whether the text is a valid quantity. */

@@ -24,7 +24,7 @@ export function loadLocation(name: string): TimeZone {
   return zone;
 }
 
-/** Date formats are slow to make. There are few zones, and they are the same for every cluster. */
+/** Caches time zones across clusters, because date formatters are slow to create. */
 const loaded = new Map<string, TimeZone>();
 
 function load(name: string): TimeZone {

@@ -15,7 +15,7 @@ export interface GoURL {
   readonly fragment: string;
 }
 
-/** It is not an `Error`, because a stack trace costs more than parsing. */
+/** A URL parse error. It does not extend `Error`, because capturing a stack trace costs more than parsing. */
 class BadURL {
   constructor(readonly message: string) {}
 }
@@ -150,7 +150,7 @@ const PATH = "A-Za-z0-9\\-._~$&+,/:;=@";
 const ESCAPED = new RegExp(`[^${PATH}]+`, "gu");
 const isEncoded = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
 
-/** Every byte as a percent escape. */
+/** Percent-encodes every byte. */
 export const percent = (text: string): string =>
   Array.from(Buffer.from(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join("");
 

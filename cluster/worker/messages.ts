@@ -17,7 +17,7 @@ export interface ThreadPorts {
 export const REPLY_READY = 0;
 export const ENDED = 1;
 
-/** `cluster`: the number of the cluster in the thread. */
+/** A call to the worker thread. `cluster` is the index of the target cluster. */
 export interface ThreadCall {
   readonly id: number;
   readonly cluster: number;

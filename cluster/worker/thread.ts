@@ -109,7 +109,7 @@ export class WorkerThread {
     return { id: ++this.#lastId, cluster, operation, args: clones };
   }
 
-  /** Sends a call to the thread and resolves to its result. `caller`: has the stack for errors. */
+  /** Sends a call to the thread and resolves to its result. Errors get the stack trace of `caller`. */
   call<T>(caller: Error, cluster: number, operation: string, ...args: readonly unknown[]): Promise<T> {
     return new Promise<unknown>((resolve, reject) => {
       if (this.hasEnded) throw deserializeError({ name: "Error", message: this.#exitMessage() }, caller);

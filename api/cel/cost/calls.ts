@@ -25,7 +25,7 @@ const isText = (kind: string | undefined): boolean => kind === "string" || kind 
 const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
   names.split(" ").map((name) => [name, estimate]);
 
-/** Reads every element, and the whole text of each string. */
+/** Estimates the cost of traversing a list, including the characters of string elements. */
 const overElements: Estimate = (args) => {
   const { type, size, element } = args[0];
   const of = type.params[0];

@@ -9,8 +9,8 @@ import { add, type CostRange, fixed, MAX_COST, multiply, ONE, UNKNOWN, union, ZE
 import { LIST_COST, MAP_COST, STRUCT_COST } from "./runtime.js";
 
 /**
- * The maximum number of characters, bytes, items or entries at a path; undefined if unknown. The path begins with the
- * name of a variable, which upstream ignores; then come names of fields, `@items`, `@values` and `@keys`.
+ * Returns the maximum size of the value at a path, or undefined if unknown. The first segment is a variable name, which
+ * upstream ignores. Later segments are field names, `@items`, `@values` or `@keys`.
  */
 export type Sizes = (path: readonly string[]) => number | undefined;
 

@@ -36,8 +36,8 @@ const pattern = (text: CelResult, regex: number): number =>
   Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
 
 /**
- * An extra cost for calls that upstream counts as cheap although they do much work. Upstream evaluates in other threads
- * and ends slow calls; here other requests would wait. Only very large values have this cost.
+ * Adds cost for very large values in calls that upstream treats as cheap. Upstream can cancel a slow call on another
+ * thread, but here it would block other requests.
  */
 export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0 : Math.trunc(parts / per));
 /** The surcharge rate for map keys, which are much slower to count and list than elements. */
@@ -65,10 +65,7 @@ const prefixes = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRIN
 
 /** The cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
 const newList = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
-/**
- * Each element may be compared with every other one. Upstream fails on an error here, even if an operator could absorb
- * it.
- */
+/** Returns the cost of comparing all pairs of elements. As upstream, an error argument aborts the evaluation. */
 const selfCompare = (list: CelResult): number => {
   if (list instanceof CelError)
     throw new Aborted(
@@ -132,7 +129,7 @@ const scanCost = (text: CelResult): number => 1 + (typeof text === "string" ? su
 
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
-/** The cost of a call. Functions of the language have a cost of their own only when a single overload is possible. */
+/** Returns a call's cost. Standard functions have a specific cost only if the call resolves to a single overload. */
 export function callCost({ name, overloads, member }: Callee): Cost {
   const known = BY_NAME.get(name);
   // An address or a prefix in a string must be parsed first.

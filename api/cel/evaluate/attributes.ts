@@ -45,7 +45,7 @@ function qualify(frame: { cost: number }, target: CelResult, key: CelResult, opt
 
 const PLAIN = Object.prototype;
 
-/** A field whose name is a constant: `a.b`, `a["b"]`, `a.?b`. `written`: the name in errors. */
+/** Compiles a constant field selection, such as `a.b`, `a["b"]` or `a.?b`. `written` is the name shown in errors. */
 export function fieldStep(root: CelStep, name: string, optional: boolean, written = name): CelStep {
   if (optional || name in PLAIN) return (frame) => qualify(frame, root(frame), name, optional);
   const error = new CelError(`no such key: ${written}`);
@@ -60,7 +60,7 @@ export function fieldStep(root: CelStep, name: string, optional: boolean, writte
   };
 }
 
-/** An element whose key is computed. */
+/** Compiles an index operation with a computed key. */
 export function indexStep(root: CelStep, index: CelStep, optional: boolean): CelStep {
   return (frame) => {
     const target = root(frame);
@@ -68,7 +68,7 @@ export function indexStep(root: CelStep, index: CelStep, optional: boolean): Cel
   };
 }
 
-/** `has(a.b)`: whether the field is present. */
+/** Compiles a presence test, such as `has(a.b)`. */
 export function testStep(root: CelStep, name: string): CelStep {
   return (frame) => {
     const target = root(frame);

@@ -81,9 +81,7 @@ export function alternativeStep(
 const find = (table: Readonly<Record<string, LibraryFunction>>, name: string): LibraryFunction | undefined =>
   Object.hasOwn(table, name) ? table[name] : undefined;
 
-/**
- * The closure of a call with compiled arguments. `isPattern`: upstream has compiled the regular expression in advance.
- */
+/** Compiles a call to a closure. `isPattern` is true if upstream precompiles the call's regular expression. */
 export function callStep(
   callee: Callee,
   args: readonly CelStep[],
@@ -129,8 +127,8 @@ export function callStep(
     const values: CelValue[] = [];
     for (const arg of args) {
       const value = arg(frame);
-      // A call with more than two arguments or several possible functions ends at the first error, and has its cost
-      // only if that was the last argument.
+      // Calls with more than two arguments or several candidates stop at the first failed argument. The call is charged
+      // only if that argument was the last.
       if (isFailed(value))
         return values.length === args.length - 1 ? spend(frame, cost, values[0], values[1], value) : value;
       values.push(value);

@@ -27,7 +27,7 @@ function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
   if (typeof value === "string") return parseInt64(value) ?? conversionError(value, "int");
   if (value instanceof Uint) return intOf(value.value);
-  // The limits themselves are rejected: as doubles they also stand for neighbouring integers.
+  // Reject the bounds too, because neighbouring integers round to the same double.
   if (value instanceof Double)
     return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
   if (value instanceof Timestamp) return intOf(unix(value));
@@ -92,7 +92,7 @@ function utf8(bytes: Uint8Array): string {
   }
 }
 
-/** Types of libraries have a `toString` for this. */
+/** Converts a value to a string. Library types use their `toString` method. */
 function toText(value: CelValue): CelValue {
   if (typeof value !== "object" || value === null) return String(value);
   if (value instanceof Double) return goNumber(value.value);

@@ -31,7 +31,7 @@ export function equals(a: CelValue, b: CelValue): boolean {
 const sameContent = (a: CelValue | undefined, b: CelValue | undefined): boolean =>
   a === undefined || b === undefined ? a === b : equals(a, b);
 
-/** How many parts of lists and maps were compared. Callers that need the number set it to 0 before. */
+/** Counts the list elements and map entries compared. Reset it to 0 before measuring. */
 export const work = { parts: 0 };
 
 function sameList(a: CelList, b: CelList): boolean {
@@ -62,7 +62,7 @@ function sameObject(a: PlainMap, b: PlainMap): boolean {
 
 const sign = (a: number | bigint, b: number | bigint): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** The order of two numbers of any types: NaN if one of them is NaN; undefined if one is not a number type. */
+/** Compares two numbers of any numeric types. Returns NaN if either is NaN, or undefined if either is not a number. */
 function compareNumbers(a: CelValue, b: CelValue): number | undefined {
   const x = a instanceof Double || a instanceof Uint ? a.value : a;
   const y = b instanceof Double || b instanceof Uint ? b.value : b;
@@ -90,7 +90,7 @@ function compareText(a: string, b: string): number {
   return sign(a.length, b.length);
 }
 
-/** -1, 0 or 1; throws for values without an order. */
+/** Compares two values and returns -1, 0 or 1. Throws if they cannot be ordered. */
 export function compare(a: CelValue, b: CelValue): number {
   if (typeof a === "string" && typeof b === "string") return compareText(a, b);
   const order = compareNumbers(a, b);

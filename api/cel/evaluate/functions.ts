@@ -74,8 +74,8 @@ const unwrap = (list: readonly Optional[]): CelList =>
 const at = (value: CelValue | undefined): Optional => (value === undefined ? Optional.none : Optional.of(value));
 
 /**
- * Changes the map in place: only the loops of macros call it, with a map of their own. Source: common/types/map.go
- * InsertMapKeyValue.
+ * Inserts an entry in place. This is safe because only macros call it, on a map that they created. Source:
+ * common/types/map.go InsertMapKeyValue.
  */
 function insert(map: CelMap, key: CelValue, value: CelValue): CelMap {
   if (mapGet(map, key) !== undefined) fail(`insert failed: key ${goText(key)} already exists`);

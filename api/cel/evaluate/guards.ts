@@ -17,7 +17,7 @@ const isAny = (type: CelType): boolean =>
 export const isCertain = (type: CelType): boolean =>
   !isAny(type) && type.kind !== "timestamp" && type.params.every(isCertain);
 
-/** Checks only the first element of a list or a map. */
+/** Whether a value has a type. Only the first element of a list or map is checked. */
 function fits(type: CelType, value: CelValue): boolean {
   if (isAny(type)) return true;
   if (type.kind === "list")

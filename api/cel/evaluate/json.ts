@@ -10,8 +10,8 @@ import { timestampText } from "./time.js";
 import { CelDuration, type CelValue, Double, fail, Timestamp, typeName, Uint } from "./values.js";
 
 /**
- * Keys with the value undefined count as absent. Values that need no conversion are returned unchanged; `known` is a
- * value that needs none.
+ * Converts JSON to a CEL value, copying only where necessary. Undefined properties count as absent. `known` is a value
+ * that can skip conversion.
  */
 export function celValue(json: unknown, known?: unknown): CelValue {
   if (typeof json === "number") return Number.isInteger(json) ? json : new Double(json);

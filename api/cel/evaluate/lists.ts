@@ -1,5 +1,5 @@
 /**
- * Lists of custom objects that are sets or maps: the order of their elements does not count. Source: apiserver
+ * Custom resource lists with list type `set` or `map`, whose element order is ignored. Source: apiserver
  * pkg/cel/common/valuesunstructured.go.
  */
 import type { CelList, CelValue } from "./values.js";

@@ -112,7 +112,7 @@ export function appendStep(accu: number, element: CelStep, listCost: number): Ce
   return (frame) => {
     const value = element(frame);
     const list = frame.slots[accu] as CelResult;
-    // the accumulator, the list with one element, the sum
+    // charge for reading the accumulator, building the one-element list, and concatenating
     frame.cost += 1 + listCost + 1;
     if (isFailed(list)) return list;
     if (isFailed(value)) return value;

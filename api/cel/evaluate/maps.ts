@@ -1,7 +1,7 @@
 /** Maps: plain objects with string keys, and maps that expressions build. Source: cel-go common/types/map.go. */
 import { type CelValue, Double, type PlainMap, SpecialValue, Uint } from "./values.js";
 
-/** The form of a key for lookups: equal integers of all types are the same key. */
+/** Normalizes a map key, so that equal integers of different types match. */
 export function lookupKey(key: CelValue): unknown {
   if (typeof key === "bigint") return key;
   if (key instanceof Uint) return Number.isSafeInteger(Number(key.value)) ? Number(key.value) : key.value;
@@ -18,11 +18,11 @@ export class CelMap extends SpecialValue {
     super();
     for (const [key, value] of entries) this.set(key, value);
   }
-  /** Only for the code that builds the map: afterwards it does not change. */
+  /** Sets an entry. Call it only while building the map, which is immutable afterwards. */
   set(key: CelValue, value: CelValue): void {
     this.values.set(lookupKey(key), [key, value]);
   }
-  /** Only for the code that builds the map. */
+  /** Deletes an entry. Call it only while building the map. */
   delete(key: CelValue): void {
     this.values.delete(lookupKey(key));
   }

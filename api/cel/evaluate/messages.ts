@@ -13,7 +13,7 @@ export function setMessageType<T extends object>(message: T, type: string): T {
   return message;
 }
 
-/** The type of such an object, undefined for every other value. */
+/** Returns the type recorded by `setMessageType`, or undefined for other values. */
 export const typeOfMessage = (value: CelValue): string | undefined =>
   typeof value === "object" && value !== null ? types.get(value) : undefined;
 

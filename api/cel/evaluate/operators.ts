@@ -78,7 +78,7 @@ function isIn(a: CelValue, b: CelValue): boolean {
   return isMap(b) ? mapHas(b, a) : fail("no such overload");
 }
 
-/** Whether a value has an order; for others the error contains the operator's name. */
+/** Whether a value supports ordering. Errors for unordered values include the operator's name. */
 const isOrdered = (a: CelValue): boolean =>
   typeof a === "object"
     ? a instanceof Double ||

@@ -7,7 +7,7 @@ import { CelError, type CelValue } from "./values.js";
 /** The cost limit of one evaluation. */
 export const CALL_LIMIT = 1_000_000;
 
-/** The result of an evaluation, and its cost. `exceeded`: it was ended at the cost limit. */
+/** The result and cost of an evaluation. `exceeded` is set if the cost limit aborted it. */
 export type EvaluationResult =
   | { readonly value: CelValue; readonly cost: number }
   | { readonly error: string; readonly cost: number; readonly exceeded: boolean };
@@ -28,7 +28,7 @@ export class CelProgram {
     return this.variableSlots.map(([name]) => name);
   }
 
-  /** Runs it with values for its variables, by name. */
+  /** Evaluates the program with the given variables. */
   run(variables: Readonly<Record<string, CelResult>>, limit = CALL_LIMIT): EvaluationResult {
     const slots = new Array<CelResult | undefined>(this.size).fill(undefined);
     for (const [name, slot] of this.variableSlots) slots[slot] = variables[name];

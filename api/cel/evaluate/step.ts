@@ -1,7 +1,10 @@
 /** The closures that expressions compile to, and the frame that they run in. */
 import { CelError, type CelValue, type LibraryFunction } from "./values.js";
 
-/** An error is a result like any other: operators can absorb it, and what is evaluated after it still costs. */
+/**
+ * A value or an error. Errors are returned rather than thrown, because operators can absorb them and later operands
+ * still incur cost.
+ */
 export type CelResult = CelValue | CelError;
 
 export type CelStep = (frame: EvaluationFrame) => CelResult;
@@ -15,7 +18,10 @@ export class EvaluationFrame {
   ) {}
 }
 
-/** Ends an evaluation: no operator absorbs it. `exceeded`: the cost limit was reached. */
+/**
+ * Thrown to abort an evaluation, bypassing operators that absorb errors. `exceeded` is true if the cost limit was
+ * reached.
+ */
 export class Aborted {
   constructor(
     readonly message: string,

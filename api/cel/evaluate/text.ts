@@ -1,13 +1,13 @@
 /**
- * Values as errors and `string()` print them. Source: Go's strconv.FormatFloat; cel-go common/types: String and
- * ConvertToType of each type.
+ * Formats CEL values for error messages and `string()`. Source: Go's strconv.FormatFloat; cel-go common/types: String
+ * and ConvertToType of each type.
  */
 import { isMap, mapEntries } from "./maps.js";
 import { Optional } from "./optional.js";
 import { timestampText } from "./time.js";
 import { CelDuration, type CelValue, Double, Timestamp, TypeValue, typeName, Uint } from "./values.js";
 
-/** Digits without an exponent: strconv's format 'f' with the fewest digits. */
+/** Formats a number without an exponent, like strconv's shortest 'f' format. */
 function plainNumber(value: number): string {
   const text = String(value);
   const parts = /^(-?)(\d)(?:\.(\d+))?e([+-]\d+)$/.exec(text);
@@ -19,7 +19,7 @@ function plainNumber(value: number): string {
   return `${sign}${digits.padEnd(point, "0").slice(0, point)}${digits.length > point ? `.${digits.slice(point)}` : ""}`;
 }
 
-/** As Go prints a float64: with an exponent below 1e-4, and from a million on. */
+/** Formats a float64 as Go does, with an exponent below 1e-4 and from 1e6 upward. */
 export function goNumber(value: number): string {
   if (!Number.isFinite(value)) return Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf";
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
@@ -29,13 +29,13 @@ export function goNumber(value: number): string {
   return `${mantissa}e${exponent < 0 ? "-" : "+"}${String(Math.abs(exponent)).padStart(2, "0")}`;
 }
 
-/** Seconds, with the precision of a float64. */
+/** Formats a duration in seconds, with float64 precision. */
 export const durationText = (duration: CelDuration): string => {
   const whole = duration.ns / 1_000_000_000n;
   return `${plainNumber(Number(whole) + Number(duration.ns % 1_000_000_000n) / 1e9)}s`;
 };
 
-/** As Go prints a value with %v. */
+/** Formats a value like Go's %v. */
 export function goText(value: CelValue): string {
   if (typeof value !== "object") return String(value);
   if (value === null) return "null";
@@ -63,7 +63,7 @@ const GO_TYPES: Readonly<Record<string, string>> = {
   type: "*types.Type",
 };
 
-/** As Go prints a value's type with %T. */
+/** Formats a value's type like Go's %T. */
 export function goType(value: CelValue): string {
   const name = typeName(value);
   return GO_TYPES[name] ?? `types.${name.charAt(0).toUpperCase()}${name.slice(1)}`;

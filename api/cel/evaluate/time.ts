@@ -19,7 +19,10 @@ const TIMESTAMP = /^(\d{4})-(\d\d)-(\d\d)T(\d\d?):(\d\d):(\d\d)(?:[.,](\d+))?(?:
 
 const daysIn = (year: number, month: number): number => new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate();
 
-/** Nanoseconds since 1970, and the offset in seconds; undefined when Go would not accept the text as RFC 3339. */
+/**
+ * Parses an RFC 3339 timestamp into epoch nanoseconds and a UTC offset in seconds. Returns undefined if Go would reject
+ * it.
+ */
 export function parseTimestamp(text: string): { readonly ns: bigint; readonly offset: number } | undefined {
   const m = TIMESTAMP.exec(text);
   if (!m) return undefined;
@@ -54,7 +57,7 @@ export function timestampText({ ns, offset }: Timestamp): string {
   return `${new Date(millis + offset * 1000).toISOString().slice(0, 19)}${fraction}${zone}`;
 }
 
-/** The whole second in milliseconds, and the nanoseconds after it. */
+/** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
 function split(ns: bigint): { readonly millis: number; readonly nanos: number } {
   const nanos = ((ns % SECOND) + SECOND) % SECOND;
   return { millis: Number((ns - nanos) / 1_000_000n), nanos: Number(nanos) };
@@ -72,7 +75,10 @@ const UNITS: Readonly<Record<string, bigint>> = {
 };
 const DURATION = /^[-+]?(?:0|(?:(?:\d+(?:\.\d*)?|\.\d+)(?:ns|us|\u00b5s|\u03bcs|ms|s|m|h))+)$/;
 
-/** The nanoseconds of a string such as `1h30m`; undefined when Go would not accept it. Source: time.ParseDuration. */
+/**
+ * Parses a duration such as `1h30m` into nanoseconds. Returns undefined if Go would reject it. Source:
+ * time.ParseDuration.
+ */
 export function parseDuration(text: string): bigint | undefined {
   if (!DURATION.test(text)) return undefined;
   let total = 0n;
@@ -98,7 +104,7 @@ function zoneOffset(zone: string, millis: number): number {
   }
 }
 
-/** An integer as strconv.Atoi reads it. */
+/** Parses an integer like strconv.Atoi. */
 const atoi = (text: string): number =>
   /^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
 
@@ -124,7 +130,7 @@ const PARTS: Readonly<Record<string, (time: Date) => number>> = {
   getSeconds: (time) => time.getUTCSeconds(),
 };
 
-/** The part of a timestamp that a function returns, or a duration in the function's unit. */
+/** Implements accessors such as `getHours`: extracts a timestamp component, or converts a duration to that unit. */
 export function timePart(name: string, value: Timestamp | CelDuration, zone = "UTC"): number {
   if (value instanceof CelDuration) {
     const unit = { getHours: "h", getMinutes: "m", getSeconds: "s" }[name] ?? "ms";

@@ -58,9 +58,7 @@ export abstract class SpecialValue {
   }
 }
 
-/**
- * Whether the value's type comes from a library. Upstream rejects to compare such values with values of other types.
- */
+/** Whether the value has a library type. Upstream refuses to compare these with values of other types. */
 export const isLibraryValue = (value: unknown): value is SpecialValue =>
   value instanceof SpecialValue && /^(?:net|kubernetes)\./.test(value.type);
 
@@ -88,7 +86,7 @@ export class Uint extends SpecialValue {
 /** Nanoseconds since 1970. */
 export class Timestamp extends SpecialValue {
   readonly type = "google.protobuf.Timestamp";
-  /** `offset`: the offset from UTC in the original text, in seconds east; `string()` prints it again. */
+  /** `offset` is the original UTC offset in seconds east, which `string()` preserves. */
   constructor(
     readonly ns: bigint,
     readonly offset = 0,

@@ -67,7 +67,7 @@ const CIDR_ERROR_PREFIX = "network address parse error during conversion from st
 
 function parseCIDR(text: string): CIDR {
   const parsed = parsePrefix(text);
-  // Upstream repeats the text.
+  // Upstream's message has this prefix twice.
   if ("error" in parsed) return fail(CIDR_ERROR_PREFIX + CIDR_ERROR_PREFIX + parsed.error);
   return isMapped(parsed.bytes)
     ? fail(`${CIDR_ERROR_PREFIX}IPv4-mapped IPv6 address ${quote(text)} is not allowed`)

@@ -34,7 +34,7 @@ const joined = (whole: string, fraction: string): string => (fraction === "" ? w
 /** The maximum number of decimal places that a double can have. */
 const MAX_PLACES = 1074;
 
-/** `%.2f`. With `grouped`, commas separate the thousands. */
+/** Formats a number like `%.2f`, with thousands separators if `grouped` is set. */
 export function fixed(value: number, places: number, grouped: boolean): string {
   const nonFinite = special(value);
   if (nonFinite !== undefined) return nonFinite;
@@ -49,7 +49,7 @@ export function fixed(value: number, places: number, grouped: boolean): string {
 const SUPERSCRIPTS = "⁰¹²³⁴⁵⁶⁷⁸⁹";
 const PLACES = 6;
 
-/** `%e`: always six places. */
+/** Formats a number like `%e`, always with six decimal places. */
 export function scientific(value: number): string {
   const nonFinite = special(value);
   if (nonFinite !== undefined) return nonFinite;

@@ -20,7 +20,7 @@ const LIMIT = 2n ** 63n;
 
 export class QuantityValue extends SpecialValue {
   readonly type = "kubernetes.Quantity";
-  /** `isSum` for the result of a calculation: upstream cannot compare it as the right operand. */
+  /** `isSum` marks an arithmetic result, which upstream cannot use as the right operand of a comparison. */
   constructor(
     readonly quantity: Quantity,
     private readonly isSum = false,

@@ -18,7 +18,7 @@ export class Semver extends SpecialValue {
   }
 }
 
-/** A 64-bit number without leading zeros. `what` begins the error. */
+/** Parses a 64-bit number without leading zeros. `what` is the prefix of error messages. */
 function parseNumber(text: string, what: string): bigint {
   if (!/^\d*$/.test(text)) fail(`Invalid character(s) found in ${what.toLowerCase()} number ${quote(text)}`);
   if (/^0\d/.test(text)) fail(`${what} number must not contain leading zeroes ${quote(text)}`);
@@ -62,7 +62,7 @@ export function parseSemver(text: string): Semver {
   return new Semver(numbers, identifiers);
 }
 
-/** `v1.02` as `1.2.0`. Source: normalizeAndParse. */
+/** Normalizes a version, for example `v1.02` to `1.2.0`. Source: normalizeAndParse. */
 function normalized(text: string): string {
   const [major = "", minor, ...others] = text.replace(/^v/, "").split(".");
   const parts = [major, ...(minor === undefined ? [] : [minor]), ...(others.length > 0 ? [others.join(".")] : [])];

@@ -1,4 +1,4 @@
-/** `"%s: %d".format([…])`. Source: cel-go ext/formatting.go. */
+/** Implements CEL's string `format` function. Source: cel-go ext/formatting.go. */
 import { quote } from "../../machinery/field.js";
 import { CONVERSIONS } from "../evaluate/conversions.js";
 import { isMap, mapEntries } from "../evaluate/maps.js";
@@ -62,7 +62,7 @@ function mapText(entries: readonly (readonly [CelValue, CelValue])[]): string {
   return `{${pairs.map((pair) => pair.join(":")).join(", ")}}`;
 }
 
-/** A value within a list or a map, as an expression writes it. */
+/** Formats a list element or map entry as a CEL literal. */
 function literal(value: CelValue): string {
   if (typeof value === "string") return quote(value);
   if (value instanceof Uint8Array) return `b${quote(text(value))}`;

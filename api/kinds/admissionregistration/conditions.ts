@@ -11,7 +11,7 @@ const BUDGET = 2_500_000;
 export class MatchConditions {
   readonly #compiled: readonly PolicyExpression[];
 
-  /** `expressions`: those of the policy that the conditions belong to. */
+  /** `expressions` is the compiler of the policy that owns the conditions. */
   constructor(
     conditions: readonly MatchCondition[],
     private readonly expressions = new Expressions({}),

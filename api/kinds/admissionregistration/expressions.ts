@@ -22,7 +22,7 @@ export interface ExpressionScope {
   variables: CelValue;
 }
 
-/** An expression that can be run, or the reason why it cannot. */
+/** A compiled policy expression or its compilation error. */
 export interface PolicyExpression {
   readonly text: string;
   readonly program: CelProgram | { readonly error: string };
@@ -46,7 +46,7 @@ export function expressionErrors(
   return "error" in program ? [internal(path, `program instantiation failed: ${program.error}`)] : [];
 }
 
-/** Expressions that can use the same variables. */
+/** Compiles a group of expressions that share variables. */
 export class Expressions {
   readonly #types = new Map<string, Type>();
   readonly #variables = new Map<string, PolicyExpression>();

@@ -29,8 +29,8 @@ function hasScope(scope: string | null | undefined, subject: AdmissionSubject): 
 }
 
 /**
- * `pods` is the resource without subresources, `pods/*` the resource with its subresources, `*` all resources without
- * subresources.
+ * Matches resource patterns. `pods` excludes subresources, `pods/*` includes them, and `*` matches every top-level
+ * resource.
  */
 function hasResource(
   resources: readonly string[] | null | undefined,

@@ -85,7 +85,7 @@ const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(
 export class PolicyCompiler {
   private readonly variables: Map<string, Type> | undefined;
 
-  /** `composed`: whether the policy has a `variables` field. */
+  /** `composed` is true if the policy has a `variables` field. */
   constructor(
     private readonly available: AdmissionVariables,
     composed: boolean,
@@ -132,7 +132,7 @@ export class PolicyCompiler {
   }
 }
 
-/** Whether an update changes the conditions, or the parameters that they may use: then they are validated again. */
+/** Whether an update changes the match conditions or their parameters, which requires revalidating the conditions. */
 export const conditionsChanged = (object: PolicyObject, old: PolicyObject): boolean =>
   !semanticEqual(object.spec?.paramKind, old.spec?.paramKind) ||
   !semanticEqual(object.spec?.matchConditions, old.spec?.matchConditions);
@@ -163,7 +163,7 @@ export const paramKindCell = (object: PolicyObject): string => {
   return paramKind ? `${paramKind.apiVersion ?? ""}/${paramKind.kind ?? ""}` : "<unset>";
 };
 
-/** As Go prints metav1.LabelSelector. Source: its generated String. */
+/** Formats a metav1.LabelSelector as Go does. Source: its generated String. */
 function selectorText({ matchLabels = {}, matchExpressions = [] }: NonNullable<ParamRef["selector"]>): string {
   const labels = Object.keys(matchLabels)
     .sort()

@@ -52,7 +52,9 @@ function userText({ name, uid, groups, extra }: AdmissionRequestAttributes["user
   });
 }
 
-/** The request in a review without its uid: everything that the response depends on. */
+/**
+ * Serializes an AdmissionReview request without its UID. The result contains everything that can affect the response.
+ */
 export const admissionRequestText = (request: AdmissionRequestAttributes): string =>
   `"kind":${typeText(request.kind)},"resource":${resourceText(request.resource)},${optionalField("subResource", request.subresource)}` +
   `"requestKind":${typeText(request.requestKind)},"requestResource":${resourceText(request.requestResource)},${optionalField("requestSubResource", request.subresource)}` +
@@ -70,7 +72,7 @@ export interface DecodedAdmissionReview {
     readonly uid?: string;
     readonly allowed?: boolean;
     readonly status?: Status;
-    /** Base64. */
+    /** The base64-encoded patch. */
     readonly patch?: string;
     readonly patchType?: string;
     readonly auditAnnotations?: Readonly<Record<string, string>>;
@@ -108,7 +110,7 @@ function verifyAdmissionResponse(
   return patchType === "" ? 'webhook returned invalid response.patchType of ""' : undefined;
 }
 
-/** The response in a review, or what is wrong with it. Source: VerifyAdmissionResponse. */
+/** Extracts the response from an AdmissionReview, or reports why it is invalid. Source: VerifyAdmissionResponse. */
 export function readAdmissionResponse(
   review: DecodedAdmissionReview,
   version: ReviewVersion,

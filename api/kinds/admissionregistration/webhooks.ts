@@ -21,7 +21,7 @@ import type { WebhookConfiguration } from "./types.js";
 
 export type Webhook = ValidatingWebhook & MutatingWebhook;
 
-/** Rules for new configurations, and for changed ones unless the stored one already broke them. */
+/** The strict checks to apply. An update skips any check that the stored configuration already fails. */
 interface WebhookStrictness {
   readonly conditions: boolean;
   readonly noSideEffects: boolean;

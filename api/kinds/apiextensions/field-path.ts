@@ -74,7 +74,7 @@ function parse(text: string, root: Structural, brackets: boolean): FieldPath {
   return { steps, schema };
 }
 
-/** Follows a path through the schema, or says what is wrong with it. `brackets`: whether `['name']` may be written. */
+/** Resolves a path against a schema, or returns an error. `brackets` allows the `['name']` syntax. */
 export function fieldPath(text: string, schema: Structural, brackets = true): FieldPath | { readonly error: string } {
   try {
     return parse(text, schema, brackets);

@@ -119,7 +119,7 @@ function makeKind(
   };
   const defaults = (object: ApiObject): void => applyDefaults(object, schema.structural);
   const storage = spec.versions?.find((item) => item.storage);
-  // for other versions the stored form applies the defaults
+  // other versions get their defaults during conversion to the storage version
   const readBack = storage?.name === version.name ? defaults : undefined;
   return {
     group,
@@ -181,7 +181,7 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
   warningsOnUpdate: (object) => [...ratchetedWarnings(object)],
 });
 
-/** A selected field as text, "" if there is none. */
+/** Returns a getter for a selectable field's string value, which is "" if the field is absent. */
 function textAt(path: string): (object: ApiObject) => string {
   const find = jsonPath(path);
   return (object) => {

@@ -2,9 +2,8 @@ import type { JSONSchemaProps } from "../schema/api/apiextensions.v1.js";
 import { compiled } from "../schema/schema.js";
 
 /**
- * A node of a custom kind's schema: the definition's properties, and the nodes below. Everything that works by schema
- * (pruning, defaults, validation, apply, CEL) walks these nodes, and keeps compiled forms with the node. Source:
- * apiextensions-apiserver pkg/apiserver/schema/structural.go.
+ * A node of a custom resource's schema tree. Pruning, defaulting, validation, apply and CEL all walk this tree, and
+ * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
 export interface Structural {
   /** The node in the definition: type, default, value validations, extensions. */

@@ -46,7 +46,10 @@ const VERSIONS: Readonly<Record<string, number>> = {
 /** Custom kinds come last, and their versions are sorted by name. Source: crdregistration_controller.go. */
 export const CUSTOM_PRIORITY: Priority = { group: 1000, version: 100 };
 
-/** Undefined for apiregistration.k8s.io, which comes before all others, and for groups that are not built in. */
+/**
+ * Returns a built-in group version's priority. Returns undefined for custom groups and for apiregistration.k8s.io,
+ * which always sorts first.
+ */
 export function builtInPriority(group: string, version: string): Priority | undefined {
   const rank = Object.hasOwn(GROUPS, group) ? GROUPS[group] : undefined;
   return rank === undefined ? undefined : { group: rank, version: VERSIONS[`${group}/${version}`] ?? 15 };

@@ -17,7 +17,7 @@ export interface Certificate extends SignedContent {
   readonly notAfter: number;
   /** Absent for a key that cannot sign or has an unknown algorithm. */
   readonly key?: KeyObject;
-  /** Whether it may be used as a certificate authority; before version 3 every certificate may. */
+  /** Whether the certificate may sign others. Always true before X.509 version 3. */
   readonly signs: boolean;
   /** Whether the certificate says that it is a certificate authority. */
   readonly isAuthority: boolean;
@@ -25,7 +25,7 @@ export interface Certificate extends SignedContent {
   readonly maxPath: number;
   /** Extended key usages, as object identifiers; empty: any usage. */
   readonly purposes: readonly string[];
-  /** Empty if it has none. */
+  /** The key identifier, or an empty buffer if there is none. */
   readonly keyId: Buffer;
   /** Critical extensions that are not understood. */
   readonly unknown: readonly string[];
@@ -49,7 +49,7 @@ const UNDERSTOOD = new Set([
 /** The bit of KeyUsage that lets a key sign certificates. */
 const CERT_SIGN = 0x04;
 
-/** Throws DerError. */
+/** Parses an X.509 certificate. Throws DerError if it is malformed. */
 export function readCertificate({ raw, validFrom, validTo }: X509Certificate): Certificate {
   const outer = new DerReader(raw).sequence("certificate").reader;
   const { reader: tbs, full: signed } = outer.sequence("tbsCertificate");

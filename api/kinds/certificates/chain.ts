@@ -8,7 +8,7 @@ import { verifySignature } from "./signature.js";
 /** The extended key usage that a client's certificate must have. */
 export const CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
 const ANY_PURPOSE = "2.5.29.37.0";
-/** A client can send certificates that form any number of chains. */
+/** Limits signature checks, because a client's certificates can form arbitrarily many chains. */
 const MAX_SIGNATURES = 100;
 
 interface ChainVerifyOptions {

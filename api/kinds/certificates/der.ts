@@ -99,7 +99,7 @@ export class DerReader {
     return this.#take(headerAt(this.bytes, this.#offset));
   }
 
-  /** An element of a known type; `name` is the Go type in errors. */
+  /** Reads an element with the expected tag. `name` is the Go type shown in errors. */
   expect(tag: number, compound: boolean, name: string): DerElement {
     if (this.atEnd) throw syntax("sequence truncated");
     const found = headerAt(this.bytes, this.#offset);
@@ -127,7 +127,7 @@ export class DerReader {
     return out;
   }
 
-  /** An element with a context-specific tag. */
+  /** Reads an element with a context-specific tag. */
   context(tag: number): DerReader {
     if (this.atEnd) throw syntax("sequence truncated");
     const found = headerAt(this.bytes, this.#offset);
@@ -185,7 +185,7 @@ export class DerReader {
   }
 }
 
-/** How Go prints the options of a field without any. */
+/** How Go prints empty ASN.1 field parameters. */
 const NO_PARAMETERS =
   "{optional:false explicit:false application:false private:false defaultValue:<nil> tag:<nil> stringType:0 timeType:0 set:false omitEmpty:false}";
 

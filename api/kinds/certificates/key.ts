@@ -27,7 +27,8 @@ const CURVES: Readonly<Record<string, readonly [name: string, pointBytes: number
 };
 
 /**
- * Undefined for a key that cannot sign or has an unknown algorithm: no signature with it is accepted. Throws DerError.
+ * Parses a public key. Returns undefined if the key cannot sign or its algorithm is unknown. Throws DerError if it is
+ * malformed.
  */
 export function readKey({ oid: type, parameters }: AlgorithmIdentifier, bits: Buffer): KeyObject | undefined {
   if (type === RSA) return rsaKey(parameters, bits);

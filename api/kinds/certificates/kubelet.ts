@@ -25,7 +25,7 @@ const WRONG_ORGANIZATION = "subject organization is not system:nodes";
 const WRONG_COMMON_NAME = "subject common name does not begin with system:node:";
 const sanNotAllowed = (what: string): string => `${what} subjectAltNames are not allowed`;
 
-/** Why a request is not valid for a kubelet's client certificate; undefined when it is. */
+/** Returns an error message if a CSR is invalid for a kubelet client certificate. */
 export function validateKubeletClientCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!hasNodesOrganization(request)) return WRONG_ORGANIZATION;
   const { dns, email, ip, uri } = request.names;
@@ -36,7 +36,7 @@ export function validateKubeletClientCSR(request: CertificateRequest, usages: re
   return request.subject.commonName.startsWith(NODE_PREFIX) ? validateUsages(usages, "client auth") : WRONG_COMMON_NAME;
 }
 
-/** Why a request is not valid for a kubelet's serving certificate. */
+/** Returns an error message if a CSR is invalid for a kubelet serving certificate. */
 export function validateKubeletServingCSR(request: CertificateRequest, usages: readonly string[]): string | undefined {
   if (!hasNodesOrganization(request)) return WRONG_ORGANIZATION;
   const { dns, email, ip, uri } = request.names;

@@ -7,7 +7,7 @@ import { context, sequence } from "./write.js";
 export interface AlternativeNames {
   readonly dns: readonly string[];
   readonly email: readonly string[];
-  /** Each has 4 or 16 bytes. */
+  /** IP addresses, of 4 or 16 bytes each. */
   readonly ip: readonly Buffer[];
   readonly uri: readonly string[];
 }
@@ -102,7 +102,9 @@ function uriOf(text: string): string {
 
 const MAPPED = Buffer.from("00000000000000000000ffff", "hex");
 
-/** The extension's value; undefined without names. IPv4 addresses always have 4 bytes. */
+/**
+ * Encodes the subjectAltName extension, or returns undefined if there are no names. IPv4 addresses always use 4 bytes.
+ */
 export function writeNames({ dns, email, ip, uri }: AlternativeNames): Buffer | undefined {
   const texts = (kind: "dns" | "email" | "uri", list: readonly string[]) =>
     list.map((name) => context(TAGS[kind], Buffer.from(name, "latin1")));

@@ -33,8 +33,8 @@ export function pemBlocks(data: string | undefined): PemBlock[] {
   for (let from = 0, search = 0; ; ) {
     const end = text.indexOf(END, search);
     if (end < 0) return out;
-    // the last BEGIN before the first END: earlier ones have no END of their own. Only new text is searched, because
-    // there may be many END lines without a BEGIN
+    // Use the last BEGIN before the first END, because earlier ones are unterminated. Search only unscanned input,
+    // because there may be many stray END lines.
     const at = text.slice(from, end).lastIndexOf(BEGIN);
     const begin = from + at;
     search = end + END.length;

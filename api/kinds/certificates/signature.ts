@@ -55,7 +55,7 @@ const SHA1_NAMES: Readonly<Partial<Record<Scheme["key"], string>>> = {
 };
 const MIN_RSA_BITS = 1024;
 
-/** Why Go rejects to use an RSA key. Sources: crypto/rsa checkKeySize, checkPublicKey. */
+/** Returns Go's error message if an RSA key is unusable. Sources: crypto/rsa checkKeySize, checkPublicKey. */
 function validateRsaKey(key: KeyObject): string | undefined {
   const { modulusLength: bits = 0, publicExponent = 0n } = key.asymmetricKeyDetails ?? {};
   if (bits < MIN_RSA_BITS)
@@ -73,7 +73,7 @@ export interface SignedContent {
   readonly signature: Buffer;
 }
 
-/** Why the signature was not made with this key; undefined when it was. SHA-1 is accepted for requests only. */
+/** Verifies a signature, and returns an error message on failure. SHA-1 is accepted only for CSRs. */
 export function verifySignature(
   { algorithm, signed, signature }: SignedContent,
   key: KeyObject | undefined,

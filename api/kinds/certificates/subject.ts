@@ -6,7 +6,7 @@ import { DerError, DerReader, TAG } from "./der.js";
 import { decodeDerString } from "./value.js";
 import { element, oid, sequence, set } from "./write.js";
 
-/** In the order in which they are written: each is one set with all of its values. */
+/** Multi-valued attributes, in encoding order. Each is encoded as one set. */
 const LISTS = {
   country: "2.5.4.6",
   province: "2.5.4.8",
@@ -16,7 +16,7 @@ const LISTS = {
   organization: "2.5.4.10",
   organizationalUnit: "2.5.4.11",
 } as const;
-/** For these the last value counts; an empty one is not written. */
+/** Single-valued attributes. The last value wins, and empty values are omitted. */
 const SINGLES = { commonName: "2.5.4.3", serialNumber: "2.5.4.5" } as const;
 
 type SubjectList = keyof typeof LISTS;

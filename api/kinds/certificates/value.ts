@@ -4,7 +4,7 @@ import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 
 const latin1 = (content: Buffer): string => content.toString("latin1");
 
-/** A string of these characters only. Go also accepts * and & in a PrintableString. */
+/** Creates a decoder for strings with a restricted character set. Go also accepts * and & in a PrintableString. */
 const restricted =
   (name: string, characters: RegExp) =>
   (content: Buffer): string => {
@@ -21,8 +21,8 @@ function utf8(content: Buffer): string {
 }
 
 /**
- * Two bytes for each character: surrogates and noncharacters are rejected, one zero at the end is dropped. Source:
- * parseBMPString.
+ * Decodes a BMPString, which has two bytes per character. Rejects surrogates and noncharacters, and drops one trailing
+ * NUL. Source: parseBMPString.
  */
 function bmp(content: Buffer): string {
   const bad = new DerError("invalid BMPString");
@@ -53,8 +53,8 @@ const OTHERS: Readonly<Record<number, (content: Buffer) => unknown>> = {
 };
 
 /**
- * The string; undefined for other types, and for string types that Go does not know (UniversalString, VisibleString,
- * GeneralString).
+ * Decodes a DER string. Returns undefined for non-strings and for types that Go does not support (UniversalString,
+ * VisibleString, GeneralString).
  */
 export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
   if (cls !== 0 || compound) return undefined;

@@ -4,7 +4,7 @@ import { TAG } from "./der.js";
 const CONSTRUCTED = 0x20;
 const CONTEXT = 0x80;
 
-/** An element: its tag as one byte, and its content in parts. */
+/** Encodes an element from a one-byte tag and its content. */
 export function element(tag: number, parts: readonly Uint8Array[]): Buffer {
   const content = Buffer.concat(parts);
   const size = content.length < 0x80 ? [content.length] : lengthBytes(content.length);
@@ -23,7 +23,7 @@ export const sequence = (parts: readonly Uint8Array[]): Buffer => element(TAG.se
 export const set = (parts: readonly Uint8Array[]): Buffer =>
   element(TAG.set | CONSTRUCTED, [...parts].sort(Buffer.compare));
 
-/** An element with a context-specific tag; `compound`: it contains other elements. */
+/** Encodes an element with a context-specific tag. `compound` is true if it contains other elements. */
 export const context = (tag: number, content: Uint8Array, compound = false): Buffer =>
   element(CONTEXT | (compound ? CONSTRUCTED : 0) | tag, [content]);
 
@@ -38,7 +38,7 @@ function base128(value: number): number[] {
   return bytes;
 }
 
-/** An integer that is not negative, from its bytes. */
+/** Encodes a non-negative integer from its bytes. */
 export function unsigned(bytes: Uint8Array): Buffer {
   const first = bytes.findIndex((byte) => byte !== 0);
   const digits = first < 0 ? Buffer.alloc(1) : bytes.subarray(first);

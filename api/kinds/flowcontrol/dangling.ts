@@ -6,7 +6,7 @@ import { quote } from "../../machinery/field.js";
 import type { FlowSchema, FlowSchemaCondition } from "../schema/api/flowcontrol.v1.js";
 import { formatTime } from "../time.js";
 
-/** The condition that a flow schema should have; its current one when that is equal. */
+/** Returns a FlowSchema's desired Dangling condition, reusing the current condition if it is unchanged. */
 export function danglingCondition(schema: FlowSchema, exists: boolean, now: number): FlowSchemaCondition {
   const name = schema.spec?.priorityLevelConfiguration?.name ?? "";
   const current = schema.status?.conditions?.find((c) => c.type === "Dangling");

@@ -46,7 +46,7 @@ const podMetrics: Kind<PodMetrics> = metricsKind("pods", "PodMetrics", true, ({ 
 
 export const METRICS_KINDS: readonly Kind[] = [nodeMetrics, podMetrics];
 
-/** The name of their APIService. */
+/** The name of the metrics APIService. */
 export const METRICS_API = "v1beta1.metrics.k8s.io";
 
 /** The role that adds metrics to the permissions of the role `view`. */

@@ -52,7 +52,7 @@ const BASELINE: PodSecurityChecks = {
   windowsHostProcess: { 0: windowsHostProcess },
 };
 
-/** These run after the baseline checks, and replace those with the same name. */
+/** The restricted level's checks. They run after the baseline checks, and override baseline checks of the same name. */
 const RESTRICTED: PodSecurityChecks = {
   privilegeEscalation: { 8: privilegeEscalation, 25: unless(isForWindows, privilegeEscalation) },
   capabilities: { 22: unrestrictedCapabilities, 25: unless(isForWindows, unrestrictedCapabilities) },
@@ -115,10 +115,10 @@ export function evaluatePodSecurity(
   return checks.map((check) => check(subject)).filter((violation) => violation !== undefined);
 }
 
-/** `host namespaces, privileged`. */
+/** Joins the reasons of violations, as in `host namespaces, privileged`. */
 export const reasonsOf = (violations: readonly PodViolation[]): string =>
   violations.map(({ reason }) => reason).join(", ");
 
-/** `host namespaces (hostPID=true), privileged (container "a" must …)`. */
+/** Joins the reasons of violations with their details, as in `host namespaces (hostPID=true)`. */
 export const detailsOf = (violations: readonly PodViolation[]): string =>
   violations.map(({ reason, detail }) => `${reason} (${detail})`).join(", ");

@@ -2,7 +2,7 @@
 import type { ObjectMeta } from "../object.js";
 import type { Container, PodSecurityContext, PodSpec, SecurityContext } from "../schema/api/core.v1.js";
 
-/** A security context: the pod's, or that of one of its containers. */
+/** The security context of a pod or container. */
 export interface Setter {
   /** Undefined for the pod itself. */
   readonly container?: string;
@@ -43,17 +43,17 @@ export const isForWindows = ({ spec }: PodSecuritySubject): boolean => spec.os?.
 /** Sorted, without duplicates. */
 export const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
-/** `"a", "b"`; the values are not escaped. */
+/** Quotes and joins values without escaping them, as in `"a", "b"`. */
 export const quoted = (values: readonly string[]): string => values.map((value) => `"${value}"`).join(", ");
 
 export const plural = (word: string, { length }: readonly unknown[]): string => (length === 1 ? word : `${word}s`);
 
-/** `container "a"`, `containers "a", "b"`. */
+/** Formats a noun and names, as in `container "a"` or `containers "a", "b"`. */
 export const named = (word: string, names: readonly string[]): string => `${plural(word, names)} ${quoted(names)}`;
 
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 
-/** `pod and containers "a", "b"`. */
+/** Names the owners of security contexts, as in `pod and containers "a", "b"`. */
 export function describeSetters(setters: readonly Setter[]): string {
   const names = setters.flatMap(({ container }) => container ?? []);
   return [

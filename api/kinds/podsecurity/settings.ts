@@ -48,7 +48,7 @@ const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): 
     return Object.entries(errors).flatMap(([field, error]) => (error ? [`${field}: ${error}`] : []));
   });
 
-/** Why these settings are invalid; undefined when they are valid. */
+/** Returns an error message if the settings are invalid. */
 export function validatePodSecuritySettings({
   defaults = {},
   exemptions = {},

@@ -41,11 +41,11 @@ export const isEquivalent = (a: ModeStandards, b: ModeStandards): boolean =>
     (mode) => (a[mode].level === "privileged" && b[mode].level === "privileged") || nameOf(a[mode]) === nameOf(b[mode]),
   );
 
-/** Why a level is invalid; undefined when it is valid. */
+/** Returns an error message if the level is invalid. */
 export const validateLevel = (text: string): string | undefined =>
   (LEVELS as readonly string[]).includes(text) ? undefined : LEVEL_TEXT;
 
-/** Why a version is invalid. Its number must fit into 64 bits. */
+/** Returns an error message if the version is invalid or its number exceeds 64 bits. */
 export function validateVersion(text: string): string | undefined {
   if (text === LATEST) return undefined;
   const minor = /^v1\.(0|[1-9]\d{0,18})$/.exec(text)?.[1];
@@ -66,8 +66,8 @@ export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf
 export interface NamespacePolicy {
   readonly policy: ModeStandards;
   /**
-   * Errors in the labels. The policy applies anyway: with an error, enforce is as strict as possible, audit and warn do
-   * nothing.
+   * Errors in the namespace labels. An invalid `enforce` label falls back to the strictest policy, and an invalid
+   * `audit` or `warn` label has no effect.
    */
   readonly errors: readonly FieldError[];
 }

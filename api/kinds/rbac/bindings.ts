@@ -10,7 +10,7 @@ import type { RoleBinding, RoleRef, Subject } from "../schema/api/rbac.v1.js";
 import { validateDNS1123Subdomain, validateRequired } from "../validation/core.js";
 import { nameIsRbacName, RBAC_GROUP } from "./common.js";
 
-/** The default API group of users, groups and roles is this one; service accounts are in the legacy group. */
+/** Defaults the API group of users, groups and roles to the RBAC group. Service accounts use the core group. */
 export function defaultBinding(object: RoleBinding): void {
   object.roleRef ??= emptyStruct();
   object.roleRef.apiGroup ||= RBAC_GROUP;
@@ -57,7 +57,7 @@ export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding):
     : [invalid("roleRef", roleRef, "cannot change roleRef")];
 }
 
-/** Columns of `kubectl get`; `kind` as in the descriptions. */
+/** Creates the `kubectl get` printer for bindings. `kind` appears in the column descriptions. */
 export function bindingPrinter(kind: string, roleDescription: string): Printer<RoleBinding> {
   const columns = [
     column("Role", "string", roleDescription),

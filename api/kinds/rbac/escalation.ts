@@ -8,7 +8,7 @@ import { MAX_FIELD_ERRORS } from "../../machinery/field.js";
 import type { PolicyRule } from "../schema/api/rbac.v1.js";
 import { pathCovers } from "./rules.js";
 
-/** A set of rules as the bits of a number, the first rule as the lowest bit. */
+/** A bit set of rules, with the first rule in the lowest bit. */
 type RuleBits = bigint;
 
 /** Returns a lookup from a value to the rules that list it. `any` is the set of rules with a wildcard. */

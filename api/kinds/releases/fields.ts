@@ -12,7 +12,7 @@ import type { FieldNames } from "./types.js";
 export type FieldSteps = readonly (string | number)[];
 
 export interface Removal<T> {
-  /** The value itself if it has none of the fields. */
+  /** The stripped value, or the original if no field was removed. */
   readonly value: T;
   readonly removed: readonly FieldSteps[];
 }
@@ -54,13 +54,13 @@ function inValue(search: FieldSearch, type: TypeRef, value: unknown, path: Field
   return search.removed.length > before ? items : value;
 }
 
-/** The value without these fields. It need not be valid: parts of a wrong type stay as they are. */
+/** Removes the named fields from a value. Parts with an unexpected type are left unchanged. */
 export function withoutFields<T>(names: FieldNames, schema: KindSchema, value: T): Removal<T> {
   const search: FieldSearch = { names, removed: [] };
   return { value: schema.builtIn ? (inStruct(search, schema.name, value, []) as T) : value, removed: search.removed };
 }
 
-/** `spec.containers[0].restartPolicyRules` */
+/** Formats a field path, such as `spec.containers[0].restartPolicyRules`. */
 export const stepsText = (steps: FieldSteps): string =>
   steps.map((step, at) => (typeof step === "number" ? `[${step}]` : at > 0 ? `.${step}` : step)).join("");
 

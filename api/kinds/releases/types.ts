@@ -5,13 +5,13 @@ export type FieldNames = Readonly<Record<string, readonly string[]>>;
 export interface ReleaseFacts {
   readonly gitVersion: string;
   readonly goVersion: string;
-  /** Resources that it does not serve: `resource.k8s.io/v1/deviceclasses`. */
+  /** Resources that this version does not serve, such as `resource.k8s.io/v1/deviceclasses`. */
   readonly missingResources: readonly string[];
-  /** Fields that its types do not have. */
+  /** Fields that do not exist in this version. */
   readonly unknownFields: FieldNames;
-  /** Fields that its types have, but whose feature gates are off. The server drops them silently. */
+  /** Fields whose feature gates are off in this version. The server drops them silently. */
   readonly disabledFields: FieldNames;
-  /** The beginnings of warnings that it does not give. */
+  /** Prefixes of the warnings that this version does not emit. */
   readonly missingWarnings: readonly string[];
   /** Feature gates that are on in the newest version, and off or missing in this one. */
   readonly disabledGates: readonly string[];

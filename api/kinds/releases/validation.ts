@@ -24,7 +24,7 @@ interface ValidatedWrite {
 const oldNameErrors = (field: string, name = ""): FieldError[] =>
   name === "" ? [] : nameIsDNS1035Label(name, false).map((text) => invalid(field, name, text));
 
-/** The name of a Service could not begin with a digit. */
+/** Older versions reject Service names that start with a digit. */
 function serviceNames({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (!lacks(release, "RelaxedServiceNameValidation")) return [];
   if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
@@ -76,7 +76,7 @@ function restartRules({ release, kind, object }: ValidatedWrite): FieldError[] {
   return [...inList("containers"), ...inList("initContainers")];
 }
 
-/** The resources of a Job's pods could not change while it is suspended. */
+/** Older versions reject changes to a suspended Job's pod resources. */
 function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldError[] {
   if (
     !old ||

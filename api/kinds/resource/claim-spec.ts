@@ -117,7 +117,7 @@ function validateConstraint(constraint: DeviceConstraint, path: string, names: R
     out.push(...validateFullyQualifiedName(matchAttribute, `${path}.matchAttribute`));
   else if (typeof distinctAttribute === "string")
     out.push(...validateFullyQualifiedName(distinctAttribute, `${path}.distinctAttribute`));
-  // The text has upstream's mistake.
+  // The mistake in this message matches upstream.
   else
     out.push(
       required(path, 'exactly one of "matchAttribute" or "distinctAttribute" is required, but multiple fields are set'),

@@ -6,7 +6,7 @@ import { duplicate, type FieldError, type PrintedValue, tooMany } from "../../ma
 
 type ItemRule<T> = (item: T, path: string) => FieldError[];
 
-/** A list of at most `max` items (no limit when negative). */
+/** Validates a list of at most `max` items. A negative `max` means no limit. */
 export function validateSlice<T>(
   list: readonly T[] | null | undefined,
   max: number,
@@ -42,7 +42,7 @@ export function validateSet<T>(
 /** For lists whose items are their own keys. */
 export const identity = (item: string): string => item;
 
-/** A key in a path: long ones are cut in the middle. */
+/** Shortens a long key for an error path by removing its middle. */
 function truncateKey(key: string, max: number): string {
   if (key.length <= max) return key;
   const rest = max - 3;
@@ -50,7 +50,7 @@ function truncateKey(key: string, max: number): string {
 }
 
 export interface KeyRules {
-  /** How many there may be; negative for no limit. */
+  /** The maximum number of entries, or a negative number for no limit. */
   readonly max: number;
   /** Longer keys are truncated in error paths. */
   readonly maxKeyLength: number;

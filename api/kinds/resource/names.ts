@@ -57,7 +57,7 @@ export function validateFullyQualifiedName(name: string, path: string): FieldErr
   return out;
 }
 
-/** The error of google/uuid for a string, "" when it is valid: with or without hyphens, in braces, as a URN. */
+/** Returns google/uuid's parse error, or "" if valid. Accepts UUIDs with or without hyphens, in braces, or as URNs. */
 function uuidError(text: string): string {
   const hex = /^[0-9a-fA-F]{8}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{4}-[0-9a-fA-F]{12}$/;
   const formatError = (ok: boolean): string => (ok ? "" : "invalid UUID format");

@@ -45,7 +45,7 @@ export function validateRawObject(value: unknown, path: string, max: number): Fi
   return isRawObject(value) ? [] : [invalid(path, "<value omitted>", "must be a valid JSON object")];
 }
 
-/** Validates `opaque` of a configuration. `stored`: it is unchanged, so its size is not limited. */
+/** Validates a configuration's `opaque` field. `stored` lifts the size limit for an unchanged value. */
 export function validateConfiguration(
   config: { readonly opaque?: OpaqueDeviceConfiguration },
   path: string,
@@ -78,10 +78,7 @@ export function validateTaint(taint: DeviceTaint, path: string): FieldError[] {
   return out;
 }
 
-/**
- * The conditions that a pod's binding waits for, and those that mean failure: both lists or neither, without
- * duplicates.
- */
+/** Validates binding conditions and binding failure conditions. Both lists must be set together, without duplicates. */
 export function validateBindingConditions(
   {
     bindingConditions: conditions,

@@ -14,10 +14,10 @@ export interface Descriptions {
   parameter(options: string, name: string): string | undefined;
 }
 
-/** The format of the file: each text once, and indexes into the texts. */
+/** The file format, which stores each description once and refers to it by index. */
 interface DescriptionsFile {
   readonly texts: readonly string[];
-  /** The index of the definition's own text (-1: none), then those of its fields. */
+  /** For each definition, the index of its description (-1 if none) and the indexes of its fields' descriptions. */
   readonly definitions: Readonly<Record<string, readonly [number, Readonly<Record<string, number>>]>>;
   readonly parameters: Readonly<Record<string, Readonly<Record<string, number>>>>;
 }

@@ -14,7 +14,7 @@ export type {
 let byKind: Map<string, string> | undefined;
 const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 
-/** The generated facts about all API types. */
+/** Returns the generated schema data for all API types. */
 export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
 /**
@@ -43,13 +43,10 @@ export function fieldsOf(name: string): ReadonlyMap<string, FieldFact> {
 /** The struct of every object's metadata. */
 export const OBJECT_META = "io.k8s.apimachinery.pkg.apis.meta.v1.ObjectMeta";
 
-/** The fact about one field, by struct and JSON name. */
+/** Looks up a field's schema by struct and JSON name. */
 export const fieldFact = (struct: string, field: string): FieldFact | undefined => fieldsOf(struct).get(field);
 
-/**
- * The definition name of a kind (lists are kinds too); undefined when the facts do not have it. The legacy group is
- * `""`.
- */
+/** Returns the definition name of a built-in kind or list kind, or undefined if unknown. The core group is `""`. */
 export function gvkType(group: string, version: string, kind: string): string | undefined {
   if (!byKind) {
     byKind = new Map();
@@ -60,13 +57,13 @@ export function gvkType(group: string, version: string, kind: string): string | 
   return byKind.get(`${group}/${version}/${kind}`);
 }
 
-/** The schema of a kind in the facts, by its name. */
+/** Looks up a built-in kind's schema. */
 export function schemaOfKind(group: string, version: string, kind: string): BuiltInSchema | undefined {
   const name = gvkType(group, version, kind);
   return name === undefined ? undefined : builtIn(name);
 }
 
-/** Whether objects of this schema have a protobuf form. Custom objects have none. */
+/** Whether objects of this schema can be encoded as protobuf. Custom objects cannot. */
 export const hasProtobuf = (schema: KindSchema): boolean =>
   schema.builtIn && structFact(schema.name)?.proto !== undefined;
 

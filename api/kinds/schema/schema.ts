@@ -11,10 +11,7 @@ export interface BuiltInSchema {
   readonly name: string;
 }
 
-/**
- * The schema of one version of a custom kind. A changed definition makes a new one, so the compiled forms of the old
- * schema are freed with it.
- */
+/** The schema of one CRD version. A CRD update creates a new schema, which frees the data cached for the old one. */
 export interface CustomSchema {
   readonly builtIn: false;
   /** The definition name in OpenAPI: `com.example.stable.v1.CronTab`. */
@@ -29,8 +26,7 @@ export type KindSchema = BuiltInSchema | CustomSchema;
 const known = new Map<string, BuiltInSchema>();
 
 /**
- * The schema of a struct in the facts, the same at every call. It does not read the facts yet, so kinds that are not
- * used cost nothing at the start.
+ * Returns the shared schema of a built-in struct. Its data is loaded lazily, so unused kinds cost nothing at startup.
  */
 export function builtIn(name: string): BuiltInSchema {
   let schema = known.get(name);
@@ -41,7 +37,7 @@ export function builtIn(name: string): BuiltInSchema {
   return schema;
 }
 
-/** Caches a function's result for each schema, or node of one, as long as it exists. */
+/** Memoizes a function per schema or schema node, without keeping the schema alive. */
 export function compiled<S extends object, T>(compile: (schema: S) => T): (schema: S) => T {
   const forms = new WeakMap<S, T>();
   return (schema) => {

@@ -99,7 +99,7 @@ export interface StructFact {
   readonly unions?: readonly unknown[];
 }
 
-/** The whole of `facts.json`. */
+/** The contents of `facts.json`. */
 export interface SchemaFacts {
   /** The Kubernetes version of the facts, e.g. `v1.36.3`. */
   readonly version: string;

@@ -19,7 +19,7 @@ export const validateDNS1123Subdomain = (value: string, path: string): FieldErro
 export const validateQualifiedName = (value: string, path: string): FieldError[] =>
   isQualifiedName(value).map((text) => invalid(path, value, text));
 
-/** A required value that follows a rule. */
+/** Checks that a value is set and passes a rule. */
 export const validateRequired = <T extends string | number>(
   value: T | undefined,
   rule: (value: T) => string[],
@@ -29,11 +29,11 @@ export const validateRequired = <T extends string | number>(
 export const validatePathSegment = (value: string | undefined, path: string): FieldError[] =>
   validateRequired(value, (text) => nameIsPathSegment(text, false), path);
 
-/** A required text that is one of the supported ones. */
+/** Checks that a string is set and is one of the supported values. */
 export const validateOneOf = (value: string | undefined, supported: readonly string[], path: string): FieldError[] =>
   !value ? [required(path)] : supported.includes(value) ? [] : [notSupported(path, value, supported)];
 
-/** A port by number or by name. */
+/** Validates a port number or name. */
 export function validatePortNumOrName(port: number | string, path: string): FieldError[] {
   return (typeof port === "number" ? isValidPortNum(port) : isValidPortName(port)).map((text) =>
     invalid(path, port, text),

@@ -1,8 +1,7 @@
 /**
- * Semantic equality of canonical JSON, as apiequality.Semantic.DeepEqual compares the Go values: the order of keys does
- * not matter; missing, null and empty lists are equal. An empty object differs from a missing one, because it may be a
- * set pointer (`emptyDir: {}`). Only the type tells that from an empty map, so compare values that can contain a map
- * with `internalEqual`.
+ * Compares canonical JSON like apiequality.Semantic.DeepEqual. Key order is ignored, and missing, null and empty lists
+ * are equal. An empty object differs from a missing one, because it may be a set pointer (`emptyDir: {}`). Use
+ * `internalEqual` for values that can contain maps.
  */
 export function semanticEqual(a: unknown, b: unknown): boolean {
   const x = isNothing(a) ? undefined : a;

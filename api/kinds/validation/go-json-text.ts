@@ -18,8 +18,8 @@ function quoteChar(ch: string): string {
 }
 
 /**
- * The error, "" when the text is null or a JSON object (or a list, if `wanted` says so). `go` is the name of the
- * expected type.
+ * Returns Go's unmarshal error, or "" if the JSON is null or has the `wanted` type. `go` is the Go type shown in the
+ * error.
  */
 export function goJSONError(
   text: string,

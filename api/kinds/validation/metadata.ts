@@ -125,7 +125,7 @@ function validateFinalizers(finalizers: readonly string[] | undefined, path: str
   return out;
 }
 
-/** A field manager's name: length and printable characters. */
+/** Checks that a field manager's name is printable and not too long. */
 export function validateFieldManager(manager: string, path: string): FieldError[] {
   const out = byteLength(manager) > 128 ? [tooLong(path, 128)] : [];
   // a fast path for ordinary names: every write validates the names of all managers
@@ -343,7 +343,7 @@ export function validateLabelSelector(
   ];
 }
 
-/** One expression of a label selector. */
+/** Validates one expression of a label selector. */
 export function validateLabelSelectorRequirement(
   requirement: LabelSelectorRequirement,
   options: LabelSelectorOptions,

@@ -6,7 +6,7 @@ const MAX_DOMAIN = 253;
 /** a label, a dot and a subdomain */
 const MAX_PATH = 253 + 63 + 1;
 
-/** Errors of the first invalid part only: those of further parts would be the same. */
+/** Reports only the first invalid part, because later parts would repeat the same errors. */
 function validateParts(
   parts: readonly string[],
   badValue: string,
@@ -20,7 +20,7 @@ function validateParts(
   return [];
 }
 
-/** `example.com/signer-name`. */
+/** Validates a signer name, such as `example.com/signer-name`. */
 export function validateSignerName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
   const [domain = "", rest, ...more] = name.split("/");

@@ -70,7 +70,7 @@ export function validateReviewVersions(
   return out;
 }
 
-/** The address of a webhook: a URL or a service. */
+/** Validates a webhook's URL or Service reference. */
 export function validateWebhookClient({ url, service }: WebhookClientConfig, path: string): FieldError[] {
   if ((url === undefined || url === null) === !service)
     return [required(path, "exactly one of url or service is required")];

@@ -45,7 +45,7 @@ class Struct implements DeclType {
 
   constructor(
     private readonly name: string,
-    /** The names of the structs around it. */
+    /** The names of the enclosing structs. */
     private readonly outer: readonly string[] = [],
   ) {}
 

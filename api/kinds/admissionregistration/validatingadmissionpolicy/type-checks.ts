@@ -22,8 +22,8 @@ import { declaredObject } from "./declared-types.js";
 const MAX_TYPES = 10;
 
 /**
- * How many characters of expressions are checked, over all kinds together. Upstream has no such limit: it checks in a
- * controller; here other requests would wait.
+ * Limits the total length of the expressions checked across all kinds. Upstream needs no limit because it checks in a
+ * controller, but here it would block other requests.
  */
 const MAX_CHECKED = 1_000_000;
 

@@ -36,7 +36,7 @@ export interface PolicyResult {
   readonly refusals: readonly PolicyViolation[];
   /** Values for the audit log, by key. */
   readonly annotations: readonly (readonly [key: string, value: string])[];
-  /** Errors in annotations: the request is rejected for them, whatever the binding's actions are. */
+  /** Errors from audit annotations. They reject the request regardless of the binding's actions. */
   readonly faults: readonly string[];
 }
 

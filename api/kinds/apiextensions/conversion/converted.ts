@@ -54,7 +54,7 @@ function readStringMap(
   return map;
 }
 
-/** The metadata of the original: a webhook may change only labels and annotations. */
+/** Restores the original metadata, except for labels and annotations, which a webhook may change. */
 function restoreObjectMeta(original: ObjectMeta, converted: unknown): ObjectMeta {
   if (converted === undefined) throw new ConversionReviewError("missing metadata in converted object");
   if (!isMap(converted))

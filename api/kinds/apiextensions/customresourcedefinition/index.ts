@@ -66,7 +66,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   validate: validateDefinition,
   validateUpdate: validateDefinitionUpdate,
   warnings: warningsOf,
-  // clients can write its metadata through the status, finalizers too: upstream's reset has no effect
+  // clients can write metadata, including finalizers, through the status, because upstream's reset has no effect
   status: statusView({ prepareForUpdate: defaultStoredVersions, validateUpdate: validateDefinitionStatus }),
   printer: DEFAULT_PRINTER,
 };

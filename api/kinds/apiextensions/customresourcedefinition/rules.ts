@@ -52,7 +52,7 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   ];
 }
 
-/** After the spec: the checks that creates and updates share. */
+/** Runs the checks shared by creates and updates that follow spec validation. */
 const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefinition): FieldError[] => [
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
   ...validateStoredVersions(object),
@@ -69,8 +69,7 @@ const validateRest = (object: CustomResourceDefinition, old?: CustomResourceDefi
 ];
 
 /**
- * The limit for the texts of all errors together. They repeat values and long paths, so a small definition could cause
- * gigabytes of text.
+ * Limits the total size of error messages. They repeat values and long paths, so a small CRD could produce gigabytes.
  */
 const MAX_TEXT = 4 * 1024 * 1024;
 

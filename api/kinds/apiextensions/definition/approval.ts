@@ -13,7 +13,7 @@ interface Approval {
   readonly reason: string;
 }
 
-/** Undefined if the group needs no approval. */
+/** Returns a group's API approval state, or undefined if it needs no approval. */
 export function approvalOf(group: string, { annotations }: ObjectMeta): Approval | undefined {
   if (!/(^|\.)(k8s|kubernetes)\.io$/.test(group)) return undefined;
   const text = annotations?.[ANNOTATION] ?? "";

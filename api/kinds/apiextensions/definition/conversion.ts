@@ -10,10 +10,7 @@ import { validateReviewVersions, validateWebhookClient } from "../../validation/
 
 const STRATEGIES = ["None", "Webhook"];
 
-/**
- * Why a CA bundle cannot be used; undefined when it can, and when there is none. Source: client-go transport
- * rootCertPool.
- */
+/** Returns an error message if a CA bundle is present but unusable. Source: client-go transport rootCertPool. */
 export function validateCABundle(bundle: string | undefined): string | undefined {
   if (!bundle) return undefined;
   const certificates = pemBlocks(bundle).filter(({ type, hasHeaders }) => type === "CERTIFICATE" && !hasHeaders);
@@ -30,7 +27,10 @@ export function validateCABundle(bundle: string | undefined): string | undefined
     : "unable to load root certificates: unable to parse bytes as PEM block";
 }
 
-/** `knownReview`: one of the review versions must be known; `readableBundle`: the CA bundle must hold certificates. */
+/**
+ * Validates `spec.conversion`. `knownReview` requires a supported review version, and `readableBundle` requires a valid
+ * CA bundle.
+ */
 export function validateConversion(
   conversion: CustomResourceConversion | undefined,
   path: string,

@@ -32,7 +32,7 @@ const withTerminating = (
   status: { ...definition.status, conditions: withCondition(conditionsOf(definition), condition, now) },
 });
 
-/** The definition after the first DELETE; undefined when it is being deleted already. */
+/** Returns the CRD marked for deletion, or undefined if it is already being deleted. */
 export function markedForDeletion(
   definition: CustomResourceDefinition,
   now: number,
@@ -52,13 +52,13 @@ export function markedForDeletion(
   return withTerminating(marked, terminating("True", "InstanceDeletionPending", text), now);
 }
 
-/** Whether its objects are still to be deleted. */
+/** Whether the CRD's custom objects still have to be deleted. */
 export const awaitsCleanup = ({ metadata }: CustomResourceDefinition): boolean =>
   Boolean(metadata.deletionTimestamp) && (metadata.finalizers ?? []).includes(CLEANUP);
 
 /**
- * The status while its objects are being deleted; `failure` says why the deletion fails. Undefined when the status
- * already says so.
+ * Returns the CRD's status during object cleanup, or undefined if it is up to date. `failure` is the cleanup error, if
+ * any.
  */
 export function markDeletionInProgress(
   definition: CustomResourceDefinition,

@@ -1,7 +1,6 @@
 /**
- * Schemas and versions as errors print them: upstream's internal types have no JSON names, so errors show Go's names
- * and all fields.
- * Source: apiextensions-apiserver pkg/apis/apiextensions/types.go, types_jsonschema.go.
+ * Formats schemas and versions for error messages. Upstream's internal types have no JSON tags, so every field appears
+ * under its Go name. Source: apiextensions-apiserver pkg/apis/apiextensions/types.go, types_jsonschema.go.
  */
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";

@@ -16,7 +16,7 @@ import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { printItems } from "./error-values.js";
 import { itemOf } from "./walk.js";
 
-/** The type that an extension needs. */
+/** Checks that a schema has the type that an extension requires. */
 function requireType(
   { type = "" }: JSONSchemaProps,
   path: string,

@@ -17,7 +17,10 @@ interface Naming {
   readonly condition: DefinitionCondition;
 }
 
-/** `peers` gives all definitions; those of other groups are ignored. Undefined when the status is already right. */
+/**
+ * Computes a CRD's accepted names, or returns undefined if its status is up to date. `peers` from other groups are
+ * ignored.
+ */
 export function nameDefinition(
   definition: CustomResourceDefinition,
   peers: () => Iterable<CustomResourceDefinition>,

@@ -54,7 +54,7 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   return [...out, ...errors];
 }
 
-/** `unlimited`: the stored definition had too many already, and they have not changed. */
+/** Validates `selectableFields`. `unlimited` lifts the count limit, for an unchanged list that already exceeded it. */
 export function validateSelectableFields(
   fields: readonly SelectableField[],
   schema: JSONSchemaProps,

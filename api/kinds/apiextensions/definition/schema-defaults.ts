@@ -78,7 +78,7 @@ function defaultErrors(
   return [...out, ...(errors.length > 0 ? errors : ruleErrors(value, schema, path))];
 }
 
-/** Validates all defaults of a structural schema. `pruned`: defaults may contain only fields of the schema. */
+/** Validates a structural schema's defaults. With `pruned`, they may not contain unknown fields. */
 export function validateDefaults(root: Structural, path: string, pruned: boolean): FieldError[] {
   const out: FieldError[] = [];
   const visit = (

@@ -8,7 +8,7 @@ import { validateListType, validateMapType, validateMergeKeys } from "./merging.
 import { validateRuleTexts } from "./rule-texts.js";
 import { isPlain } from "./walk.js";
 
-/** Rules that an already stored schema may go on breaking. */
+/** The strict checks to apply. An update may skip any check that the stored schema already fails. */
 export interface SchemaStrictness {
   /** Types must be those of OpenAPI v3. */
   readonly types: boolean;

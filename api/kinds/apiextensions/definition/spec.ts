@@ -19,7 +19,7 @@ import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 const MAPS = new Set(["properties", "patternProperties", "definitions", "dependencies"]);
 const VALUES = new Set(["default", "example"]);
 
-/** Semantic equality of parts of a spec. `isMap`: the keys are names that users chose, not fields. */
+/** Compares parts of a spec semantically. `isMap` is true if the keys are user-defined rather than struct fields. */
 export function isSame(a: unknown, b: unknown, isMap = false): boolean {
   if (Array.isArray(a) && Array.isArray(b)) return a.length === b.length && a.every((item, i) => isSame(item, b[i]));
   if (!isObject(a) || !isObject(b)) return semanticEqual(a, b);

@@ -1,7 +1,6 @@
 /**
- * The status of a definition. Upstream has one controller for each condition, and each writes on its own; here one
- * function returns their common result. Source: apiextensions-apiserver
- * pkg/controller/{status,establish,nonstructuralschema,apiapproval}.
+ * Computes a CRD's status in one pass. Upstream uses a separate controller for each condition. Source:
+ * apiextensions-apiserver pkg/controller/{status,establish,nonstructuralschema,apiapproval}.
  */
 
 import { aggregate } from "../../go-fmt.js";
@@ -73,7 +72,7 @@ function approved({ spec, metadata }: CustomResourceDefinition): DefinitionCondi
   );
 }
 
-/** The status to write, or undefined when it is right already. `all` gives every definition. */
+/** Returns the status to write, or undefined if it is up to date. `all` provides every CRD. */
 export function planStatus(
   definition: CustomResourceDefinition,
   all: () => Iterable<CustomResourceDefinition>,

@@ -1,6 +1,6 @@
 /**
- * A definition as upstream stores it: JSON of v1beta1, which has fields that are equal in all versions only once. The
- * size limit of etcd applies to this form. Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go,
+ * Converts a CRD to upstream's storage format, to which etcd's size limit applies. That format is v1beta1 JSON, which
+ * stores fields shared by all versions once. Sources: kubernetes pkg/controlplane/apiserver/apiextensions.go,
  * apiextensions-apiserver pkg/apis/apiextensions/v1beta1/types.go.
  */
 

@@ -63,7 +63,7 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   const structural = options.structural || !preserveUnknownFields || hasDefaults || someSchema(schemas, hasExtensions);
   const all = { ...options, structural };
 
-  // of two versions with the same name the first counts
+  // if two versions share a name, the first wins
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
   const ownSubresources = versions.some(({ subresources }) => subresources);
   for (const [i, version] of versions.entries()) {
@@ -221,10 +221,7 @@ function schemaErrors(schema: JSONSchemaProps, at: string, options: SchemaValida
   return [...out, ...errors, ...nodeErrors, ...rules];
 }
 
-/**
- * With a status subresource, the schema of the status is also used alone: fields at the root that would then be lost
- * are forbidden.
- */
+/** Rejects root fields that would be lost when the status subresource validates against the status schema alone. */
 function validateRootWithStatus(schema: JSONSchemaProps, path: string): FieldError[] {
   for (const [go, json, zero] of SCHEMA_FIELDS) {
     const value = (schema as Record<string, unknown>)[json];

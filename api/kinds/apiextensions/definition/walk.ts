@@ -4,7 +4,7 @@ import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 const SCALARS = new Set<unknown>(["string", "integer", "number", "boolean"]);
 const UNVALIDATED_FIELDS = new Set("description type format title enum minimum maximum minLength maxLength".split(" "));
 
-/** A scalar whose schema has nothing to validate. Most schemas are, so validation can skip them. */
+/** Whether a schema is a scalar with nothing to validate. This fast path covers most schemas. */
 export function isPlain(schema: JSONSchemaProps): boolean {
   if (!SCALARS.has(schema.type)) return false;
   for (const field in schema) if (!UNVALIDATED_FIELDS.has(field)) return false;

@@ -10,13 +10,13 @@ import { has, isMap } from "./values.js";
 /** A step from values to the values that it selects in them. */
 type JsonPathStep = (values: readonly unknown[]) => unknown[];
 
-/** A value that the step cannot be applied to: then the whole path finds nothing. */
+/** Thrown when a step does not apply to a value, which makes the path return no results. */
 class JsonPathMismatch extends Error {}
 
 /** Finds the values of a path such as `.status.conditions[?(@.type=="Ready")].status`. */
 type JsonPath = (object: unknown) => readonly unknown[];
 
-/** Undefined if client-go rejects the path. */
+/** Compiles a JSONPath, or returns undefined if client-go would reject it. */
 export function jsonPath(text: string): JsonPath | undefined {
   if (jsonPathError(`{${text}}`) !== undefined) return undefined;
   const run = walk(steps(text));
@@ -135,7 +135,7 @@ function subscript(text: string): JsonPathStep[] {
   return [slice(start, to === undefined ? (start ?? 0) + 1 : bound(to), to === undefined, bound(by))];
 }
 
-/** `single`: an index, not a range. */
+/** Selects a slice of a list. `single` is true for an index rather than a range. */
 const slice =
   (from: number | undefined, to: number | undefined, single: boolean, by: number | undefined): JsonPathStep =>
   (values) =>

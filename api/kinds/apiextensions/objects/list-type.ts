@@ -7,7 +7,7 @@ import { has, isMap, type JsonMap } from "./values.js";
 
 const listType = ({ props }: Structural): string | undefined => props["x-kubernetes-list-type"];
 
-/** Whether a schema has such lists. */
+/** Whether a schema contains lists of type `set` or `map`. */
 const hasUniqueLists = someNode((node) => listType(node) === "set" || listType(node) === "map");
 
 export function validateListTypes(value: unknown, schema: Structural | undefined): FieldError[] {
@@ -70,7 +70,7 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
     return out;
   };
   const [only = "", ...others] = keys;
-  // most have one key, which is a string
+  // most map lists have a single string key
   const identities =
     others.length > 0
       ? items.map(keysOf)

@@ -47,7 +47,10 @@ export function unknownFields(value: unknown, schema: Structural): string[] {
   return walk.unknown;
 }
 
-/** `keeps`: unknown fields stay, here and in lists below, until a schema names fields again. */
+/**
+ * Prunes a value. With `keeps`, unknown fields are preserved here and in nested lists, until a schema declares
+ * properties again.
+ */
 function pruneValue(
   value: unknown,
   schema: Structural | undefined,

@@ -1,5 +1,5 @@
 /**
- * Whether custom objects fit their schema. Sources: apiextensions-apiserver
+ * Validates custom objects against their schema. Sources: apiextensions-apiserver
  * pkg/registry/customresource/{strategy,status_strategy,validator}.go.
  */
 import { type FieldError, type FieldErrorType, invalid } from "../../../machinery/field.js";

@@ -1,5 +1,5 @@
 /**
- * The nodes of a schema that have rules, so that validation visits no others. Source: apiextensions-apiserver
+ * Indexes the schema nodes that have CEL rules, so that validation can skip the rest. Source: apiextensions-apiserver
  * pkg/apiserver/schema/cel/validation.go NewValidator.
  */
 import { children } from "../../../cel/ast.js";
@@ -104,7 +104,7 @@ export class RuleChecks implements ChecksBelow {
   }
 }
 
-/** `from` has the rules, `node` has the types of the values: they differ within an `allOf`. */
+/** Builds checks from the rules in `from` and the types in `node`. The two differ inside an `allOf`. */
 function build(
   from: Structural,
   node: Structural,

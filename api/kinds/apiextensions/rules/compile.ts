@@ -11,7 +11,7 @@ import type { Structural } from "../structural.js";
 import { unescapeName } from "./escape.js";
 import { type DeclType, TypeNames } from "./types.js";
 
-/** An expression that can be run, or why not. */
+/** A compiled program or its compilation error. */
 export type Runnable = { readonly program: CelProgram } | { readonly error: string };
 /** A `Runnable` that also keeps the result of the type check. */
 export type RuleExpression =
@@ -23,7 +23,7 @@ export interface CompiledRule<E extends Runnable = Runnable> {
   /** Undefined for an empty rule. */
   readonly rule: E | undefined;
   readonly message: E | undefined;
-  /** Whether it reads the old value. */
+  /** Whether the rule reads `oldSelf`. */
   readonly usesOld: boolean;
   /** The path of its errors, below the node; empty for the node itself. */
   readonly field: string;

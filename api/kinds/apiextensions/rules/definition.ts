@@ -26,7 +26,7 @@ export interface RuleOptions {
 }
 
 interface CelSchemaContext {
-  /** The type of the values, where a node above has rules. */
+  /** The CEL type of the node's values. Set only if an ancestor has rules. */
   readonly declared: DeclType | undefined;
   readonly isRoot: boolean;
   /** How many values there can be; Infinity if nothing limits them. */

@@ -37,7 +37,7 @@ export interface RuleValidationResult {
 /** Thrown to end the validation early. */
 const STOP_VALIDATION = Symbol();
 
-/** The old value, if it can be found, and the old value of the nearest node above that has one. */
+/** The old value of a node, if known, and the old value of its nearest correlated ancestor. */
 interface ValueHistory {
   readonly own?: CorrelatedValue;
   readonly around?: { readonly before: CorrelatedValue; readonly now: unknown };

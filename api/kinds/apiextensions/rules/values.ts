@@ -35,7 +35,7 @@ const UNITS: readonly (readonly [names: readonly string[], ns: bigint])[] = [
   [["w", "wk", "week"], 7n * DAY],
 ];
 
-/** Go's durations, and those of Scala. Source: kube-openapi pkg/validation/strfmt/duration.go. */
+/** Parses a duration in Go or Scala syntax. Source: kube-openapi pkg/validation/strfmt/duration.go. */
 function duration(text: string): CelValue | CelError {
   let ns = parseDuration(text);
   if (ns === undefined)
@@ -113,7 +113,7 @@ function mapReader(values: Structural, keepListTypes: boolean): ValueReader | un
       : value;
 }
 
-/** What identifies the elements of a list; undefined when their order counts. */
+/** Returns a function that identifies a list's elements, or undefined if the list is ordered. */
 function identityOf({ props }: Structural): ((element: CelValue) => unknown) | undefined {
   const type = props["x-kubernetes-list-type"];
   if (type === "set") return (element) => element;
@@ -138,8 +138,8 @@ function listReader(node: Structural, keepListTypes: boolean): ValueReader | und
 }
 
 /**
- * Converts values of a node; undefined when they need no conversion. With `keepListTypes`, lists remember that they are
- * sets or maps, which matters to rules that compare or add them.
+ * Returns a converter for a node's values, or undefined if none is needed. `keepListTypes` preserves set and map
+ * semantics, for rules that compare or concatenate lists.
  */
 export function reader(
   schema: Structural,

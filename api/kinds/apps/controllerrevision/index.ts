@@ -27,7 +27,7 @@ function validateData(object: ControllerRevision): FieldError[] {
   return isRawObject(data) ? [] : [required("data", "data must be a valid JSON object")];
 }
 
-/** `statefulset.apps/web`, as kubectl names the owner; the group is everything before the version. */
+/** Formats the owner as kubectl does, such as `statefulset.apps/web`. */
 function controllerName(object: ControllerRevision): string {
   const owner = object.metadata.ownerReferences?.find((ref) => ref.controller);
   if (!owner) return "<none>";

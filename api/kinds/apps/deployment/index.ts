@@ -35,7 +35,7 @@ export const deployment: Kind<Deployment> = {
   validateUpdate: validateDeploymentUpdate,
   warnings: (object, old) =>
     workloadWarnings(object, old, () => podTemplateWarnings(object.spec?.template, "spec.template")),
-  // Annotations count: the controller copies them to its ReplicaSets.
+  // Annotation changes increment the generation, because the controller copies annotations to ReplicaSets.
   generation: (object, old) =>
     !internalEqual("DeploymentSpec", object.spec, old.spec) ||
     !internalEqual("{}s", object.metadata.annotations, old.metadata.annotations),

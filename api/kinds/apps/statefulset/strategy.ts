@@ -28,8 +28,8 @@ export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
 }
 
 /**
- * On updates the template is checked only when the spec changed; claim templates always are, under a path that upstream
- * spells with a capital.
+ * Returns template warnings. Updates check the pod template only if the spec changed. Claim templates are always
+ * checked, under upstream's capitalized path.
  */
 export function warnings(object: StatefulSet, old?: StatefulSet): string[] {
   const out =

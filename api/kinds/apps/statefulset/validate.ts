@@ -81,8 +81,8 @@ function validateRetention(spec: StatefulSetSpec, path: string): FieldError[] {
 }
 
 /**
- * The template as its pods will be: the volume of a claim template replaces one of the same name; the StatefulSet
- * controller sets host name and subdomain.
+ * Returns the effective pod template. Claim templates replace volumes of the same name, and the controller sets the
+ * hostname and subdomain.
  */
 function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
   const template = spec.template;

@@ -11,7 +11,7 @@ const HOUR = 3600;
 const MIN_EXPIRATION_SECONDS = 600;
 const MAX_EXPIRATION_SECONDS = 2 ** 32;
 
-/** It has no path of its own: it is a subresource of service accounts. */
+/** TokenRequest is served only as a subresource of ServiceAccounts. */
 export const tokenRequest: Kind<TokenRequest> = {
   group: "authentication.k8s.io",
   version: "v1",

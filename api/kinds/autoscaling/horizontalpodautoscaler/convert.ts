@@ -39,7 +39,7 @@ export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } },
 ];
 
-/** Metadata without these annotations; the same object where it has none. */
+/** Removes the round-trip annotations. Returns the same object if it has none. */
 export function dropRoundTripAnnotations(metadata: ObjectMeta): ObjectMeta {
   const { annotations } = metadata;
   if (!annotations || !Object.keys(annotations).some((key) => ROUND_TRIP_ANNOTATIONS.includes(key))) return metadata;
@@ -84,7 +84,7 @@ const rulesFromText = (r: JsonObjectReader | undefined): HPAScalingRules | undef
     tolerance: r.quantity("Tolerance"),
   };
 
-/** A v2 object as v1. */
+/** Converts an autoscaler from v2 to v1. */
 export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
   const { spec = emptyStruct<HorizontalPodAutoscalerSpec>(), status = emptyStruct<HorizontalPodAutoscalerStatus>() } =
     object;
@@ -133,7 +133,7 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
   };
 }
 
-/** A v1 object as v2. Annotations that cannot be read are ignored. */
+/** Converts an autoscaler from v1 to v2, ignoring malformed annotations. */
 export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
   const {
     spec = emptyStruct<AutoscalerV1["spec"]>(),

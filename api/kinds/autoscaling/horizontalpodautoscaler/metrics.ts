@@ -97,7 +97,7 @@ export function specFromV1(r: JsonObjectReader): MetricSpec {
     type: r.text("type") ?? "",
     object: object && {
       describedObject: readReference(object.object("target")),
-      // v1 always has the value: a zero beside an average means none
+      // v1 always has a value, so zero means unset when an average is present
       target:
         average === undefined
           ? { type: "Value", value }

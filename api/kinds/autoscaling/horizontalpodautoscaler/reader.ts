@@ -5,7 +5,7 @@
 import { canonicalQuantity } from "../../../machinery/quantity.js";
 import { canonicalTime } from "../../time.js";
 
-/** A value has another type than the struct's field; then the whole text counts as unreadable. */
+/** Thrown when a value does not match its field's type, which invalidates the entire document. */
 class UnmarshalTypeError extends Error {}
 
 type JsonFields = Readonly<Record<string, unknown>>;
@@ -16,12 +16,12 @@ const isFields = (v: unknown): v is JsonFields => typeof v === "object" && v !==
 export class JsonObjectReader {
   constructor(private readonly fields: JsonFields) {}
 
-  /** Reads a JSON text with a list; undefined when it has none. */
+  /** Parses a JSON array, or returns undefined if the input is not one. */
   static list<T>(text: string, item: (r: JsonObjectReader) => T): T[] | undefined {
     return attempt(text, (value) => (value === null ? [] : items(value, item)));
   }
 
-  /** Reads a JSON text with an object; undefined when it has none. */
+  /** Parses a JSON object, or returns undefined if the input is not one. */
   static object<T>(text: string, read: (r: JsonObjectReader) => T): T | undefined {
     return attempt(text, (value) => read(new JsonObjectReader(value === null ? {} : fieldsOf(value))));
   }
@@ -38,7 +38,7 @@ export class JsonObjectReader {
     return v;
   }
 
-  /** An int32. */
+  /** Reads an int32 field. */
   int(name: string): number | undefined {
     const v = this.get(name);
     if (v !== undefined && (typeof v !== "number" || v !== (v | 0))) throw new UnmarshalTypeError(name);
@@ -52,7 +52,7 @@ export class JsonObjectReader {
     return readable(name, () => canonicalQuantity(String(v)));
   }
 
-  /** metav1.Time; undefined when absent and for Go's zero time. */
+  /** Reads a metav1.Time field. Returns undefined if it is absent or Go's zero time. */
   time(name: string): string | undefined {
     const v = this.text(name);
     return v === undefined ? undefined : (readable(name, () => canonicalTime(v)) ?? undefined);
@@ -68,7 +68,7 @@ export class JsonObjectReader {
     return v === undefined ? undefined : items(v, item);
   }
 
-  /** metav1.LabelSelector. */
+  /** Reads a metav1.LabelSelector field. */
   selector(name: string): object | undefined {
     const s = this.object(name);
     if (!s) return undefined;

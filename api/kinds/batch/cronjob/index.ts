@@ -27,7 +27,7 @@ function defaultCronJob(object: CronJob): void {
   defaultJobParts(spec.jobTemplate.spec);
 }
 
-/** Upstream has the same wrong path. */
+/** Warns about a time zone inside the schedule. The wrong field path matches upstream. */
 const zoneWarning = (schedule: string | undefined): string[] =>
   schedule?.includes("TZ")
     ? [

@@ -56,7 +56,7 @@ function numberOrName(text: string, { names, min }: CronBounds): number {
   return at < 0 ? toNumber(text) : at + min;
 }
 
-/** `*`, `?`, `n`, `n-m`, each with `/step`. */
+/** Parses a cron range (`*`, `?`, `n` or `n-m`) with an optional `/step`. */
 function parseRange(text: string, bounds: CronBounds, values: Set<number>): boolean {
   const [range = "", ...steps] = text.split("/");
   const [low = "", ...highs] = range.split("-");
@@ -164,7 +164,10 @@ const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const MINUTE = 60_000;
 
-/** Both day fields must match where one is a star, either of them where neither is. */
+/**
+ * Whether a date matches the day-of-month and day-of-week fields. If either is `*`, both must match. Otherwise one
+ * match is enough.
+ */
 function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
   const [a, b] = [day.values.has(local.getUTCDate()), weekday.values.has(local.getUTCDay())];
   return day.star || weekday.star ? a && b : a || b;

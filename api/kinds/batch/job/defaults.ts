@@ -27,9 +27,9 @@ export function defaultJob(object: Job): void {
   spec.manualSelector ??= false;
 }
 
-/** A Job without labels has those of its template. */
+/** Defaults a Job's labels to its template's labels. */
 export function defaultJobLabels(object: Job): void {
   const labels: Record<string, string> | undefined = object.spec.template.metadata?.labels;
-  // Both share one map, as upstream: labels that are generated into the template later also become labels of the Job.
+  // As upstream, the Job and its template share one label map, so generated template labels also appear on the Job.
   if (labels && Object.keys(object.metadata.labels ?? {}).length === 0) object.metadata.labels = labels;
 }

@@ -8,7 +8,7 @@ import { parseInt64 } from "../../../machinery/int64.js";
 /** First and last index, both included. */
 export type IndexInterval = readonly [first: number, last: number];
 
-/** A string that is not such a list; the message is upstream's. */
+/** Thrown for a malformed index list, with upstream's message. */
 export class IndexesError extends Error {}
 
 /** Source: Go's strconv.Atoi, for signs and digits only. */

@@ -156,7 +156,7 @@ export function validateCertificateSigningRequestUpdate(
   for (const type of FINAL)
     if (count(object, type) < count(old, type))
       out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
-  // they cannot have changed: without the right to set them, preserveConditionInstances restored the old ones
+  // without permission to set approval conditions, preserveConditionInstances has already restored the old values
   if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
       if (count(object, type) > count(old, type))

@@ -78,7 +78,9 @@ function warnings(object: Endpoints): string[] {
   ]);
 }
 
-/** At most three addresses, then the number of the others. Source: pkg/printers/internalversion formatEndpoints. */
+/**
+ * Formats up to three addresses, followed by a count of the rest. Source: pkg/printers/internalversion formatEndpoints.
+ */
 function formatEndpoints(object: Endpoints): string {
   const subsets = subsetsOf(object);
   if (subsets.length === 0) return "<none>";

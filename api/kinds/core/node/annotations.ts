@@ -31,7 +31,7 @@ const TAINT_FIELDS = {
   effect: ["Effect", "core.TaintEffect"],
 } as const;
 
-/** The taints in the annotation, or the error in its text. */
+/** Parses the taints annotation, or returns an error message. */
 function taintsOf(text: string): Taint[] | string {
   const taints = readGoStructs<Partial<Taint>>(text, "core.Taint", TAINT_FIELDS);
   return typeof taints === "string" ? taints : taints.map((taint) => ({ key: "", value: "", effect: "", ...taint }));
@@ -55,7 +55,7 @@ function validateAvoidPods(text: string): FieldError[] {
   });
 }
 
-/** `validateTaints` validates a list of taints. */
+/** Validates a node's legacy annotations. */
 export function validateNodeAnnotations(
   annotations: Readonly<Record<string, string>>,
   validateTaints: (taints: readonly Taint[], path: string) => FieldError[],

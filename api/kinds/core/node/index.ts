@@ -15,7 +15,7 @@ function defaultAllocatable({ status }: Node): void {
     status.allocatable = { ...status.capacity };
 }
 
-/** podCIDR and podCIDRs are two forms of one field. Source: pkg/apis/core/v1 conversion of NodeSpec. */
+/** Keeps `podCIDR` and `podCIDRs` consistent. Source: pkg/apis/core/v1 conversion of NodeSpec. */
 function joinPodCIDRs(object: Node): void {
   const spec = object.spec;
   if (!spec) return;

@@ -125,7 +125,7 @@ interface VolumeSourceRule {
   check(spec: PartialVolumeSpec, name: string, path: string, root: string): FieldError[];
 }
 
-/** In upstream's order: the first source that is set is validated, each further one is an error. */
+/** Volume sources in upstream's order. The first source that is set is validated, and any others are errors. */
 const SOURCES: readonly VolumeSourceRule[] = [
   { field: "hostPath", check: plain("hostPath") },
   { field: "gcePersistentDisk", path: "persistentDisk", extra: "gcePersistentDisk", check: plain("gcePersistentDisk") },
@@ -164,7 +164,7 @@ const SOURCES: readonly VolumeSourceRule[] = [
 /** JSON names of all sources. */
 export const SOURCE_FIELDS = SOURCES.map((s) => s.field);
 
-/** `name` is the volume's: iSCSI limits its length together with the portal's. `root` is the path of the spec. */
+/** Validates the volume source of the spec at `root`. The volume's `name` counts toward an iSCSI length limit. */
 export function validateSources(spec: PartialVolumeSpec, name: string, root = "spec"): FieldError[] {
   const out: FieldError[] = [];
   let count = 0;

@@ -170,7 +170,7 @@ function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeA
     for (const list of ["matchExpressions", "matchFields"] as const) {
       for (const [j, requirement] of (term[list] ?? []).entries()) {
         const key = affinity?.required?.nodeSelectorTerms?.[i]?.[list]?.[j]?.key;
-        // a label without a successor has an empty one
+        // a label without a GA replacement maps to ""
         if ((BETA_TO_GA[requirement.key] ?? "") === (key ?? "")) requirement.key = key ?? "";
       }
     }

@@ -1,6 +1,5 @@
 /**
- * dataSource and dataSourceRef have the same content in an old and a new form. Source:
- * pkg/api/persistentvolumeclaim/util.go.
+ * Reconciles a claim's `dataSource` with its successor, `dataSourceRef`. Source: pkg/api/persistentvolumeclaim/util.go.
  */
 import type { PersistentVolumeClaimSpec } from "../../schema/api/core.v1.js";
 
@@ -21,7 +20,7 @@ export function enforceDataSourceCompatibility(spec: PartialClaimSpec, old?: Par
   if (!isLegacySource(spec.dataSource)) delete spec.dataSource;
 }
 
-/** Fills in the missing form. */
+/** Fills in `dataSource` or `dataSourceRef` from the other. */
 export function normalizeDataSources(spec: PartialClaimSpec): void {
   if (!spec) return;
   const { dataSource, dataSourceRef } = spec;

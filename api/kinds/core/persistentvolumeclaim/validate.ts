@@ -60,7 +60,7 @@ function getsClass(object: PersistentVolumeClaim, old: PersistentVolumeClaim): b
   );
 }
 
-/** Both specs without the differences that are allowed: the rest must be equal. */
+/** Returns both specs with the permitted changes removed, so that they can be compared for equality. */
 function comparable(
   object: PersistentVolumeClaim,
   old: PersistentVolumeClaim,

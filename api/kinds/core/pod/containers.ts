@@ -62,7 +62,7 @@ function validateContainerPorts(ports: readonly ContainerPort[] | undefined, pat
   });
 }
 
-/** Host ports must be unique in `containers`; `path` is the list's, even when only one init container is checked. */
+/** Finds duplicate host ports. `path` refers to the container list, even when checking a single init container. */
 function hostPortConflicts(containers: readonly Container[], path: string): FieldError[] {
   const seen = new Set<string>();
   const out: FieldError[] = [];

@@ -180,7 +180,10 @@ function defaultPodLevelResources(spec: PodSpec): void {
   if (!empty(requests)) rr.requests = requests;
 }
 
-/** Defaults of a Pod, in upstream's order: the pod's own come first, because requests depend on the client's values. */
+/**
+ * Defaults a Pod in upstream's order. Pod-only defaults run first, because requests depend on the client's original
+ * values.
+ */
 export function defaultPod(pod: Pod): void {
   pod.spec ??= { containers: [] };
   const spec = pod.spec;

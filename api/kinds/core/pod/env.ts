@@ -57,10 +57,7 @@ const CONTAINER_RESOURCES = [
 ];
 const BYTE_DIVISORS = ["1", "1k", "1M", "1G", "1T", "1P", "1E", "1Ki", "1Mi", "1Gi", "1Ti", "1Pi", "1Ei"];
 
-/**
- * Validates a field path of the downward API; `allowed` is one of the lists above. Both accept subscripts of labels and
- * annotations.
- */
+/** Validates a downward API field path against `allowed`. Label and annotation subscripts are always accepted. */
 export function validateObjectFieldSelector(
   ref: ObjectFieldSelector,
   allowed: readonly string[],
@@ -192,7 +189,7 @@ export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, p
   });
 }
 
-/** Files with variables must be in an emptyDir of the pod. */
+/** Checks that each `fileKeyRef` refers to an emptyDir volume of the pod. */
 export function validateFileKeyRefVolumes(spec: PodSpec, path: string): FieldError[] {
   const out: FieldError[] = [];
   let volumes: Map<string, Volume> | undefined;

@@ -1,4 +1,4 @@
-/** Objects in kube-apiserver's internal form: prints, compares and diffs them. */
+/** Prints, compares and diffs objects as kube-apiserver's internal Go types. */
 import { PrintedValue } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
@@ -18,7 +18,7 @@ const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? v
 
 const parsed = new Map<string, readonly InternalField[]>();
 
-/** Found once for each type: the types are constant, so this cache holds no data of a cluster. */
+/** Returns a type's fields. The cache is shared across clusters, because types are constant. */
 function fieldsOf(type: string): readonly InternalField[] {
   let fields = parsed.get(type);
   if (!fields) {
@@ -144,7 +144,7 @@ export function internal(type: string, value: unknown): Record<string, unknown> 
   return out;
 }
 
-/** The internal form as compact JSON, for "Invalid value" in errors. */
+/** Formats a value as its internal Go type, for "Invalid value" errors. */
 export const showInternal = (type: string, value: unknown): PrintedValue =>
   new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
 
@@ -181,7 +181,7 @@ function equal(type: string, a: unknown, b: unknown): boolean {
   const right = internalStruct(type, b);
   const types = typesOf(type);
   if (types.has("~") && !sameJson(internalMetadata(left.metadata), internalMetadata(right.metadata))) return false;
-  // only fields that are set in one of them can differ: a volume has one of thirty sources
+  // For speed, compare only fields that are set: a Volume sets one of about 30.
   for (const name in left) if (differs(types.get(name), left[name], right[name])) return false;
   for (const name in right)
     if (left[name] === undefined && differs(types.get(name), undefined, right[name])) return false;
@@ -192,9 +192,8 @@ const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
   a !== b && type !== undefined && type !== "" && !equal(type, a, b);
 
 /**
- * Semantic equality as apiequality.Semantic.DeepEqual of the internal form: missing and empty lists and maps are equal,
- * quantities compare by value, but a set pointer differs from an unset one. `type` is a name in the table or a type in
- * its notation (`[]Container`, `*Affinity`).
+ * Compares values like apiequality.Semantic.DeepEqual. Missing and empty collections are equal, quantities compare by
+ * value, and nil differs from a set pointer. `type` is a Go type, such as `[]Container` or `*Affinity`.
  */
 export const internalEqual = (type: string, a: unknown, b: unknown): boolean => equal(type, a, b);
 

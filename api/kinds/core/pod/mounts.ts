@@ -11,8 +11,8 @@ const PROPAGATIONS = ["Bidirectional", "HostToContainer", "None"];
 const RECURSIVE_READ_ONLY = ["Disabled", "Enabled", "IfPossible"];
 
 /**
- * `path` is the list's: for sub paths, propagation and recursive read-only, upstream's errors name the list, not the
- * item.
+ * Validates a mount's subpaths, propagation and recursive read-only mode. As upstream, errors use the list's path
+ * rather than the item's.
  */
 function validateMountModes(mount: VolumeMount, privileged: boolean, path: string): FieldError[] {
   const out: FieldError[] = [];

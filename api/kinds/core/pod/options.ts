@@ -66,7 +66,7 @@ export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldM
   const terms = affinityTerms(old?.affinity);
   const spread = old?.topologySpreadConstraints ?? [];
   return {
-    /** Whether the spec is a pod's own, not a template's. */
+    /** Whether the spec belongs to a pod rather than a template. */
     resourceIsPod,
     allowInvalidPodDeletionCost: oldMeta !== undefined && !isValidDeletionCost(oldMeta.annotations),
     allowInvalidLabelValueInSelector: terms.some(

@@ -18,7 +18,7 @@ function trimmed(path = ""): string {
   return path.slice(0, end);
 }
 
-/** More warnings than the headers of a response can hold. */
+/** Stop at this many warnings, which already exceeds what response headers can hold. */
 const MAX_WARNINGS = 4096;
 
 type OverlapPair = readonly [later: number, earlier: number];

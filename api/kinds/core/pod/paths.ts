@@ -12,7 +12,10 @@ export function validateLocalDescendingPath(target: string, path: string): Field
   ];
 }
 
-/** Like the rule above; names that begin with `..` are also forbidden, because the kubelet uses them. */
+/**
+ * Validates a relative path without `..` segments. A leading `..` is forbidden too, because the kubelet reserves such
+ * names.
+ */
 export function validateLocalNonReservedPath(target: string, path: string): FieldError[] {
   const out = validateLocalDescendingPath(target, path);
   if (target.startsWith("..") && !target.startsWith("../")) out.push(invalid(path, target, "must not start with '..'"));

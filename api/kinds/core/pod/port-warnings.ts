@@ -46,7 +46,7 @@ class PortIndex {
   }
 }
 
-/** More warnings than the headers of a response can hold. */
+/** Stop at this many warnings, which already exceeds what response headers can hold. */
 const MAX_WARNINGS = 4096;
 
 export function portWarnings(spec: PodSpec, path: string): string[] {

@@ -28,7 +28,10 @@ const columns = [
   column("Readiness Gates", "string", READINESS_GATES, true),
 ];
 
-/** The restarts and the last restart of containers ("" for never). RFC 3339 times in UTC sort as text. */
+/**
+ * Tracks containers' restart count and last restart time ("" for never). RFC 3339 times in UTC can be compared as
+ * strings.
+ */
 class Restarts {
   count = 0;
   last = "";

@@ -51,7 +51,7 @@ function validateHandler(
 
 type ProbeKind = "livenessProbe" | "readinessProbe" | "startupProbe";
 
-/** One probe of a container; `path` is the container's. */
+/** Validates one probe of the container at `path`. */
 export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: string): FieldError[] {
   if (!probe) return [];
   const at = `${path}.${kind}`;

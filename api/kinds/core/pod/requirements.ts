@@ -18,8 +18,8 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
   [spec.resources?.requests, spec.resources?.limits].some((list) => Object.keys(list ?? {}).some(isPodLevelResource));
 
 /**
- * The total of a pod's containers: the sum of regular containers and sidecars, or the highest init container with the
- * sidecars before it, if that is more. Source: AggregateContainerRequests, AggregateContainerLimits.
+ * Totals container resources. Takes the larger of two sums: regular containers plus sidecars, or any init container
+ * plus its preceding sidecars. Source: AggregateContainerRequests, AggregateContainerLimits.
  */
 export function aggregateContainers(
   spec: PodSpec,

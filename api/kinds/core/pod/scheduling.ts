@@ -81,7 +81,7 @@ function validateNodeFieldSelectorRequirement(rq: NodeSelectorRequirement, path:
   return out;
 }
 
-/** Validates one term of a node selector; label values only without `allowInvalidValues`. */
+/** Validates a node selector term. `allowInvalidValues` skips the check of label values. */
 function validateNodeSelectorTerm(term: NodeSelectorTerm, allowInvalidValues: boolean, path: string): FieldError[] {
   return [
     ...(term.matchExpressions ?? []).flatMap((rq, i) =>

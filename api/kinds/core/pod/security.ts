@@ -207,7 +207,7 @@ export function validatePodSecurityContext(spec: PodSpec, path: string, options:
   ];
 }
 
-/** In a Windows host-process pod every container must be one, and the pod must use the host's network. */
+/** Checks that a Windows HostProcess pod has only HostProcess containers and uses the host network. */
 export function validateWindowsHostProcess(spec: PodSpec, path: string): FieldError[] {
   const out: FieldError[] = [];
   const ofPod = spec.securityContext?.windowsOptions?.hostProcess;

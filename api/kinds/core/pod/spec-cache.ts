@@ -19,8 +19,8 @@ interface CachedSpec {
 }
 
 /**
- * Undefined if the pod cannot be cached: it is too large, or checks also depend on its annotations or its name (from
- * which the names of generated claims derive).
+ * Returns a pod's cache key. Returns undefined if the pod is too large, or if checks depend on its annotations or its
+ * name (through generated claim names).
  */
 function cacheKey({ metadata, spec }: Pod): CachedSpec | undefined {
   const { containers, volumes, resourceClaims } = spec;

@@ -1,6 +1,4 @@
-/**
- * Pod specs and pod templates as a whole. Source: pkg/apis/core/validation ValidatePodSpec, ValidatePodTemplateSpec.
- */
+/** Validates pod specs and pod templates. Source: pkg/apis/core/validation ValidatePodSpec, ValidatePodTemplateSpec. */
 import {
   duplicate,
   EMPTY_PATH,
@@ -140,7 +138,7 @@ function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
   ];
 }
 
-/** `meta` is the pod's own, absent for templates. Errors are in upstream's order. */
+/** Validates a pod spec, reporting errors in upstream's order. `meta` is absent for templates. */
 export function validatePodSpec(
   spec: PodSpec,
   meta: ObjectMeta | undefined,

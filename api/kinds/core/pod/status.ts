@@ -1,4 +1,7 @@
-/** `pods/status`. Source: pkg/registry/core/pod podStatusStrategy, pkg/apis/core/validation ValidatePodStatusUpdate. */
+/**
+ * Prepares and validates updates to `pods/status`. Source: pkg/registry/core/pod podStatusStrategy,
+ * pkg/apis/core/validation ValidatePodStatusUpdate.
+ */
 import {
   duplicate,
   type FieldError,
@@ -32,8 +35,8 @@ import { showInternal } from "./internal.js";
 import { podValidationOptions } from "./options.js";
 
 /**
- * If a client omits observedGeneration, the stored value stays: the pod's own, and those of conditions (matched by
- * type, in order).
+ * Keeps the stored observedGeneration of the status and its conditions if the client omits it. Conditions are matched
+ * by type, in order.
  */
 function keepObservedGeneration(status: PodStatus, old: PodStatus): void {
   if (!status.observedGeneration && old.observedGeneration) status.observedGeneration = old.observedGeneration;

@@ -1,7 +1,7 @@
 /**
- * `pods/ephemeralcontainers` and `pods/resize`. Source: pkg/registry/core/pod strategy.go, pkg/apis/core/validation.
- * Neither has reset fields: the strategies define a filter, but their storage does not pass it on, so a manager owns,
- * and conflicts on, every field that it sends.
+ * Prepares and validates updates to `pods/ephemeralcontainers` and `pods/resize`. Source: pkg/registry/core/pod
+ * strategy.go, pkg/apis/core/validation. Neither has reset fields: the strategies define a filter, but their storage
+ * does not pass it on, so a manager owns, and conflicts on, every field that it sends.
  */
 import { EMPTY_PATH, type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { ViewSubresource } from "../../kind.js";
@@ -63,8 +63,8 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
 };
 
 /**
- * Resources and resize policies from the request, all other fields as stored; undefined when containers were reordered,
- * which validation reports.
+ * Copies the requested resources and resize policies onto the stored containers. Returns undefined if containers were
+ * reordered, which validation reports.
  */
 function resizable(
   next: readonly Container[] | undefined,
@@ -107,7 +107,7 @@ type OptionalAmounts = Readonly<Record<string, string>> | undefined;
 const removed = (next: OptionalAmounts, old: OptionalAmounts): boolean =>
   Object.keys(old ?? {}).some((name) => amountOf(next, name) === undefined);
 
-/** The list with the old cpu and memory: remaining differences are not allowed. */
+/** Restores the old CPU and memory values, so that any remaining difference is a forbidden change. */
 function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Record<string, string> {
   const { cpu, memory, ...rest } = next ?? {};
   return {

@@ -3,8 +3,8 @@ import type { Container, PodSpec } from "../../schema/api/core.v1.js";
 const LISTS = ["initContainers", "containers", "ephemeralContainers"] as const;
 
 /**
- * All containers with their field paths, in the order that upstream uses for warnings and cross checks: init, regular,
- * ephemeral. `has` selects containers, so that no paths are made for thousands of others.
+ * Lists containers with their field paths in upstream's order: init, regular, ephemeral. The `has` filter avoids
+ * building paths for thousands of irrelevant containers.
  */
 export function visitContainers(
   spec: PodSpec,

@@ -1,6 +1,6 @@
 /**
- * Volume sources that only validate a few fields of their own, most of them for removed plugins. Source:
- * pkg/apis/core/validation validate…VolumeSource.
+ * Validates the simple volume sources, most of which belong to removed plugins. Source: pkg/apis/core/validation
+ * validate…VolumeSource.
  */
 import {
   type FieldError,
@@ -108,7 +108,7 @@ function validateFlexOptions(options: Readonly<Record<string, string>> | undefin
     .map((key) => invalid(`${path}.options[${key}]`, key, "kubernetes.io and k8s.io namespaces are reserved"));
 }
 
-/** ValidateCSIDriverName. */
+/** Validates a CSI driver name, like upstream's ValidateCSIDriverName. */
 export function validateCSIDriverName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
   return [

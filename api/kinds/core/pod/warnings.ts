@@ -102,7 +102,7 @@ function podAffinityWarnings(affinity: PodAffinity | undefined, path: string): s
   ];
 }
 
-/** Items whose key an earlier item has already. */
+/** Finds the items with duplicate keys, excluding the first occurrence. */
 function repeated<T>(
   items: readonly T[] | undefined,
   key: (item: T) => string,
@@ -161,7 +161,7 @@ function containerWarnings(
   return out;
 }
 
-/** `root` is the template's path with a dot at its end, "" for pods. */
+/** Returns a pod spec's warnings. `root` is the template's path with a trailing dot, or "" for a pod. */
 function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   const path = `${root}spec`;
   const metaPath = `${root}metadata`;

@@ -66,7 +66,7 @@ export const validateImmutableSelector = (object: TemplateOwner, old: TemplateOw
     ? []
     : [invalid("spec.selector", showInternal("j", object.spec?.selector), FIELD_IS_IMMUTABLE)];
 
-/** `selector` must match the labels of the template. `path` is the template's. */
+/** Checks that `selector` matches the labels of the template at `path`. */
 export function validateTemplateLabels(
   template: PodTemplateSpec | undefined,
   selector: Selector,
@@ -78,8 +78,7 @@ export function validateTemplateLabels(
 }
 
 /**
- * Pods of these workloads run forever: no other restart policy and no deadline are allowed. `path` is the template's,
- * `kind` is the name in the error.
+ * Checks that the template at `path` has restart policy Always and no deadline. `kind` names the workload in errors.
  */
 export function validateLongRunningTemplate(
   template: PodTemplateSpec | undefined,
@@ -139,10 +138,7 @@ export function validateCollisionCount(
     : [];
 }
 
-/**
- * Warnings about a workload: about its name when it is new, since its pods use the name as theirs, and about its
- * template when that may have changed.
- */
+/** Warns about a new workload's name, from which pod names derive, and about a template that may have changed. */
 export function workloadWarnings(object: ApiObject, old: ApiObject | undefined, ofTemplate: () => string[]): string[] {
   if (old) return object.metadata.generation === old.metadata.generation ? [] : ofTemplate();
   const messages = isDNS1123Label(object.metadata.name ?? "");

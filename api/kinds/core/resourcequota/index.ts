@@ -36,7 +36,7 @@ function warnings(object: ResourceQuota, old?: ResourceQuota): string[] {
   });
 }
 
-/** `name: used/hard` for all resources, limits separate from the others. */
+/** Formats each resource as `name: used/hard`, listing requests and limits separately. */
 function usage(object: ResourceQuota): [requests: string, limits: string] {
   const used: Record<string, string> = object.status?.used ?? {};
   const all = sortedAmounts(object.status?.hard).map(([name, hard]): [string, string] => [

@@ -1,5 +1,5 @@
 /**
- * clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy. Source: pkg/apis/core/validation
+ * Validates a Service's clusterIP, clusterIPs, ipFamilies and ipFamilyPolicy. Source: pkg/apis/core/validation
  * ValidateServiceClusterIPsRelatedFields and the update checks.
  */
 import {
@@ -17,7 +17,7 @@ import { isHeadless, type PartialServiceSpec } from "./types.js";
 const FAMILIES = ["IPv4", "IPv6"];
 const POLICIES = ["PreferDualStack", "RequireDualStack", "SingleStack"];
 
-/** The allocation of addresses also calls this, before it fills in the families. */
+/** Validates the cluster IP fields. The IP allocator also calls it, before setting the IP families. */
 export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialServiceSpec): FieldError[] {
   if (spec.type === "ExternalName") return [];
   const out: FieldError[] = [];

@@ -66,7 +66,7 @@ function warnings(object: EndpointSlice, old?: EndpointSlice): string[] {
   ];
 }
 
-/** At most three items, then the number of the others; `<unset>` for none. */
+/** Formats up to three items and a count of the rest, or `<unset>` for an empty list. */
 function list(items: readonly string[]): string {
   const printed = items.slice(0, 3).join(",");
   return items.length > 3 ? `${printed} + ${items.length - 3} more...` : printed || "<unset>";

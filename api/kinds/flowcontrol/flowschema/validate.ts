@@ -19,7 +19,7 @@ const MAX_PRECEDENCE = 10000;
 const METHODS = ["ByNamespace", "ByUser"];
 const VERBS = ["create", "delete", "deletecollection", "get", "list", "patch", "proxy", "update", "watch"];
 
-/** A list that must not be empty, and may contain a wildcard only alone. */
+/** Checks that a list is not empty, and that a wildcard is its only item if present. */
 function wildcardList(
   list: readonly string[] | null | undefined,
   path: string,

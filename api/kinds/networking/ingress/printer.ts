@@ -5,7 +5,7 @@ import { loadBalancerIngress } from "./validate.js";
 
 const SHOWN_HOSTS = 3;
 
-/** The first three hosts, then the number of further rules. */
+/** Formats the first three hosts, followed by a count of the remaining rules. */
 function hosts(object: Ingress): string {
   const rules = object.spec?.rules ?? [];
   const names: string[] = [];

@@ -1,5 +1,5 @@
 /**
- * IPAddresses of Services: the labels by which the allocator finds its own. Source:
+ * Builds and recognizes the IPAddress objects that are allocated to Services. Source:
  * pkg/registry/core/service/ipallocator.
  */
 

@@ -6,7 +6,7 @@ import { cidrContains, type ParsedCIDR, type ParsedIP, parseCIDRSloppy, parseIPS
 import type { ServiceCIDR } from "../../schema/api/networking.v1.js";
 
 const nameOf = (object: ServiceCIDR): string => object.metadata.name ?? "";
-/** The valid networks; validation accepts no others. */
+/** Parses a ServiceCIDR's networks, skipping invalid entries. */
 export const networksOf = (object: ServiceCIDR): ParsedCIDR[] =>
   (object.spec?.cidrs ?? []).flatMap((text) => parseCIDRSloppy(text) ?? []);
 const networkIP = (network: ParsedCIDR): ParsedIP => ({ ...network.ip, bytes: network.network });
@@ -16,13 +16,13 @@ const sameFamily = (a: ParsedCIDR, b: ParsedCIDR): boolean => a.bits === b.bits;
 export const overlap = (a: ParsedCIDR, b: ParsedCIDR): boolean =>
   sameFamily(a, b) && (a.prefix <= b.prefix ? cidrContains(a, networkIP(b)) : cidrContains(b, networkIP(a)));
 
-/** Names of the ServiceCIDRs that overlap with this one. */
+/** Returns the names of the ServiceCIDRs that overlap `object`. */
 export const overlapping = (object: ServiceCIDR, all: readonly ServiceCIDR[]): string[] =>
   all.filter((other) => networksOf(other).some((a) => networksOf(object).some((b) => overlap(a, b)))).map(nameOf);
 
 /**
- * Whether a Service can get an address of the network: not the network's own, nor (IPv4) its broadcast address. Source:
- * PrefixContainsIP.
+ * Whether an IP in the network can be assigned to a Service. Excludes the network address and the IPv4 broadcast
+ * address. Source: PrefixContainsIP.
  */
 function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
   if ((network.bits === 32) !== ip.is4 || !cidrContains(network, ip)) return false;

@@ -26,7 +26,7 @@ const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]]
   [32, ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"]],
 ];
 
-/** The check with the list of a minor version. */
+/** Returns the sysctl check for a Kubernetes minor version. */
 export function sysctls(version: number): PodSecurityCheck {
   const allowed = SAFE_SYSCTLS.flatMap(([since, names]) => (since <= version ? names : []));
   return ({ spec }) => {

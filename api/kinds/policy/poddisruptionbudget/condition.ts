@@ -15,7 +15,7 @@ export const disruptionCondition = (allowed: number): DisruptionCondition =>
     : { status: "False", reason: "InsufficientPods", message: "" };
 
 /**
- * The conditions with the new one; its transition time changes only with its status. Source: apimachinery
+ * Sets the disruption condition. Its transition time is updated only if its status changes. Source: apimachinery
  * meta.SetStatusCondition.
  */
 export function withDisruptionCondition(

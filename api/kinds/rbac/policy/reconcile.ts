@@ -32,7 +32,7 @@ export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Rec
 
 type Texts = Record<string, string> | undefined;
 
-/** Both maps merged, where values of the existing object win; undefined when it has all keys. */
+/** Adds the expected keys that `existing` lacks. Returns undefined if none is missing. */
 function missing(existing: Texts = {}, expected: Texts = {}): Texts {
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }

@@ -22,7 +22,7 @@ const MAX_VALUE = 64;
 const MAX_TAINTS = 16;
 const MAX_COUNTERS = 32;
 const MAX_CONSUMPTIONS = 2;
-/** Domain, slash and identifier. */
+/** The maximum length of a `domain/identifier` name. */
 const MAX_NAME_LENGTH = 63 + 1 + 32;
 const MAX_LABEL_LENGTH = 63;
 
@@ -82,7 +82,7 @@ export const validateCounterSet = (set: CounterSet, path: string): FieldError[] 
 const validateConsumption = (consumption: DeviceCounterConsumption, path: string): FieldError[] =>
   validateCounters(consumption.counterSet, `${path}.counterSet`, consumption.counters, `${path}.counters`);
 
-/** The nodes of a device, in slices where each device names its own. */
+/** Validates a device's node selection, for slices with per-device node selection. */
 function validateOwnNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
   const out: FieldError[] = [];
   const set: string[] = [];

@@ -32,7 +32,7 @@ export const SYSTEM_PRIORITY_CLASSES: readonly {
   },
 ];
 
-/** Why an object with a reserved name differs from the built-in class of that name; undefined when it does not. */
+/** Returns an error message if a class with a reserved name differs from the built-in class. */
 function validateSystemPriorityClass({
   metadata: { name = "" },
   value = 0,

@@ -34,7 +34,7 @@ function validateError(error: VolumeError | undefined, field: string): FieldErro
   if (!error) return [];
   const code = error.errorCode ?? undefined;
   return [
-    // the error names another limit than the one that applies, as upstream
+    // as upstream, the error reports a different limit than is enforced
     ...(byteLength(error.message ?? "") > MAX_MESSAGE ? [tooLong(`${field}.message`, MAX_METADATA)] : []),
     ...(code !== undefined && code < 0 ? [invalid(`${field}.errorCode`, code, inclusiveRange(0, MAX_INT32))] : []),
   ];

@@ -12,7 +12,7 @@ function validate(schema: JSONSchemaProps, value: unknown, path: string): Schema
   return report;
 }
 
-/** Of two failed alternatives, the one that passed more checks. */
+/** Picks the failed alternative that passed more checks. */
 const betterMatch = (best: SchemaReport | undefined, next: SchemaReport): SchemaReport =>
   !best || next.matches > best.matches ? next : best;
 

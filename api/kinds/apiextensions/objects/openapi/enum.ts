@@ -2,9 +2,8 @@ import { isInt } from "../../../go-fmt.js";
 import { canonicalJson } from "../go-text.js";
 
 /**
- * Whether a value is in an enum, after Go converted it to the type of each member: an integer becomes the character
- * with its number, a float loses its fraction. Null is never a member. Source: kube-openapi pkg/validation/validate
- * basicCommonValidator.
+ * Builds an enum membership test with Go's conversions: an integer converts to a character, and a float is truncated.
+ * Null never matches. Source: kube-openapi pkg/validation/validate basicCommonValidator.
  */
 export function enumTest(members: readonly unknown[]): (value: unknown) => boolean {
   const texts = new Set(members.filter((member) => typeof member === "string"));

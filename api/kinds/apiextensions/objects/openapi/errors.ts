@@ -22,7 +22,7 @@ const violation = (name: string, message: string, error: (field: string) => Fiel
   error,
 });
 
-/** Errors that belong to no field: range checks, and alternatives of which one, all or none must fit. */
+/** Creates an error without a field path, for range checks and for `allOf`, `anyOf`, `oneOf` and `not`. */
 export const generalError = (message: string): SchemaViolation => ({
   name: undefined,
   message,
@@ -54,7 +54,7 @@ export const tooManyItems = (name: string, size: number, max: number): SchemaVio
 export const tooManyProperties = (name: string, size: number, max: number): SchemaViolation =>
   violation(name, `${name} in body should have at most ${max} properties`, (field) => tooMany(field, size, max));
 
-/** All other errors print the value and the rule. */
+/** Creates an error that shows the value and the violated constraint. */
 export function constraintError(name: string, value: unknown, rule: string): SchemaViolation {
   const message = `${name} in body should ${rule}`;
   return violation(name, message, (field) =>

@@ -28,7 +28,7 @@ function isRequestURI(text: string): boolean {
   return !("error" in url) && url.scheme !== "";
 }
 
-/** A function, because V8 takes long to compile these Unicode classes, and few schemas have the format. */
+/** Builds the hostname pattern lazily, because V8 compiles its Unicode classes slowly and few schemas need it. */
 const hostname = (): RegExp =>
   /^(?:[a-zA-Z0-9\p{S}\p{L}](?:-?[a-zA-Z0-9\p{S}\p{L}]{0,62})?|(?:[a-zA-Z0-9\p{S}\p{L}](?:[a-zA-Z0-9\-\p{S}\p{L}]{0,61}[a-zA-Z0-9\p{S}\p{L}])?\.)+[a-zA-Z\p{L}]{2,63})$/u;
 const isHostname: FormatCheck = (text) =>
@@ -115,7 +115,7 @@ const SHORT = new RegExp(`^${SHORT_NAME}$`);
 const LONG = new RegExp(`^${SHORT_NAME}(?:\\.${SHORT_NAME})*$`);
 const COLOR = "[\\t\\n\\f\\r ]*(?:0|[1-9]\\d?|1\\d\\d?|2[0-4]\\d|25[0-5])[\\t\\n\\f\\r ]*";
 
-/** By name without dashes. */
+/** Format checks, keyed by the format name without dashes. */
 const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
   ["bsonobjectid", matches(/^[0-9a-fA-F]{24}$/)],
   ["uri", isRequestURI],

@@ -1,6 +1,6 @@
 /**
- * The errors of a validation so far, as kube-openapi's validate.Result keeps them: each message once, and the number of
- * passed checks. This number decides which of several alternatives reports its errors.
+ * Collects unique errors and counts passed checks, like kube-openapi's validate.Result. The count decides which failed
+ * alternative is reported.
  */
 import { type FieldError, MAX_FIELD_ERRORS } from "../../../../machinery/field.js";
 

@@ -60,7 +60,7 @@ function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrStr
   return "";
 }
 
-/** An own property, not one of Object.prototype. */
+/** Looks up an own property, ignoring Object.prototype. */
 const child = (
   schemas: Readonly<Record<string, JSONSchemaProps>> | undefined,
   key: string,

@@ -10,7 +10,7 @@ import { objectCountName, type QuotaEvaluator, type ScopeRequirement, scopeSelec
 const CLAIMS = "persistentvolumeclaims";
 const COUNT = objectCountName("", CLAIMS);
 const STORAGE = "requests.storage";
-/** The part after a class's name: `gold.storageclass.storage.k8s.io/requests.storage`. */
+/** The suffix of per-class quota names, as in `gold.storageclass.storage.k8s.io/requests.storage`. */
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 
 /** The requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */

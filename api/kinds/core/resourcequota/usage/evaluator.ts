@@ -18,7 +18,7 @@ export interface QuotaRequest<T extends ApiObject = ApiObject> {
   readonly old: T | undefined;
 }
 
-/** Data of the cluster that evaluators may use. */
+/** The cluster state that quota evaluators can read. */
 export interface QuotaFacts {
   /** Milliseconds since the epoch. */
   readonly now: number;
@@ -30,18 +30,18 @@ export interface QuotaFacts {
 export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   readonly group: string;
   readonly resource: string;
-  /** Whether such a write can change the usage. */
+  /** Whether the request can change quota usage. */
   handles(request: QuotaRequest<T>): boolean;
   /** The resources of a quota that this evaluator measures. */
   matching(names: readonly string[], facts: QuotaFacts): string[];
-  /** Why an object is rejected because it lacks a required value; undefined when nothing is missing. */
+  /** Returns an error message if the object lacks a value that the quota requires. */
   missing?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
   inScope?(scope: ScopeRequirement, object: T): boolean;
   usage(object: T, facts: QuotaFacts): ResourceList;
 }
 
-/** `count/pods`, `count/deployments.apps`. */
+/** Returns an object count quota name, such as `count/pods` or `count/deployments.apps`. */
 export const objectCountName = (group: string, resource: string): string =>
   `count/${resource}${group ? `.${group}` : ""}`;
 

@@ -10,7 +10,7 @@ export type { QuotaEvaluator as Evaluator, QuotaFacts } from "./evaluator.js";
 export { calculateUsage } from "./measure.js";
 export { changesCharge } from "./replenish.js";
 
-/** Evaluators that measure more than the count, and older names of counts. */
+/** Evaluators for resources that need more than an object count, or have a legacy count name. */
 const EVALUATORS = new Map<string, QuotaEvaluator>(
   [
     podEvaluator,

@@ -16,8 +16,8 @@ const RESOURCES = [
   "pods",
 ];
 /**
- * If a quota has one of these, every container must set it. Upstream calls this a mistake that it does not repeat for
- * other resources.
+ * Resources that every container must specify if a quota limits them. Upstream considers this a mistake, and does not
+ * extend it to other resources.
  */
 const MANDATORY = ["cpu", "memory", "requests.cpu", "requests.memory", "limits.cpu", "limits.memory"];
 const DEVICE_CLASS = "deviceclass.resource.kubernetes.io/";

@@ -22,9 +22,9 @@ import { isExtendedQuotaName, podUsage } from "./pods.js";
 
 const GROUP = "resource.k8s.io";
 const COUNT = objectCountName(GROUP, "resourceclaims");
-/** The part after a device class's name: `gpu.deviceclass.resource.k8s.io/devices`. */
+/** The suffix of per-class quota names, as in `gpu.deviceclass.resource.k8s.io/devices`. */
 const DEVICES = ".deviceclass.resource.k8s.io/devices";
-/** The part before the name when pods request the class as an extended resource. */
+/** The prefix of the quota name for a device class requested as an extended resource. */
 const IMPLICIT = "requests.deviceclass.resource.kubernetes.io/";
 const EXTENDED_CLAIM = "resource.kubernetes.io/extended-resource-claim";
 /** The maximum number of devices in a claim (AllocationResultsMaxSize): the charge for "all devices". */
@@ -58,8 +58,8 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
 }
 
 /**
- * If a claim was made for an extended resource of a pod, the pod is already charged for these devices: returns this
- * charge, after checking that the claim is really the pod's.
+ * Returns the usage already charged to the pod for whose extended resource this claim was created. Verifies that the
+ * claim belongs to the pod.
  */
 function chargedToPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
