@@ -1,7 +1,7 @@
 /** Source: pkg/apis/apps/validation ValidateDaemonSet, ValidateDaemonSetUpdate, ValidateDaemonSetStatusUpdate. */
 
 import { type FieldError, invalid, notSupported, required } from "../../../machinery/field.js";
-import { showInternal } from "../../core/pod/internal.js";
+import { showInternal, showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import {
@@ -57,7 +57,7 @@ function validateSpec(spec: DaemonSetSpec, options: PodValidationOptions): Field
   const compiled = compileSelector(selector);
   if (compiled) out.push(...validateTemplateLabels(spec.template, compiled, "spec.template"));
   if (selector && Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-    out.push(invalid("spec.selector", showInternal("j", selector), "empty selector is invalid for daemonset"));
+    out.push(invalid("spec.selector", showSelector(selector), "empty selector is invalid for daemonset"));
   out.push(
     ...validatePodTemplateSpec(spec.template, "spec.template", options),
     ...validateLongRunningTemplate(spec.template, "DaemonSet", "spec.template"),

@@ -2,7 +2,7 @@
 
 import { type FieldError, forbidden, invalid, notSupported, required } from "../../../machinery/field.js";
 import { parseInt64 } from "../../../machinery/int64.js";
-import { showInternal } from "../../core/pod/internal.js";
+import { showInternal, showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import {
   compileSelector,
@@ -59,10 +59,10 @@ export function validateReplicaSelector(
   else {
     out.push(...validateLabelSelector(selector, {}, path));
     if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      out.push(invalid(path, showInternal("j", selector), "empty selector is invalid for deployment"));
+      out.push(invalid(path, showSelector(selector), "empty selector is invalid for deployment"));
   }
   const compiled = compileSelector(selector);
-  if (!compiled) out.push(invalid(path, showInternal("j", selector), "invalid label selector"));
+  if (!compiled) out.push(invalid(path, showSelector(selector), "invalid label selector"));
   return [out, compiled];
 }
 

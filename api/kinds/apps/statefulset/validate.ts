@@ -3,7 +3,7 @@
 import { type FieldError, forbidden, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import { validatePodAnnotations } from "../../core/pod/annotations.js";
 import { validateClaimSpec } from "../../core/pod/claim.js";
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+import { internalEqual, showInternal, showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { validatePodTemplateSpec } from "../../core/pod/spec.js";
 import {
@@ -126,10 +126,10 @@ function validateSpec(
   else {
     out.push(...validateLabelSelector(selector, {}, `${path}.selector`));
     if (Object.keys(selector.matchLabels ?? {}).length + (selector.matchExpressions?.length ?? 0) === 0)
-      out.push(invalid(`${path}.selector`, showInternal("j", selector), "empty selector is invalid for statefulset"));
+      out.push(invalid(`${path}.selector`, showSelector(selector), "empty selector is invalid for statefulset"));
   }
   const compiled = compileSelector(selector);
-  if (!compiled) out.push(invalid(`${path}.selector`, showInternal("j", selector), ""));
+  if (!compiled) out.push(invalid(`${path}.selector`, showSelector(selector), ""));
   else {
     const template = templateOfPods(spec);
     const at = `${path}.template`;

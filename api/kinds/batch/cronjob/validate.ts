@@ -3,7 +3,7 @@
 import { type FieldError, invalid, notSupported, required, typed } from "../../../machinery/field.js";
 import { byteLength } from "../../../machinery/names.js";
 import { loadLocation, ZoneError } from "../../../machinery/time-zone.js";
-import { showInternal } from "../../core/pod/internal.js";
+import { showSelector } from "../../core/pod/internal.js";
 import type { PodValidationOptions } from "../../core/pod/options.js";
 import { templateOptions } from "../../core/podtemplate/workload.js";
 import type { CronJob, CronJobSpec, JobTemplateSpec } from "../../schema/api/batch.v1.js";
@@ -65,7 +65,7 @@ function validateJobTemplate(template: JobTemplateSpec, path: string, options: P
   return [
     ...validateJobTemplateParts(spec, `${path}.spec`, options),
     ...(spec.selector
-      ? [invalid(`${path}.spec.selector`, showInternal("j", spec.selector), "`selector` will be auto-generated")]
+      ? [invalid(`${path}.spec.selector`, showSelector(spec.selector), "`selector` will be auto-generated")]
       : []),
     ...(spec.manualSelector ? [notSupported(`${path}.spec.manualSelector`, true, ["nil", "false"])] : []),
   ];

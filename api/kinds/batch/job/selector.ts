@@ -4,7 +4,7 @@
  */
 
 import { type FieldError, invalid, required } from "../../../machinery/field.js";
-import { showInternal } from "../../core/pod/internal.js";
+import { showSelector } from "../../core/pod/internal.js";
 import { compileSelector } from "../../core/podtemplate/workload.js";
 import type { Job } from "../../schema/api/batch.v1.js";
 import { sortedMap } from "../../validation/equality.js";
@@ -59,7 +59,7 @@ export function validateGeneratedSelector(job: Job, prefixed: boolean): FieldErr
       validateHasLabel(labels, key, value, "spec.template.metadata"),
     ),
     ...(compileSelector(selector)?.matches(expected) === false
-      ? [invalid("spec.selector", showInternal("j", selector), "`selector` not auto-generated")]
+      ? [invalid("spec.selector", showSelector(selector), "`selector` not auto-generated")]
       : []),
   ];
 }

@@ -202,3 +202,14 @@ export const specChanged =
   (type: string) =>
   (object: SpecAndStatus, old: SpecAndStatus): boolean =>
     !equal(type, object.spec, old.spec);
+
+/** The type code of a label selector. See `InternalField.type`. */
+const LABEL_SELECTOR = "j";
+
+/** Formats a label selector in Go's field order, for "Invalid value" errors. */
+export const showSelector = (selector: LabelSelector | undefined): PrintedValue =>
+  showInternal(LABEL_SELECTOR, selector);
+
+/** Whether two label selectors are semantically equal. */
+export const selectorsEqual = (a: LabelSelector | undefined, b: LabelSelector | undefined): boolean =>
+  internalEqual(LABEL_SELECTOR, a, b);

@@ -15,7 +15,7 @@ import type { LabelSelector } from "../../schema/api/meta.v1.js";
 import { keepStatus } from "../../status.js";
 import { sortedMap } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE } from "../../validation/metadata.js";
-import { internalEqual, showInternal } from "../pod/internal.js";
+import { internalEqual, selectorsEqual, showSelector } from "../pod/internal.js";
 import { type PodValidationOptions, podValidationOptions } from "../pod/options.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { dropDisabledPodFields } from "../pod/strategy.js";
@@ -62,9 +62,9 @@ export function compileSelector(selector: LabelSelector | undefined): Selector |
 
 /** Selectors cannot change, because they decide which pods belong to a workload. */
 export const validateImmutableSelector = (object: TemplateOwner, old: TemplateOwner): FieldError[] =>
-  internalEqual("j", object.spec?.selector, old.spec?.selector)
+  selectorsEqual(object.spec?.selector, old.spec?.selector)
     ? []
-    : [invalid("spec.selector", showInternal("j", object.spec?.selector), FIELD_IS_IMMUTABLE)];
+    : [invalid("spec.selector", showSelector(object.spec?.selector), FIELD_IS_IMMUTABLE)];
 
 /** Checks that `selector` matches the labels of the template at `path`. */
 export function validateTemplateLabels(

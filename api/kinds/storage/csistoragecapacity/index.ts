@@ -4,7 +4,7 @@ import { type FieldError, invalid } from "../../../machinery/field.js";
 import { IS_NEGATIVE, nameIsDNSSubdomain } from "../../../machinery/names.js";
 import { canonicalQuantity, compareQuantity } from "../../../machinery/quantity.js";
 import { builtInKind } from "../../builtin.js";
-import { internalEqual, showInternal } from "../../core/pod/internal.js";
+import { selectorsEqual, showSelector } from "../../core/pod/internal.js";
 import type { Kind } from "../../kind.js";
 import { DEFAULT_PRINTER } from "../../printing.js";
 import type { LabelSelector } from "../../schema/api/meta.v1.js";
@@ -39,9 +39,9 @@ function validateUpdate(object: CSIStorageCapacity, old: CSIStorageCapacity): Fi
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateWith(object, { allowInvalidLabelValueInSelector: loose }),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual("j", object.nodeTopology, old.nodeTopology)
+    ...(selectorsEqual(object.nodeTopology, old.nodeTopology)
       ? []
-      : [invalid("nodeTopology", showInternal("j", object.nodeTopology), FIELD_IS_IMMUTABLE)]),
+      : [invalid("nodeTopology", showSelector(object.nodeTopology), FIELD_IS_IMMUTABLE)]),
     ...(classOf(object) === classOf(old) ? [] : [invalid("storageClassName", classOf(object), FIELD_IS_IMMUTABLE)]),
   ];
 }
