@@ -33,7 +33,7 @@ const MAX_LIVE_BYTES = 250 * 1024 * 1024;
  * Returns a function that decides from each sample whether to release memory: after a load, when the process is idle
  * and enough can be freed.
  */
-export function idleRule(): (sample: IdleSample) => boolean {
+export function createIdleDetector(): (sample: IdleSample) => boolean {
   let idleSamples = 0;
   /** The heap size at the last attempt, or the smallest since. */
   let settled = 0;
@@ -55,7 +55,7 @@ export function idleRule(): (sample: IdleSample) => boolean {
 
 /** Samples the process every second and releases memory when it is idle. Use it only in a dedicated server process. */
 export function releaseMemoryWhenIdle(): void {
-  const decide = idleRule();
+  const decide = createIdleDetector();
   const live = trackLiveBytes();
   let last = performance.eventLoopUtilization();
   setInterval(() => {
@@ -70,12 +70,12 @@ export function releaseMemoryWhenIdle(): void {
 const collected = new FinalizationRegistry<() => void>((callback) => callback());
 const whenCollected = (callback: () => void): void => collected.register({}, callback);
 
-const used = (): number => getHeapStatistics().used_heap_size;
+const usedHeapBytes = (): number => getHeapStatistics().used_heap_size;
 
 /** Reports how much of the heap is in use after each full collection. */
 function afterCollections(onCollected: (live: number) => void): void {
   whenCollected(() => {
-    onCollected(used());
+    onCollected(usedHeapBytes());
     afterCollections(onCollected);
   });
 }
@@ -86,7 +86,7 @@ function trackLiveBytes(): () => number {
   afterCollections((bytes) => {
     live = bytes;
   });
-  return () => live ?? used();
+  return () => live ?? usedHeapBytes();
 }
 
 /**

@@ -86,7 +86,7 @@ export async function listen(
   port = (httpServer.server.address() as AddressInfo).port;
   plane.apiListener = {
     port,
-    enter: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server),
+    accept: (connection) => plane.config.tlsTerminator().acceptInProcess(connection, httpServer.server),
   };
   return port;
 }

@@ -196,7 +196,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     await settle();
     await upgrade?.commit();
     const stop = async (): Promise<void> => {
-      await plane.childForks.end();
+      await plane.childForks.stopAll();
       await shutdown.unwind();
     };
     lost.promise
@@ -267,7 +267,7 @@ async function createClock(
   const saved = (await savedClock?.read()) ?? 0;
   // a clock that was ahead continues from its last time, and is never behind the machine's
   if (option === "manual") return manualClock(Math.max(saved, Date.now()));
-  if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.ahead()) ?? 0, 0));
+  if (option === "skipping") return skippingClock(Date.now() + Math.max((await savedClock?.readOffsetMs()) ?? 0, 0));
   if (saved > Date.now())
     throw new Error(
       `this cluster's time is ${new Date(saved).toISOString()}, which is in the future: its clock was advanced. Start it with the clock "manual" or "skipping" (--clock)`,

@@ -221,11 +221,11 @@ export class Checker {
     this.calls.set(e, { name: name.replace(/^\./, ""), overloads: matching, member: target !== undefined });
     for (const overload of overloads) {
       if (overload.member !== (target !== undefined)) continue;
-      const own = new Map(overload.params.map((p) => [p, this.newVariable()]));
-      const expected = overload.args.map((arg) => substitute(own, arg, false));
+      const typeVariables = new Map(overload.params.map((p) => [p, this.newVariable()]));
+      const expected = overload.args.map((arg) => substitute(typeVariables, arg, false));
       if (!this.isAssignable(types, expected)) continue;
       matching.push(overload);
-      const type = substitute(this.unifier.bindings, substitute(own, overload.result, false), false);
+      const type = substitute(this.unifier.bindings, substitute(typeVariables, overload.result, false), false);
       if (!result) result = type;
       else if (!isDyn(result) && !isExact(type, result)) result = DYN;
     }
@@ -255,8 +255,8 @@ export class Checker {
     let type: CelType | undefined;
     e.elements.forEach((element, i) => {
       this.check(element);
-      const own = this.rawType(element);
-      type = this.join(type, e.optional.has(i) ? this.optionalValue(element, own) : own);
+      const elementType = this.rawType(element);
+      type = this.join(type, e.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
     });
     return listType(type ?? this.newVariable());
   }
@@ -284,8 +284,8 @@ export class Checker {
     for (const field of e.fields) {
       this.check(field.value);
       const expected = this.fieldType(field.at, type.kind === "struct" ? type.name : e.name, field.name);
-      const own = this.rawType(field.value);
-      const actual = field.optional ? this.optionalValue(field.value, own) : own;
+      const valueType = this.rawType(field.value);
+      const actual = field.optional ? this.optionalValue(field.value, valueType) : valueType;
       if (!this.isAssignable([expected], [actual]))
         this.source.report(
           field.at,

@@ -49,7 +49,7 @@ class CelParser extends PrimaryParser {
   }
 
   protected expr(state: number, follow: TokenSet): Expr {
-    this.enter("expr", state, follow);
+    this.enterRule("expr", state, follow);
     try {
       const condition = this.logical("||", 37, AFTER_CONDITION);
       this.sync(43, AFTER_CONDITION);
@@ -62,14 +62,14 @@ class CelParser extends PrimaryParser {
       this.skip(e);
       return this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
   /** conditionalOr and conditionalAnd: a chain of terms, as a balanced tree. */
   private logical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
     const or = op === "||";
-    this.enter(op, state, follow);
+    this.enterRule(op, state, follow);
     try {
       const more = AFTER_TERM[op];
       const term = (at: number): Expr => (or ? this.logical("&&", at, more) : this.relation(at, 0, more));
@@ -86,7 +86,7 @@ class CelParser extends PrimaryParser {
       this.skip(e);
       return this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
@@ -102,7 +102,7 @@ class CelParser extends PrimaryParser {
   }
 
   private relation(state: number, precedence: number, follow: TokenSet): Expr {
-    this.enter("relation", state, follow);
+    this.enterRule("relation", state, follow);
     try {
       let left = this.calc(62, 0, AFTER_RELATION);
       this.sync(69, AFTER_RELATION);
@@ -116,12 +116,12 @@ class CelParser extends PrimaryParser {
       this.skip(e);
       return this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
   private calc(state: number, precedence: number, follow: TokenSet): Expr {
-    this.enter("calc", state, follow);
+    this.enterRule("calc", state, follow);
     try {
       let left = this.unary(73, AFTER_CALC);
       this.sync(83, AFTER_CALC);
@@ -140,20 +140,20 @@ class CelParser extends PrimaryParser {
       this.skip(e);
       return this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
   /** Whether a minus is the sign of the next number, not an operator. */
-  private signed(): boolean {
+  private isNegativeLiteral(): boolean {
     const then = this.peek(2);
     if (isNumber(then)) return true;
-    if (!PRIMARY.has(then)) throw this.noViable(2);
+    if (!PRIMARY.has(then)) throw this.noViableAlternative(2);
     return false;
   }
 
   private unary(state: number, follow: TokenSet): Expr {
-    this.enter("unary", state, follow);
+    this.enterRule("unary", state, follow);
     try {
       this.sync(99, EXPR);
       if (this.peek() === "!") {
@@ -166,8 +166,8 @@ class CelParser extends PrimaryParser {
         const operand = this.member(92, END);
         return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "!_", [operand]);
       }
-      if (this.peek() !== "-" || this.signed()) {
-        if (!PRIMARY.has(this.peek())) throw this.noViable(1);
+      if (this.peek() !== "-" || this.isNegativeLiteral()) {
+        if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
         return this.member(86, END);
       }
       const ops: CelToken[] = [];
@@ -175,22 +175,22 @@ class CelParser extends PrimaryParser {
       do {
         ops.push(this.match(93, "-", PRIMARY));
         this.sync(96, PRIMARY, "loopBack");
-        if (!PRIMARY.has(this.peek())) throw this.noViable(1);
+        if (!PRIMARY.has(this.peek())) throw this.noViableAlternative(1);
         // After another minus, a minus before a number is an operator rather than a sign.
-      } while (this.peek() === "-" && (this.signed() || true));
+      } while (this.peek() === "-" && (this.isNegativeLiteral() || true));
       const operand = this.member(98, END);
       return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
     } catch (e) {
       this.skip(e);
       return this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
   private member(state: number, follow: TokenSet): Expr {
     let out: Expr | undefined;
-    this.enter("member", state, follow);
+    this.enterRule("member", state, follow);
     try {
       out = this.primary(102, AFTER_MEMBER);
       this.sync(128, AFTER_MEMBER);
@@ -204,7 +204,7 @@ class CelParser extends PrimaryParser {
           const open = this.match(113, "(", next(EXPR, ")"));
           out = this.arguments(open, name.text, OF_METHOD, target);
         } else if (OPT_FIELD.has(this.peek(2))) out = this.select(target);
-        else throw this.noViable(2);
+        else throw this.noViableAlternative(2);
         this.sync(130, AFTER_MEMBER);
       }
       return out;
@@ -212,7 +212,7 @@ class CelParser extends PrimaryParser {
       this.skip(e);
       return out ?? this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 

@@ -96,7 +96,7 @@ export abstract class PrimaryParser extends Recovery {
       () => {
         this.sync(235, FIELD);
         if (this.peek() === "IDENTIFIER") return this.match(233, "IDENTIFIER", END).text;
-        if (this.peek() !== "ESC_IDENTIFIER") throw this.noViable(1);
+        if (this.peek() !== "ESC_IDENTIFIER") throw this.noViableAlternative(1);
         const token = this.match(234, "ESC_IDENTIFIER", END);
         this.reportError(token.at, "unsupported syntax: '`'");
         return "";
@@ -106,9 +106,9 @@ export abstract class PrimaryParser extends Recovery {
   }
 
   /** Which alternative of `primary` follows: a name, a call, or a message. */
-  private named(): "ident" | "call" | "message" {
+  private predictAlternative(): "ident" | "call" | "message" {
     const first = this.peek() === "." ? 2 : 1;
-    if (this.peek(first) !== "IDENTIFIER") throw this.noViable(first);
+    if (this.peek(first) !== "IDENTIFIER") throw this.noViableAlternative(first);
     if (this.peek(first + 1) === "(") return "call";
     let i = first + 1;
     while (this.peek(i) === "." && this.peek(i + 1) === "IDENTIFIER") i += 2;
@@ -120,7 +120,7 @@ export abstract class PrimaryParser extends Recovery {
     const begin = (e: Expr): void => {
       partial = e;
     };
-    this.enter("primary", state, follow);
+    this.enterRule("primary", state, follow);
     try {
       this.sync(184, PRIMARY);
       const type = this.peek();
@@ -133,7 +133,7 @@ export abstract class PrimaryParser extends Recovery {
       if (type === "[") return this.list(begin);
       if (type === "{") return this.map(begin);
       if (LITERAL.has(type)) return this.literal(183);
-      const choice = this.named();
+      const choice = this.predictAlternative();
       const at = this.token().at;
       const dot = type === "." ? 1 : 0;
       if (choice === "message") return this.message(begin);
@@ -153,7 +153,7 @@ export abstract class PrimaryParser extends Recovery {
       this.skip(e);
       return partial ?? this.errorNode();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
@@ -304,7 +304,7 @@ export abstract class PrimaryParser extends Recovery {
         this.sync(256, LITERAL);
         const at = this.token().at;
         const negative = this.peek() === "-";
-        if (negative && !isNumber(this.peek(2))) throw this.noViable(2);
+        if (negative && !isNumber(this.peek(2))) throw this.noViableAlternative(2);
         if (negative) this.take();
         const { type, text } = this.take();
         return this.value(at, type, text, negative);

@@ -99,8 +99,8 @@ export class Recovery {
     if (this.index < this.tokens.length - 1) this.index++;
   }
 
-  /** Enters a rule, after which the caller may continue with `follow`; every `enter` needs a `leave`. */
-  protected enter(name: string, state: number, follow: TokenSet): void {
+  /** Enters a rule, after which the caller may continue with `follow`; pair it with `exitRule`. */
+  protected enterRule(name: string, state: number, follow: TokenSet): void {
     const depth = (this.depths.get(name) ?? 0) + 1;
     this.depths.set(name, depth);
     this.state = state;
@@ -109,7 +109,7 @@ export class Recovery {
     if (depth > MAX_RULE_DEPTH) this.abort(`expression recursion limit exceeded: ${MAX_RULE_DEPTH}`);
   }
 
-  protected leave(): void {
+  protected exitRule(): void {
     const [name, state] = this.callers.pop() as [string, number];
     this.depths.set(name, (this.depths.get(name) ?? 1) - 1);
     this.follows.pop();
@@ -131,14 +131,14 @@ export class Recovery {
    * save stack space.
    */
   protected rule<T>(name: string, state: number, follow: TokenSet, read: () => T, broken: () => T): T {
-    this.enter(name, state, follow);
+    this.enterRule(name, state, follow);
     try {
       return read();
     } catch (e) {
       this.skip(e);
       return broken();
     } finally {
-      this.leave();
+      this.exitRule();
     }
   }
 
@@ -231,7 +231,7 @@ export class Recovery {
    * Creates ANTLR's "no viable alternative" error, which quotes the tokens from the start of the choice to the
    * mismatch.
    */
-  protected noViable(n: number): Mismatch {
+  protected noViableAlternative(n: number): Mismatch {
     const last = this.token(n);
     const input =
       this.peek() === "EOF"

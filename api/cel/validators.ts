@@ -32,7 +32,7 @@ function nodes(root: Expr): ExprVisit[] {
 }
 
 /** Whether a conversion accepts a literal. */
-function converts(name: string, arg: Expr & { kind: "literal" }): boolean {
+function isValidConversion(name: string, arg: Expr & { kind: "literal" }): boolean {
   const convert = CONVERSIONS[name];
   return !isFailed(invoke(convert, literalValue(arg)));
 }
@@ -54,8 +54,8 @@ export function validateLiterals(root: Expr, checker: Checker, source: CelSource
   const check = (name: string, fits: (arg: Expr & { kind: "literal" }) => boolean): void => {
     for (const arg of literalArguments(all, name)) if (!fits(arg)) source.report(arg.at, `invalid ${name} argument`);
   };
-  check("duration", (arg) => converts("duration", arg));
-  check("timestamp", (arg) => converts("timestamp", arg));
+  check("duration", (arg) => isValidConversion("duration", arg));
+  check("timestamp", (arg) => isValidConversion("timestamp", arg));
   check("matches", (arg) => regExpError(String(arg.value)) === undefined);
   const mismatch = (e: Expr, expected: CelType, actual: CelType): void =>
     source.report(e.at, `expected type '${formatType(expected)}' but found '${formatType(actual)}'`);

@@ -91,10 +91,10 @@ export const printer = <T extends ApiObject>(columns: readonly TableColumn[], ce
 /** Creates a printer whose first column is the name. `cells` returns the cells of all columns except name and age. */
 export const objectPrinter = <T extends ApiObject>(columns: readonly TableColumn[], cells: CellsOf<T>): Printer<T> =>
   printer([NAME_COLUMN, ...columns], (object, ctx) => {
-    const own = cells(object, ctx).values();
+    const customCells = cells(object, ctx).values();
     return [
       object.metadata.name ?? "",
-      ...columns.map((item) => (item === AGE_COLUMN ? age(object, ctx) : (own.next().value ?? null))),
+      ...columns.map((item) => (item === AGE_COLUMN ? age(object, ctx) : (customCells.next().value ?? null))),
     ];
   });
 

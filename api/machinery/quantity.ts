@@ -73,7 +73,7 @@ const MAX_DIGITS = 1000;
 /**
  * Truncates a long fraction without changing how it rounds up: the excess digits become a single 1 if any is nonzero.
  */
-const shortened = (fraction: string): string =>
+const truncateFraction = (fraction: string): string =>
   fraction.length <= 3 * MAX_DIGITS
     ? fraction
     : fraction.slice(0, 3 * MAX_DIGITS) + (/[1-9]/.test(fraction.slice(3 * MAX_DIGITS)) ? "1" : "");
@@ -91,7 +91,7 @@ function parse(text: string): Quantity {
   const { base, exponent, format } = suffix;
   // Such large numbers are always mistakes, and computing with them would take too long.
   if (Math.abs(exponent) > MAX_DIGITS || whole.length > MAX_DIGITS) throw new QuantityError(WRONG_NUMBER);
-  const fraction = shortened(parts[3] ?? "");
+  const fraction = truncateFraction(parts[3] ?? "");
   const signed = (n: bigint): bigint => (negative ? -n : n);
   const digits = BigInt(whole + fraction);
 
@@ -134,11 +134,11 @@ function parse(text: string): Quantity {
 
 const ONE: Quantity = { unscaled: 1n, scale: 0, format: "DecimalSI" };
 
-const of = (q: QuantityLike): Quantity => (typeof q === "object" ? q : parseQuantity(String(q)));
+const toQuantity = (q: QuantityLike): Quantity => (typeof q === "object" ? q : parseQuantity(String(q)));
 
 /** Formats a quantity as Go does. Source: Quantity.String and CanonicalizeBytes. */
 export function formatQuantity(quantity: QuantityLike): string {
-  const q = of(quantity);
+  const q = toQuantity(quantity);
   if (q.text !== undefined) return q.text;
   if (q.unscaled === 0n) return "0";
   let { format } = q;
@@ -185,20 +185,20 @@ function compare(a: Quantity, b: Quantity): number {
 }
 
 /** Compares two quantities and returns -1, 0 or 1. */
-export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => compare(of(a), of(b));
+export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => compare(toQuantity(a), toQuantity(b));
 
 /** The sign as -1, 0 or 1. */
 export function signQuantity(q: QuantityLike): number {
-  const { unscaled } = of(q);
+  const { unscaled } = toQuantity(q);
   return unscaled < 0n ? -1 : unscaled > 0n ? 1 : 0;
 }
 
-export const isZeroQuantity = (q: QuantityLike): boolean => of(q).unscaled === 0n;
+export const isZeroQuantity = (q: QuantityLike): boolean => toQuantity(q).unscaled === 0n;
 
 /** Adds two quantities. The result has the format of `a`, or of `b` if `a` is zero. */
 export function addQuantity(a: QuantityLike, b: QuantityLike): Quantity {
-  const x = of(a);
-  const y = of(b);
+  const x = toQuantity(a);
+  const y = toQuantity(b);
   const scale = Math.min(x.scale, y.scale);
   return {
     unscaled: x.unscaled * 10n ** BigInt(x.scale - scale) + y.unscaled * 10n ** BigInt(y.scale - scale),
@@ -208,7 +208,7 @@ export function addQuantity(a: QuantityLike, b: QuantityLike): Quantity {
 }
 
 export function negateQuantity(q: QuantityLike): Quantity {
-  const { unscaled, scale, format } = of(q);
+  const { unscaled, scale, format } = toQuantity(q);
   return { unscaled: -unscaled, scale, format };
 }
 
@@ -217,7 +217,7 @@ export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQu
 
 /** The value in units of 10^scale; smaller parts are rounded up, away from zero. */
 export function inUnits(q: QuantityLike, scale: number): bigint {
-  const value = of(q);
+  const value = toQuantity(q);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
   const divisor = 10n ** BigInt(scale - value.scale);
   const rest = value.unscaled % divisor;
@@ -232,7 +232,7 @@ export const scaledValue = (q: QuantityLike, scale: number): number => Number(in
  * holds the quantity as an int64, otherwise it wraps around. Source: Quantity.ScaledValue.
  */
 export function int64Value(q: QuantityLike, scale: number): bigint {
-  const value = of(q);
+  const value = toQuantity(q);
   const exact = inUnits(value, scale);
   if (fitsInt64(exact)) return exact;
   return value.big ? BigInt.asIntN(64, exact) : 0n;

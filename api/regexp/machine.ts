@@ -2,15 +2,12 @@ import type { RegExpProgram } from "./program.js";
 import { includes, MAX_RUNE, WORD } from "./ranges.js";
 import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
-/**
- * The kind of character beside a position, as far as assertions need it: none, a newline, a letter or digit, or another
- * character.
- */
+/** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";
 const sideOf = (rune: number): Side =>
   rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other";
 
-function holds(assertion: RegExpAssertion, before: Side, after: Side): boolean {
+function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side): boolean {
   switch (assertion) {
     case "begin":
       return before === "none";
@@ -25,7 +22,7 @@ function holds(assertion: RegExpAssertion, before: Side, after: Side): boolean {
   }
 }
 
-/** A state of the search: the kind of the last character, and the steps that the next character may take. */
+/** A search state: the previous character's category and the active instructions. */
 interface RegExpState {
   readonly before: Side;
   readonly steps: readonly number[];
@@ -37,7 +34,7 @@ interface RegExpState {
 const MATCH = true;
 const DEAD = false;
 
-/** The maximum number of cached states and transitions of one pattern; then the cache is cleared. */
+/** A pattern's cache is cleared when it exceeds this many states and transitions. */
 const MAX_CACHE_SIZE = 200_000;
 /** After this many cache resets in one search, states are no longer cached. */
 const MAX_CACHE_RESETS = 2;
@@ -49,7 +46,7 @@ const MAX_WORK = 30_000_000;
  * it finds, so that most characters need one lookup. Source: Go's regexp/exec.go, and RE2's cached automaton.
  */
 export class RegExpMachine {
-  /** The first characters of each class: the pattern does not distinguish characters of one class. */
+  /** The first code point of each equivalence class. The pattern treats all characters in a class alike. */
   private readonly classStarts: number[];
   private readonly sides: Side[];
   private readonly low = new Uint16Array(128);
@@ -58,7 +55,7 @@ export class RegExpMachine {
   private initial: RegExpState | undefined;
   /** When each step was last reached. */
   private readonly reached: Uint32Array;
-  /** Steps that are not followed yet. */
+  /** The instructions that remain to be visited. */
   private readonly stack: Uint32Array;
   private generation = 0;
   private cacheResets = 0;
@@ -101,7 +98,7 @@ export class RegExpMachine {
    * Computes the epsilon closure of a step, and appends to `out` the successors of the steps that accept `rune` (-1 at
    * the end of the text), in priority order. Returns true if the pattern can end here.
    */
-  private follow(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
+  private followTransitions(from: number, before: Side, after: Side, rune: number, out: number[]): boolean {
     const { stack, reached, generation } = this;
     const { steps } = this.program;
     let count = 1;
@@ -118,7 +115,7 @@ export class RegExpMachine {
         stack[count++] = step.second;
         stack[count++] = step.first;
       } else if (step.op === "match") return true;
-      else if (holds(step.place, before, after)) stack[count++] = step.next;
+      else if (assertionMatches(step.place, before, after)) stack[count++] = step.next;
     }
     return false;
   }
@@ -160,8 +157,11 @@ export class RegExpMachine {
   private matches({ before, steps }: RegExpState, after: Side, rune: number, next: number[]): boolean {
     this.nextGeneration();
     this.work += steps.length;
-    for (const step of steps) if (this.follow(step, before, after, rune, next)) return true;
-    return (before === "none" || !this.program.anchored) && this.follow(this.program.start, before, after, rune, next);
+    for (const step of steps) if (this.followTransitions(step, before, after, rune, next)) return true;
+    return (
+      (before === "none" || !this.program.anchored) &&
+      this.followTransitions(this.program.start, before, after, rune, next)
+    );
   }
 
   /** Whether the pattern matches anywhere in the text. */
@@ -195,7 +195,7 @@ export class RegExpMachine {
   find(text: string, from: number): readonly [start: number, end: number] | undefined {
     this.work = 0;
     let found: readonly [number, number] | undefined;
-    /** The reached steps, best first, and where their matches began. */
+    /** The active threads in priority order, with the start position of each match. */
     let threads: number[] = [];
     let starts: number[] = [];
     let before: Side = from === 0 ? "none" : sideOf(text.charCodeAt(from - 1));
@@ -211,7 +211,7 @@ export class RegExpMachine {
       }
       for (const [i, step] of threads.entries()) {
         const start = starts[i];
-        const isMatch = this.follow(step, before, after, rune, next);
+        const isMatch = this.followTransitions(step, before, after, rune, next);
         while (nextStarts.length < next.length) nextStarts.push(start);
         if (!isMatch) continue;
         found = [start, at];

@@ -5,14 +5,14 @@ import type { RegExpAssertion, RegExpNode } from "./syntax.js";
 type RegExpInstruction =
   | { readonly op: "char"; readonly ranges: Ranges; readonly next: number }
   | { readonly op: "place"; readonly place: RegExpAssertion; readonly next: number }
-  /** Both ways are possible; the first is preferred. */
+  /** A branch that prefers `first` over `second`. */
   | { readonly op: "split"; first: number; second: number }
   | { readonly op: "match" };
 
 export interface RegExpProgram {
   readonly steps: readonly RegExpInstruction[];
   readonly start: number;
-  /** Whether it can match only at the beginning of the text. */
+  /** Whether the pattern can match only at the start of the input. */
   readonly anchored: boolean;
 }
 

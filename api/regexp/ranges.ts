@@ -51,7 +51,7 @@ const DIGIT = [0x30, 0x39];
 const SPACE = [0x9, 0xa, 0xc, 0xd, 0x20, 0x20];
 export const WORD = [0x30, 0x39, 0x41, 0x5a, 0x5f, 0x5f, 0x61, 0x7a];
 
-/** `\d` and the like; a capital means the complement. */
+/** Perl character classes, such as `\d`. An uppercase letter negates the class. */
 export const PERL: Readonly<Record<string, Ranges>> = {
   d: DIGIT,
   D: negated(DIGIT),
@@ -123,8 +123,8 @@ function foldsOf(rune: number): readonly number[] {
   return foreign === undefined ? [lower, lower - 0x20] : [lower, lower - 0x20, foreign];
 }
 
-/** The set with all cases of its characters. */
-export function folded(ranges: Ranges): Ranges {
+/** Adds every case variant of a set's characters. */
+export function withCaseVariants(ranges: Ranges): Ranges {
   const out = [...ranges];
   for (let i = 0; i < ranges.length; i += 2) {
     const low = Math.max(ranges[i], FIRST_FOLDED);

@@ -2,7 +2,7 @@
  * Parses Go's regular expressions into a syntax tree. Errors have Go's text. Source: regexp/syntax/parse.go with the
  * flags of regexp.Compile.
  */
-import { folded, MAX_RUNE, negated, normalized, PERL, POSIX, type Ranges, unicodeClass } from "./ranges.js";
+import { MAX_RUNE, negated, normalized, PERL, POSIX, type Ranges, unicodeClass, withCaseVariants } from "./ranges.js";
 
 /** An assertion about a position between two characters. */
 export type RegExpAssertion = "begin" | "end" | "lineBegin" | "lineEnd" | "word" | "notWord";
@@ -20,7 +20,7 @@ export type RegExpNode =
       readonly greedy: boolean;
     };
 
-/** A pattern that Go rejects, with the error of regexp.Compile; or one that would block the process for long. */
+/** Thrown for a pattern that regexp.Compile rejects, or that would block the process for too long. */
 export class RegExpError extends Error {
   override name = "RegExpError";
   constructor(reason: string, part?: string) {
@@ -57,11 +57,11 @@ const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegE
   subs.length === 1 ? subs[0] : { op, subs };
 
 /** The maximum number of copies that a repetition makes of its innermost part. */
-function copies(node: RegExpNode): number {
+function maxRepeatCount(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
-  if (node.op !== "repeat") return Math.max(1, ...node.subs.map(copies));
+  if (node.op !== "repeat") return Math.max(1, ...node.subs.map(maxRepeatCount));
   const own = node.max === Number.POSITIVE_INFINITY ? node.min : node.max;
-  return node.max === 0 ? 1 : Math.max(1, own) * copies(node.sub);
+  return node.max === 0 ? 1 : Math.max(1, own) * maxRepeatCount(node.sub);
 }
 
 function sizeOf(node: RegExpNode): number {
@@ -93,7 +93,7 @@ class RegExpParser {
   }
 
   private literal(rune: number): void {
-    this.push(this.flags.fold ? folded([rune, rune]) : [rune, rune]);
+    this.push(this.flags.fold ? withCaseVariants([rune, rune]) : [rune, rune]);
   }
   private push(ranges: Ranges): void {
     this.group.items.push({ op: "class", ranges });
@@ -133,13 +133,13 @@ class RegExpParser {
           this.at++;
           break;
         case "[":
-          this.push(this.bracket());
+          this.push(this.parseBracketClass());
           break;
         case "*":
         case "+":
         case "?":
         case "{":
-          repeats = this.repeat(from, repeated);
+          repeats = this.parseRepetition(from, repeated);
           if (!repeats) this.literal(this.next());
           break;
         case "\\":
@@ -220,7 +220,7 @@ class RegExpParser {
   }
 
   /** Reads a repetition; false if there is none, because a brace may be an ordinary character. */
-  private repeat(from: number, repeated: number): boolean {
+  private parseRepetition(from: number, repeated: number): boolean {
     let [min, max] = [0, Number.POSITIVE_INFINITY];
     const char = this.text[from];
     if (char === "{") {
@@ -246,7 +246,7 @@ class RegExpParser {
     const sub = this.group.items.pop();
     if (!sub) throw new RegExpError("missing argument to repetition operator", this.text.slice(from, this.at));
     const node: RegExpNode = { op: "repeat", sub, min, max, greedy };
-    if (char === "{" && (min >= 2 || (Number.isFinite(max) && max >= 2)) && copies(node) > MAX_REPEAT)
+    if (char === "{" && (min >= 2 || (Number.isFinite(max) && max >= 2)) && maxRepeatCount(node) > MAX_REPEAT)
       throw new RegExpError("invalid repeat count", this.text.slice(from, this.at));
     this.group.items.push(node);
     return true;
@@ -282,7 +282,7 @@ class RegExpParser {
       this.at += 2;
       const negative = letter < "a";
       const ranges = PERL[letter.toLowerCase()];
-      const all = this.flags.fold ? folded(ranges) : ranges;
+      const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
       return negative ? negated(all) : all;
     }
     if (letter !== "p" && letter !== "P") return undefined;
@@ -300,7 +300,7 @@ class RegExpParser {
     }
     const ranges = unicodeClass(name.replace(/^\^/, ""));
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(from, this.at));
-    const all = this.flags.fold ? folded(ranges) : ranges;
+    const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
     return (letter === "P") !== name.startsWith("^") ? negated(all) : all;
   }
 
@@ -322,7 +322,7 @@ class RegExpParser {
         this.at += hex[0].length;
         return rune;
       }
-      this.at += this.badHex();
+      this.at += this.invalidEscapeLength();
       throw invalidEscape();
     }
     if (c in ESCAPES) return ESCAPES[c];
@@ -331,7 +331,7 @@ class RegExpParser {
   }
 
   /** How many characters Go reads of an invalid escape sequence. */
-  private badHex(): number {
+  private invalidEscapeLength(): number {
     const rest = this.text.slice(this.at);
     if (!rest.startsWith("{")) return Math.min(2, rest.length);
     let rune = 0;
@@ -344,7 +344,7 @@ class RegExpParser {
   }
 
   /** Reads a class in brackets. */
-  private bracket(): Ranges {
+  private parseBracketClass(): Ranges {
     const from = this.at++;
     const negative = this.text[this.at] === "^";
     if (negative) this.at++;
@@ -363,7 +363,7 @@ class RegExpParser {
         high = this.classRune(from);
         if (high < low) throw new RegExpError("invalid character class range", this.text.slice(start, this.at));
       }
-      for (const rune of this.flags.fold ? folded([low, high]) : [low, high]) ranges.push(rune);
+      for (const rune of this.flags.fold ? withCaseVariants([low, high]) : [low, high]) ranges.push(rune);
     }
     this.at++;
     const all = normalized(ranges);
@@ -383,7 +383,7 @@ class RegExpParser {
     const ranges = Object.hasOwn(POSIX, name.replace(/^\^/, "")) ? POSIX[name.replace(/^\^/, "")] : undefined;
     if (!ranges) throw new RegExpError("invalid character class range", this.text.slice(this.at, end + 2));
     this.at = end + 2;
-    const all = this.flags.fold ? folded(ranges) : ranges;
+    const all = this.flags.fold ? withCaseVariants(ranges) : ranges;
     return name.startsWith("^") ? negated(all) : all;
   }
 }

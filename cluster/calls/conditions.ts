@@ -69,7 +69,7 @@ const phase =
     phases.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
 
 /** Fails as long as the status describes an earlier generation of the spec. */
-const observed =
+const requireCurrentGeneration =
   <T extends ConventionalObject>(check: WaitCheck<T>): WaitCheck<T> =>
   (object) =>
     (object.status?.observedGeneration ?? 0) < (object.metadata.generation ?? 0)
@@ -79,21 +79,22 @@ const observed =
 const pods = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
   (actual ?? 0) >= desired || notYet(`${actual ?? 0} of ${desired} pods are ${state}`);
 /** The first condition that fails, or true. */
-const all = (...verdicts: readonly WaitVerdict[]): WaitVerdict => verdicts.find((verdict) => verdict !== true) ?? true;
+const firstFailure = (...verdicts: readonly WaitVerdict[]): WaitVerdict =>
+  verdicts.find((verdict) => verdict !== true) ?? true;
 
-const deployment = observed<Deployment>((object) => {
+const deployment = requireCurrentGeneration<Deployment>((object) => {
   const { spec, status = {} } = object;
   if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded")
     return { because: "it exceeded its progress deadline", never: true };
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
-  return all(
+  return firstFailure(
     pods(updatedReplicas, spec.replicas ?? 1, "updated"),
     replicas <= updatedReplicas || notYet(`${replicas - updatedReplicas} old pods are pending termination`),
     pods(availableReplicas, updatedReplicas, "available"),
   );
 });
 
-const statefulSet = observed<StatefulSet>(({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
+const statefulSet = requireCurrentGeneration<StatefulSet>(({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
   const desired = spec.replicas ?? 1;
   const ready = pods(status.readyReplicas, desired, "ready");
   if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
@@ -102,14 +103,14 @@ const statefulSet = observed<StatefulSet>(({ spec, status = emptyStruct<Stateful
   return status.updateRevision === status.currentRevision || pods(status.updatedReplicas, desired, "updated");
 });
 
-const daemonSet = observed<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
+const daemonSet = requireCurrentGeneration<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
   const desired = status.desiredNumberScheduled ?? 0;
   const updated = spec.updateStrategy?.type === "OnDelete" || pods(status.updatedNumberScheduled, desired, "updated");
-  return all(updated, pods(status.numberAvailable, desired, "available"));
+  return firstFailure(updated, pods(status.numberAvailable, desired, "available"));
 });
 
 const replicas = (field: "readyReplicas" | "availableReplicas", state: string): WaitCheck =>
-  observed<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
+  requireCurrentGeneration<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
     pods(status?.[field], spec.replicas ?? 1, state),
   );
 

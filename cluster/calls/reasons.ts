@@ -11,11 +11,11 @@ import type { Explanation, Reason } from "./why.js";
 /** Names the namespaces that have an object of this name, or similar objects in the same namespace. */
 function notFoundHint({ informers }: CallContext, target: ObjectTarget): string {
   const { kind, namespace, name } = target;
-  const others = informers.informer(kind).list();
-  const otherNamespace = others.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)
+  const candidates = informers.informer(kind).list();
+  const otherNamespace = candidates.find(({ metadata }) => metadata.name === name && metadata.namespace !== namespace)
     ?.metadata.namespace;
   if (otherNamespace) return `There is one in namespace ${otherNamespace}`;
-  const siblingNames = others
+  const siblingNames = candidates
     .filter(({ metadata }) => (metadata.namespace ?? "") === namespace)
     .map(({ metadata }) => metadata.name);
   if (siblingNames.length === 0)

@@ -75,7 +75,7 @@ export class SkipHistory implements SecretCreators, Controller {
     );
   }
 
-  of(namespace = ""): NamespaceHistory {
+  forNamespace(namespace = ""): NamespaceHistory {
     const uid = this.uidOf(namespace);
     if (!uid) return EMPTY;
     const history = this.cache.get(uid) ?? this.load(uid);
@@ -84,7 +84,7 @@ export class SkipHistory implements SecretCreators, Controller {
   }
 
   hasSecretCreator(namespace: string): boolean {
-    return this.of(namespace).secretCreators.length > 0;
+    return this.forNamespace(namespace).secretCreators.length > 0;
   }
 
   /** Whether a skipped program might have supplied the Secret's real data. */
@@ -103,7 +103,7 @@ export class SkipHistory implements SecretCreators, Controller {
     if (!isMainProcess(skip)) return;
     const { namespace = "", name = "" } = pod.metadata;
     const { ref: workload, object } = topWorkloadOf(this.deps.informers, pod);
-    const { secretCreators, hooks } = this.of(namespace);
+    const { secretCreators, hooks } = this.forNamespace(namespace);
     if (helmHooksOf(object).length > 0 && !hooks.some((hook) => hook.pod === name && hook.container === container)) {
       const field = containerField(pod.spec, container);
       const hook = { workload, pod: name, container, field, skip, isTest: isHelmTest(object) };
@@ -124,7 +124,7 @@ export class SkipHistory implements SecretCreators, Controller {
   }
 
   private forgetHooks({ metadata: { namespace = "" } }: Pod, isOutdated: (hook: SkippedContainer) => boolean): void {
-    const { hooks } = this.of(namespace);
+    const { hooks } = this.forNamespace(namespace);
     if (hooks.some(isOutdated)) this.save(namespace, { hooks: hooks.filter((hook) => !isOutdated(hook)) });
   }
 
@@ -150,7 +150,7 @@ export class SkipHistory implements SecretCreators, Controller {
   private save(namespace: string, changes: Partial<NamespaceHistory>): void {
     const uid = this.uidOf(namespace);
     if (!uid) return;
-    const history = { ...this.of(namespace), ...changes };
+    const history = { ...this.forNamespace(namespace), ...changes };
     this.cache.set(uid, history);
     this.changeFolder(uid, (folder) => {
       const file = path.join(folder, FILE);

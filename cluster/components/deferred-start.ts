@@ -17,12 +17,12 @@ import { componentStartSteps } from "./start.js";
 /** Up to this many pods, startup takes only seconds, and waits for the controllers' initial sync. */
 const LARGE_CLUSTER_PODS = 10_000;
 /** The resources that must be fully loaded before the scheduler and kubelets start. */
-const READ_FIRST: readonly string[] = ["pods", "nodes"];
+const REQUIRED_RESOURCES: readonly string[] = ["pods", "nodes"];
 /**
  * Controllers need all objects of these resources. Preloading them in key order is several times faster than individual
  * lookups.
  */
-const READ_LATER: readonly string[] = [
+const PRELOADED_RESOURCES: readonly string[] = [
   ...["services", "endpoints", "endpointslices", "deployments", "replicasets", "statefulsets"],
   ...["persistentvolumes", "persistentvolumeclaims", "volumeattachments", "csinodes"],
 ];
@@ -79,14 +79,14 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
   }
 
   async function run(plane: ControlPlane): Promise<void> {
-    await runInTimeSlices(preloadObjects(plane, READ_FIRST));
+    await runInTimeSlices(preloadObjects(plane, REQUIRED_RESOURCES));
     if (isStopped) return;
     const components = [...componentStartSteps(plane)];
     await startEach(components.filter(({ readsAll }) => !readsAll));
     acting.fulfill();
     if (isStopped) return;
     await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
-    await runInTimeSlices(preloadObjects(plane, READ_LATER));
+    await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
     await startEach(components.filter(({ readsAll }) => readsAll));
     await runInTimeSlices(initialSync.replayDeferred());
   }

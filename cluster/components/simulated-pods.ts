@@ -169,7 +169,7 @@ export function createSimulatedPods({
     state: folder,
     wake: (address) => kubelet.inside.wakeAddress(address),
     ...network.options,
-    host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.at(address, port),
+    host: (address, port, from) => network.options.host(address, port, from) ?? kubelets.findHandler(address, port),
     serveNames: createPodDnsFactory(dns),
     isFolderLost: options.isFolderLost,
     work: activity,
@@ -249,7 +249,7 @@ export function createSimulatedPods({
   return {
     kubelet,
     serving: running,
-    server: kubelets.of,
+    server: kubelets.forNode,
     bind: (onMessage) => containers.bind(API_ADDRESS, onMessage),
     standIn,
     forgetDisks: () => containers.forgetDisks(),

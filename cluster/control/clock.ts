@@ -8,7 +8,7 @@ import { durationParameter, parseDurationMs } from "./parameters.js";
 /** Reads and moves the cluster's clock. */
 export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time">): ControlRoutes {
   const kind = isSkipping(clock) ? "skipping" : time ? "manual" : "real";
-  const manual = (): ManualTime => {
+  const requireManualTime = (): ManualTime => {
     if (!time) throw badRequest("this cluster uses the real clock: start it with --clock manual to advance time");
     return time;
   };
@@ -20,9 +20,10 @@ export function clockRoutes({ clock, time }: Pick<ControlPlane, "clock" | "time"
   return {
     "GET clock": () => clockState(),
     "POST clock/advance": async (query) => {
-      await manual().advance(parseDurationMs(requiredParameter(query, "by")));
+      await requireManualTime().advance(parseDurationMs(requiredParameter(query, "by")));
       return clockState();
     },
-    "POST clock/settle": async (query) => clockState(await manual().settle(durationParameter(query, "within"))),
+    "POST clock/settle": async (query) =>
+      clockState(await requireManualTime().settle(durationParameter(query, "within"))),
   };
 }

@@ -35,18 +35,18 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
   const { forkLease, forks } = plane;
   const family = forkLease?.family ?? { size: 0 };
   let lastId = 0;
-  plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end }) => end())));
+  plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end: stopFork }) => stopFork())));
 
   /** `via` is this cluster's URL, for clients that cannot reach the fork's own port. */
   const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
-    const end = (): Promise<void> => shutdown.unwind();
+    const stopFork = (): Promise<void> => shutdown.unwind();
     family.size++;
     shutdown.add(() => family.size--);
     // A fork keeps its parent fork from expiring.
     shutdown.add(forkLease?.hold() ?? (() => {}));
-    const lease = createIdleLease(idleMs, end);
-    shutdown.add(lease.end);
+    const lease = createIdleLease(idleMs, stopFork);
+    shutdown.add(lease.cancel);
     try {
       const fork = await createFork(plane, { family, hold: lease.hold });
       shutdown.add(() => fork.cluster.stop());
@@ -60,11 +60,11 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
       const dns = dnsPort === undefined ? undefined : formatHostPort(plane.config.host, dnsPort);
       const info: ForkInfo = { id, url, token, ca, kubeconfig, dns, ...(control ? { control } : {}) };
       if (plane.childForks.isClosed) throw clusterStoppedError();
-      forks.set(id, { info, end, server: fork.server, hold: lease.hold });
+      forks.set(id, { info, end: stopFork, server: fork.server, hold: lease.hold });
       shutdown.add(() => forks.delete(id));
       return info;
     } catch (error) {
-      await end();
+      await stopFork();
       throw error;
     }
   };

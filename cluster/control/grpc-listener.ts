@@ -17,13 +17,13 @@ export async function listenControlGrpc(
   const open = async () =>
     (await import("./grpc/index.js")).createControlGrpcServer(plane, () => serving() && !plane.halted);
   let control: ReturnType<typeof open> | undefined;
-  const enter = async (socket: Socket): Promise<void> => {
+  const accept = async (socket: Socket): Promise<void> => {
     if (forkLease) socket.once("close", forkLease.hold());
     control ??= open();
     (await control).enter(socket);
   };
-  const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, enter);
-  const listener = await (port === 0 ? config.ports.take(listen) : listen());
+  const listen = (): Promise<ListeningPort> => listenTcp(config.host, port, accept);
+  const listener = await (port === 0 ? config.ports.listenOnUnusedPort(listen) : listen());
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await control)?.stop());
   plane.controlPort = listener.port;

@@ -6,7 +6,7 @@ export interface IdleLease {
   /** Keeps the lease alive until the returned function is called. */
   hold(): () => void;
   /** Ends the lease without calling `onIdle`. */
-  end(): void;
+  cancel(): void;
 }
 
 /**
@@ -40,7 +40,7 @@ export function createIdleLease(idleMs: number, onIdle: () => void): IdleLease {
         restartTimer();
       };
     },
-    end() {
+    cancel() {
       hasEnded = true;
       restartTimer();
     },

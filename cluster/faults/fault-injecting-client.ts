@@ -6,7 +6,7 @@ import { parseDelay, type RequestFault } from "../../server/faults/options.js";
 import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 
 /**
- * An in-process client that is subject to injected faults. A built-in component's client (`own`) is affected only by
+ * An in-process client that is subject to injected faults. A built-in component's client (`isBuiltIn`) is affected only by
  * faults that name its user.
  */
 export const faultInjectingClient = (
@@ -14,7 +14,7 @@ export const faultInjectingClient = (
   faults: RequestFaults,
   user: string,
   agent: string,
-  own = true,
+  isBuiltIn = true,
 ): Client =>
   interceptClient(
     inner,
@@ -23,7 +23,11 @@ export const faultInjectingClient = (
         return faults.isEmpty;
       },
       intercept: ({ ref: { group, version, resource }, user }, { verb, namespace, name = "", subresource = "" }, run) =>
-        runWithFaults(faults, { verb, group, version, resource, subresource, namespace, name, user, own }, run),
+        runWithFaults(
+          faults,
+          { verb, group, version, resource, subresource, namespace, name, user, own: isBuiltIn },
+          run,
+        ),
     },
     user,
     agent,

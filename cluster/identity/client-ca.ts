@@ -22,14 +22,14 @@ const fileFingerprint = (file: string): string => {
  * pkg/server/dynamiccertificates DynamicFileCAContent.
  */
 export function createClientCaProvider(
-  own: string,
+  clusterCaPem: string,
   file: string | undefined,
   onError: (error: Error) => void,
   now = Date.now,
 ): () => ClientCaBundle {
-  const { certificates, pem } = own ? readAuthorities(own) : { certificates: [], pem: "" };
+  const { certificates, pem } = clusterCaPem ? readAuthorities(clusterCaPem) : { certificates: [], pem: "" };
   // always valid, because it is renewed in time and the cluster's clock can show any date
-  const ours = {
+  const clusterCas = {
     pem,
     certificates: certificates.map((certificate) => ({
       ...certificate,
@@ -37,17 +37,17 @@ export function createClientCaProvider(
       notAfter: Number.POSITIVE_INFINITY,
     })),
   };
-  if (file === undefined) return () => ours;
-  const read = (): ClientCaBundle => {
+  if (file === undefined) return () => clusterCas;
+  const loadBundle = (): ClientCaBundle => {
     try {
-      const others = readAuthorities(decodeText(readFileSync(file)));
-      return { certificates: [...ours.certificates, ...others.certificates], pem: ours.pem + others.pem };
+      const fileCas = readAuthorities(decodeText(readFileSync(file)));
+      return { certificates: [...clusterCas.certificates, ...fileCas.certificates], pem: clusterCas.pem + fileCas.pem };
     } catch (error) {
       throw new Error(`${file} contains no client CA certificates: ${(error as Error).message}`);
     }
   };
   let fingerprint = fileFingerprint(file);
-  let current = read();
+  let current = loadBundle();
   let lastCheckedAt = now();
   return () => {
     if (Math.abs(now() - lastCheckedAt) < POLL_INTERVAL_MS) return current;
@@ -56,7 +56,7 @@ export function createClientCaProvider(
     if (newFingerprint === fingerprint) return current;
     fingerprint = newFingerprint;
     try {
-      current = read();
+      current = loadBundle();
     } catch (error) {
       onError(error as Error);
     }
@@ -86,13 +86,13 @@ const requestHeaders = (pem: string): Readonly<Record<string, string>> => ({
  * `frontProxyCa` is "" if there is none, and `now` is in epoch milliseconds. Source:
  * pkg/controlplane/controller/clusterauthenticationtrust.
  */
-export async function publishClientCas(client: Client, pem: string, own: string, now: number): Promise<void> {
+export async function publishClientCas(client: Client, pem: string, frontProxyCa: string, now: number): Promise<void> {
   const maps = client.resource(CONFIG_MAPS);
   const combined = (before = ""): string => {
     const blocks = [before, pem].flatMap((text) => pemBlocks(Buffer.from(text).toString("base64")));
     return [...new Set(blocks.map(({ bytes }) => pemIfUnexpired(bytes, now)))].join("");
   };
-  const requestHeaderData = own === "" ? {} : requestHeaders(own);
+  const requestHeaderData = frontProxyCa === "" ? {} : requestHeaders(frontProxyCa);
   const change = (map: ConfigMap): ConfigMap | undefined => {
     const desired: Readonly<Record<string, string>> = {
       "client-ca-file": combined(map.data?.["client-ca-file"]),

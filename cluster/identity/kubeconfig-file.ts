@@ -70,9 +70,9 @@ export function kubeconfigFileGetter(
   requestedFile?: string,
   contextChange?: ContextChange,
 ): () => string {
-  const own = lazyKubeconfigFile(kubeconfig);
+  const temporaryFile = lazyKubeconfigFile(kubeconfig);
   return () =>
     requestedFile !== undefined && contextChange && pointsToServer(server, requestedFile, contextChange)
       ? requestedFile
-      : own();
+      : temporaryFile();
 }

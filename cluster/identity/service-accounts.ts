@@ -57,7 +57,7 @@ async function readKeyFile<T>(file: string, what: string, parse: (text: string) 
 }
 
 /** Builds the settings for issuing and verifying tokens. `clusterKey` is in PEM and is parsed lazily. */
-export async function tokenSettings(options: ServiceAccountOptions, own: string): Promise<TokenSettings> {
+export async function tokenSettings(options: ServiceAccountOptions, clusterKey: string): Promise<TokenSettings> {
   const {
     serviceAccountIssuer = [],
     serviceAccountKeyFile: files = [],
@@ -71,7 +71,7 @@ export async function tokenSettings(options: ServiceAccountOptions, own: string)
   const providedKey = file === undefined ? undefined : await readKeyFile(file, "private", signingKey);
   const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
   let cachedKey = providedKey;
-  const signing = () => (cachedKey ??= signingKey(own));
+  const signing = () => (cachedKey ??= signingKey(clusterKey));
   // the cluster's own key is not in the caller's files
   let all: readonly PublicKey[] | undefined = providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
   const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...verificationKeys]) };

@@ -29,9 +29,9 @@ export interface KubeletServer {
    * Accepts a connection from the API server. It needs no TLS, because both are in this process, and it skips
    * authorization.
    */
-  trust(connection: Duplex): void;
+  acceptTrusted(connection: Duplex): void;
   /** Accepts a connection from a client other than the API server. */
-  enter(connection: InProcessConnection): void;
+  accept(connection: InProcessConnection): void;
 }
 
 /** Adds the methods that Node expects of a socket when another protocol takes it over. */
@@ -103,11 +103,11 @@ export function createKubeletServer(
   const server = createServer(handle);
   routeUpgrades(server, handle);
   return {
-    trust(connection) {
+    acceptTrusted(connection) {
       trusted.add(connection);
       connection.on("error", () => connection.destroy());
       server.emit("connection", asSocket(connection));
     },
-    enter: (connection) => secure(connection, server),
+    accept: (connection) => secure(connection, server),
   };
 }

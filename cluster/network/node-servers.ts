@@ -27,9 +27,9 @@ interface NodeHost extends Omit<KubeletHost, "node" | "pods" | "room"> {
 
 export interface NodeServers {
   /** Returns the connection handler of the running kubelet at an address, if any. */
-  at(address: string, port: number): ((connection: InProcessConnection) => void) | undefined;
+  findHandler(address: string, port: number): ((connection: InProcessConnection) => void) | undefined;
   /** The server of a node's kubelet. */
-  of(node: string): KubeletServer;
+  forNode(node: string): KubeletServer;
 }
 
 export function createNodeServers(
@@ -68,7 +68,7 @@ export function createNodeServers(
     return server;
   };
   return {
-    at(address, port) {
+    findHandler(address, port) {
       if (port !== KUBELET_PORT) return undefined;
       const node = nodes().find(({ status }) =>
         status?.addresses?.some((nodeAddress) => nodeAddress.address === address),
@@ -76,10 +76,10 @@ export function createNodeServers(
       if (!node || isStopped(node)) return undefined;
       return (connection) => {
         const server = serverOf(node.metadata.name ?? "");
-        if (connection.remoteAddress === API_ADDRESS) server.trust(connection);
-        else server.enter(connection);
+        if (connection.remoteAddress === API_ADDRESS) server.acceptTrusted(connection);
+        else server.accept(connection);
       };
     },
-    of: serverOf,
+    forNode: serverOf,
   };
 }

@@ -17,7 +17,7 @@ export interface InProcessListener {
   readonly port: number;
   /** The addresses in the endpoints of default/kubernetes. Default: API_ADDRESS. */
   addresses?(): readonly string[];
-  enter(connection: InProcessConnection): void;
+  accept(connection: InProcessConnection): void;
 }
 
 interface NetworkOptions {
@@ -109,7 +109,7 @@ export function createNetwork({
         if (isDnsAddress(address, port)) return (connection) => serveDnsOverTcp(connection, ask);
         const apiListener = api();
         if (apiListener && port === apiListener.port && (apiListener.addresses?.() ?? [API_ADDRESS]).includes(address))
-          return (connection) => apiListener.enter(connection);
+          return (connection) => apiListener.accept(connection);
         return isProxyPort(port) ? getComponents().servers(address, port, from) : undefined;
       },
     },

@@ -34,6 +34,6 @@ export function createApiServerProxy(informers: Informers, url: string): InProce
     port: endpoints.port,
     addresses: () => endpoints.addresses,
     // when either connection closes or fails, so does the other
-    enter: (connection) => void pipeline(connection, connect(target), connection, () => {}),
+    accept: (connection) => void pipeline(connection, connect(target), connection, () => {}),
   };
 }

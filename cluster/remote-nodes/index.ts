@@ -168,7 +168,7 @@ export async function joinCluster(options: JoinOptions): Promise<JoinedNodes> {
       programs: options.programs,
       containerMode: options.containerMode,
       shortestStopMs: options.shortestStopMs ?? 0,
-      reach: ports.of,
+      reach: ports.endpointOf,
       async waitForComponents(uid) {
         const pod = podByUid(uid);
         if (pod) await tokens.prepare(pod);

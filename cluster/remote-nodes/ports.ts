@@ -15,7 +15,7 @@ interface KubeletPorts {
   open(node: string): Promise<void>;
   close(node: string): void;
   /** The endpoint of a node whose port is open. */
-  of(node: string): KubeletEndpoint;
+  endpointOf(node: string): KubeletEndpoint;
   readonly secure: KubeletServerOptions["secure"];
 }
 
@@ -36,7 +36,7 @@ export function kubeletPorts(
     async open(node) {
       const existing = open.get(node);
       if (existing) return void (await existing);
-      const opening = listenTcp(address, 0, (socket) => server(node).enter(socket));
+      const opening = listenTcp(address, 0, (socket) => server(node).accept(socket));
       open.set(node, opening);
       try {
         ports.set(node, (await opening).port);
@@ -53,7 +53,7 @@ export function kubeletPorts(
       open.delete(node);
       ports.delete(node);
     },
-    of: (node) => ({ address, port: ports.get(node) ?? 0 }),
+    endpointOf: (node) => ({ address, port: ports.get(node) ?? 0 }),
     secure: (connection, inner) =>
       connection instanceof Socket
         ? tlsTerminator.accept(connection, inner)

@@ -94,7 +94,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
     },
 
     "POST run/accept"(query) {
-      const acceptTunnel = requireSession(query).accepted(Number(requiredParameter(query, "connection")));
+      const acceptTunnel = requireSession(query).tunnelCallback(Number(requiredParameter(query, "connection")));
       if (!acceptTunnel) throw badRequest("no client is waiting for this connection");
       return new ConnectionHijack(acceptTunnel);
     },

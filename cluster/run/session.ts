@@ -111,7 +111,7 @@ export class RunSession {
   }
 
   /** Returns the callback that hands a tunnel to the waiting client with this ID, if any. */
-  accepted(id: number): ((tunnel: Duplex) => void) | undefined {
+  tunnelCallback(id: number): ((tunnel: Duplex) => void) | undefined {
     const waiting = this.pendingConnections.get(id);
     this.pendingConnections.delete(id);
     return waiting;

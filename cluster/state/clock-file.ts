@@ -7,7 +7,7 @@ export interface ClockFile {
   /** Returns the saved time in epoch milliseconds, or undefined if the clock was never advanced. */
   read(): Promise<number | undefined>;
   /** How far the clock was ahead of the machine's when the file was written. */
-  ahead(): Promise<number | undefined>;
+  readOffsetMs(): Promise<number | undefined>;
   write(now: number): Promise<void>;
 }
 
@@ -28,7 +28,7 @@ export function clockFile(folder: string): ClockFile {
   };
   return {
     read,
-    async ahead() {
+    async readOffsetMs() {
       const now = await read();
       return now === undefined ? undefined : now - (await stat(file)).mtimeMs;
     },

@@ -74,15 +74,15 @@ async function removeFromKubeconfigs(
   folder: string,
   files: readonly string[],
 ): Promise<ClusterDeletion["kubeconfigs"]> {
-  const own = path.join(folder, "kubeconfig");
+  const stateKubeconfig = path.join(folder, "kubeconfig");
   const cleaned = [];
-  for (const file of new Set([...files, own])) {
+  for (const file of new Set([...files, stateKubeconfig])) {
     // skip unrelated kubeconfigs, so that a damaged file cannot block the deletion
     if (!readRegularFile(file).includes("mockube")) continue;
     const { contexts } = await cleanKubeconfig(file, folder);
-    if (contexts.length > 0 && file !== own) cleaned.push({ file, contexts });
+    if (contexts.length > 0 && file !== stateKubeconfig) cleaned.push({ file, contexts });
   }
-  if (hasOnlyOurEntries(readRegularFile(own))) rmSync(own, { force: true });
+  if (hasOnlyOurEntries(readRegularFile(stateKubeconfig))) rmSync(stateKubeconfig, { force: true });
   return cleaned;
 }
 

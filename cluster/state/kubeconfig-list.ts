@@ -17,10 +17,10 @@ export async function rememberedKubeconfigs(folder: string): Promise<readonly st
 
 /** Adds files to the list. The state folder's own kubeconfig needs no entry. */
 export async function rememberKubeconfigs(folder: string, files: readonly string[]): Promise<void> {
-  const others = files.filter((file) => file !== path.join(folder, "kubeconfig"));
-  if (others.length === 0) return;
+  const externalFiles = files.filter((file) => file !== path.join(folder, "kubeconfig"));
+  if (externalFiles.length === 0) return;
   const known = await rememberedKubeconfigs(folder);
-  const added = others.filter((file) => !known.includes(file));
+  const added = externalFiles.filter((file) => !known.includes(file));
   if (added.length > 0)
     await writeFileAtomic(path.join(folder, KUBECONFIG_LIST), `${JSON.stringify([...known, ...added])}\n`);
 }

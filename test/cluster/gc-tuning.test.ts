@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { heapGrowth, type IdleSample, idleRule, releaseMemory } from "../../cluster/gc-tuning.js";
+import { createIdleDetector, heapGrowth, type IdleSample, releaseMemory } from "../../cluster/gc-tuning.js";
 
 const MB = 1024 * 1024;
 const quiet: IdleSample = { busy: 0.01, total: 90 * MB, live: 50 * MB };
@@ -23,7 +23,7 @@ describe("idle garbage collection", () => {
     ["does not run for a small gain", times(40, { ...quiet, live: 80 * MB }), []],
     ["does not run if the pause would be long", times(40, { ...quiet, total: 900 * MB, live: 300 * MB }), []],
   ])("%s", (_what, looks, at) => {
-    const decide = idleRule();
+    const decide = createIdleDetector();
     expect(looks.flatMap((look, i) => (decide(look) ? [i + 1] : []))).toEqual(at);
   });
 

@@ -28,9 +28,9 @@ const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
 /** Estimates the cost of traversing a list, including the characters of string elements. */
 const overElements: Estimate = (args) => {
   const { type, size, element } = args[0];
-  const of = type.params[0];
-  if (!of) return { cost: traversal(size) };
-  return { cost: multiply(size, isText(of.kind) ? add(ONE, traversal(element)) : ONE) };
+  const elementType = type.params[0];
+  if (!elementType) return { cost: traversal(size) };
+  return { cost: multiply(size, isText(elementType.kind) ? add(ONE, traversal(element)) : ONE) };
 };
 
 /** The result's size is that of the replacements plus the retained text. */

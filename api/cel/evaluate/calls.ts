@@ -7,10 +7,10 @@ import { type Cost, callCost, surcharge } from "../cost/runtime.js";
 import { LIBRARY } from "../library/index.js";
 import { sumOf } from "../library/lists.js";
 import type { CelType } from "../types.js";
-import { equals, work } from "./equality.js";
+import { comparisonCounter, equals } from "./equality.js";
 import { LANGUAGE, UNGUARDED } from "./functions.js";
-import { checkOverload, isCertain } from "./guards.js";
-import { BINARY, FAST, UNARY } from "./operators.js";
+import { checkOverload, isConcreteType } from "./guards.js";
+import { BINARY, FAST_OPERATORS, UNARY } from "./operators.js";
 import {
   type CelResult,
   type CelStep,
@@ -32,7 +32,7 @@ function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
   const general = BINARY[name];
   const slow = (frame: EvaluationFrame, x: CelResult, y: CelResult): CelResult =>
     spend(frame, cost, x, y, isFailed(x) ? x : isFailed(y) ? y : invoke(general, x, y));
-  const fast = FAST[name];
+  const fast = FAST_OPERATORS[name];
   if (!fast) return (frame) => slow(frame, a(frame), b(frame));
   return (frame) => {
     const x = a(frame);
@@ -52,10 +52,10 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
     // Values that cannot be compared are an error, and so not equal.
     if (typeof x === "object" && isLibraryValue(x) && y !== null && typeName(y) !== x.type)
       return spend(frame, cost, x, y, expectEqual ? NO_SUCH_OVERLOAD : true);
-    work.parts = 0;
+    comparisonCounter.parts = 0;
     const result = equals(x, y) === expectEqual;
     if (typeof x === "object" || typeof x === "string") {
-      frame.cost += surcharge(work.parts);
+      frame.cost += surcharge(comparisonCounter.parts);
       return spend(frame, cost, x, y, result);
     }
     frame.cost++;
@@ -104,7 +104,7 @@ export function callStep(
   const fn = unguarded ?? find(LANGUAGE, name) ?? (name === "sum" ? sumOf(types[0]) : find(LIBRARY, name));
   if (!fn) return () => new CelError(`no such overload: ${name}`);
   // `flatten` also accepts a list that is already flat, although its signature wants a list of lists.
-  const isChecked = unguarded !== undefined || name === "flatten" || types.every(isCertain);
+  const isChecked = unguarded !== undefined || name === "flatten" || types.every(isConcreteType);
   const overloadError = (values: readonly CelValue[]): CelError | undefined => {
     const error = checkOverload(callee, values);
     return error && isPattern ? NO_SUCH_OVERLOAD : error;

@@ -32,11 +32,11 @@ const sameContent = (a: CelValue | undefined, b: CelValue | undefined): boolean 
   a === undefined || b === undefined ? a === b : equals(a, b);
 
 /** Counts the list elements and map entries compared. Reset it to 0 before measuring. */
-export const work = { parts: 0 };
+export const comparisonCounter = { parts: 0 };
 
 function sameList(a: CelList, b: CelList): boolean {
   if (a.length !== b.length) return false;
-  work.parts += a.length;
+  comparisonCounter.parts += a.length;
   for (let i = 0; i < a.length; i++) if (!equals(a[i], b[i])) return false;
   return true;
 }
@@ -45,7 +45,7 @@ function sameMap(a: AnyMap, b: AnyMap): boolean {
   if (!(a instanceof CelMap || b instanceof CelMap)) return sameObject(a, b);
   const size = mapSize(a);
   if (size !== mapSize(b)) return false;
-  work.parts += size;
+  comparisonCounter.parts += size;
   for (const [key, value] of mapEntries(a)) {
     const other = mapGet(b, key);
     if (other === undefined || !equals(value, other)) return false;
@@ -56,7 +56,7 @@ function sameMap(a: AnyMap, b: AnyMap): boolean {
 function sameObject(a: PlainMap, b: PlainMap): boolean {
   const keys = Object.keys(a);
   if (keys.length !== Object.keys(b).length) return false;
-  work.parts += keys.length;
+  comparisonCounter.parts += keys.length;
   return keys.every((key) => Object.hasOwn(b, key) && equals(a[key], b[key]));
 }
 

@@ -71,7 +71,8 @@ function isZero(value: CelValue): boolean {
 
 const unwrap = (list: readonly Optional[]): CelList =>
   list.flatMap((item) => (item.content === undefined ? [] : [item.content]));
-const at = (value: CelValue | undefined): Optional => (value === undefined ? Optional.none : Optional.of(value));
+const toOptional = (value: CelValue | undefined): Optional =>
+  value === undefined ? Optional.none : Optional.of(value);
 
 /**
  * Inserts an entry in place. This is safe because only macros call it, on a map that they created. Source:
@@ -98,8 +99,8 @@ export const LANGUAGE: CelLibrary = {
     ]),
   ),
   "cel.@mapInsert": insertAll,
-  first: (list: CelList) => at(list[0]),
-  last: (list: CelList) => at(list[list.length - 1]),
+  first: (list: CelList) => toOptional(list[0]),
+  last: (list: CelList) => toOptional(list[list.length - 1]),
   hasValue: (value: Optional) => value.content !== undefined,
   value: (value: Optional) => value.value,
   "optional.none": () => Optional.none,

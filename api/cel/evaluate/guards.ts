@@ -14,17 +14,18 @@ const isAny = (type: CelType): boolean =>
  * Whether a type is fully known, so that its values need no check. Times in `namespaceObject` are strings, although
  * their type says otherwise.
  */
-export const isCertain = (type: CelType): boolean =>
-  !isAny(type) && type.kind !== "timestamp" && type.params.every(isCertain);
+export const isConcreteType = (type: CelType): boolean =>
+  !isAny(type) && type.kind !== "timestamp" && type.params.every(isConcreteType);
 
 /** Whether a value has a type. Only the first element of a list or map is checked. */
-function fits(type: CelType, value: CelValue): boolean {
+function matchesType(type: CelType, value: CelValue): boolean {
   if (isAny(type)) return true;
   if (type.kind === "list")
-    return Array.isArray(value) && (value.length === 0 || fits(type.params[0], value[0] as CelValue));
+    return Array.isArray(value) && (value.length === 0 || matchesType(type.params[0], value[0] as CelValue));
   if (type.kind === "map") {
     if (!isMap(value)) return false;
-    for (const [key, item] of mapEntries(value)) return fits(type.params[0], key) && fits(type.params[1], item);
+    for (const [key, item] of mapEntries(value))
+      return matchesType(type.params[0], key) && matchesType(type.params[1], item);
     return true;
   }
   if (type.kind === "struct" && !(value instanceof SpecialValue)) return isMap(value);
@@ -35,7 +36,8 @@ function fits(type: CelType, value: CelValue): boolean {
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
   if (
     overloads.some(
-      (overload) => overload.args.length === args.length && overload.args.every((type, i) => fits(type, args[i])),
+      (overload) =>
+        overload.args.length === args.length && overload.args.every((type, i) => matchesType(type, args[i])),
     )
   )
     return undefined;

@@ -28,7 +28,7 @@ const notIterable = (value: CelValue, hasTwoVariables: boolean): CelError =>
   );
 
 /** A new copy of an empty list or map, so that the loop can add to it in place. */
-function fresh(start: CelValue | undefined): CelValue | undefined {
+function copyAccumulator(start: CelValue | undefined): CelValue | undefined {
   if (Array.isArray(start) && start.length === 0) return [];
   return start instanceof CelMap && start.size === 0 ? new CelMap() : start;
 }
@@ -64,7 +64,7 @@ function createRunner(loop: CelLoop): LoopRunner {
     return undefined;
   };
   return (frame, range) => {
-    frame.slots[accu] = fresh(loop.start);
+    frame.slots[accu] = copyAccumulator(loop.start);
     return iterateAll(frame, range) ?? loop.result(frame);
   };
 }

@@ -119,10 +119,10 @@ export const UNARY: Readonly<Record<string, (a: CelValue) => CelValue>> = {
 };
 
 /** The fast path for two ordinary numbers. Undefined when the result needs the full operator. */
-export const FAST: Readonly<Record<string, (a: number, b: number) => CelValue | undefined>> = {
-  "_+_": (a, b) => safe(a + b),
-  "_-_": (a, b) => safe(a - b),
-  "_*_": (a, b) => safe(a * b),
+export const FAST_OPERATORS: Readonly<Record<string, (a: number, b: number) => CelValue | undefined>> = {
+  "_+_": (a, b) => toSafeInteger(a + b),
+  "_-_": (a, b) => toSafeInteger(a - b),
+  "_*_": (a, b) => toSafeInteger(a * b),
   "_<_": (a, b) => a < b,
   "_<=_": (a, b) => a <= b,
   "_>_": (a, b) => a > b,
@@ -130,4 +130,4 @@ export const FAST: Readonly<Record<string, (a: number, b: number) => CelValue | 
 };
 
 /** Removes the sign of a negative zero. */
-const safe = (value: number): number | undefined => (Number.isSafeInteger(value) ? value + 0 : undefined);
+const toSafeInteger = (value: number): number | undefined => (Number.isSafeInteger(value) ? value + 0 : undefined);

@@ -72,9 +72,9 @@ function normalized(text: string): string {
   return [...plain, "0", "0"].slice(0, 3).join(".");
 }
 
-const read = (text: string, normalize = false): Semver => parseSemver(normalize ? normalized(text) : text);
+const toSemver = (text: string, normalize = false): Semver => parseSemver(normalize ? normalized(text) : text);
 
-const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(read, text, normalize));
+const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(toSemver, text, normalize));
 
 /** Numbers come before strings. */
 function compareIdentifiers(a: Identifier, b: Identifier): number {
@@ -101,4 +101,4 @@ const number =
   ({ numbers }: Semver) =>
     intOf(BigInt.asIntN(64, numbers[index]));
 
-export const SEMVER: CelLibrary = { isSemver, major: number(0), minor: number(1), patch: number(2), semver: read };
+export const SEMVER: CelLibrary = { isSemver, major: number(0), minor: number(1), patch: number(2), semver: toSemver };

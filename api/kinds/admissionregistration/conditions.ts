@@ -22,7 +22,7 @@ export class MatchConditions {
   /** Returns whether all conditions are true, or an error message. A false condition takes precedence over errors. */
   judge(scope: ExpressionScope): boolean | string {
     const errors: string[] = [];
-    const round = this.expressions.round(scope, BUDGET);
+    const round = this.expressions.startRound(scope, BUDGET);
     try {
       const results = this.#compiled.map((expression) => round.evaluate(expression));
       for (const result of results) if ("error" in result) errors.push(result.error);

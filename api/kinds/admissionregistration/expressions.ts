@@ -54,7 +54,7 @@ export class Expressions {
   constructor(private readonly available: AdmissionVariables) {}
 
   /** Adds a variable for the expressions that are compiled after it. */
-  define(name: string, text: string): void {
+  addVariable(name: string, text: string): void {
     const [expression, type] = this.#compiled(text, {});
     this.#types.set(name, type);
     this.#variables.set(name, expression);
@@ -81,7 +81,7 @@ export class Expressions {
   }
 
   /** Begins a round of evaluations with one cost budget. Variables are computed again. */
-  round(scope: ExpressionScope, budget: number): Round {
+  startRound(scope: ExpressionScope, budget: number): Round {
     return new Round(scope, this.#variables, budget);
   }
 }

@@ -117,15 +117,15 @@ export class PolicyCompiler {
 
   validateVariables(variables: readonly Variable[] | null | undefined, path: string): FieldError[] {
     return (variables ?? []).flatMap((variable, i) => {
-      const at = `${path}[${i}]`;
+      const itemPath = `${path}[${i}]`;
       const { name = "", expression = "" } = variable;
       const out: FieldError[] = [];
-      if (name.trim() === "") out.push(required(`${at}.name`, "name is not specified"));
-      else if (!isIdentifier(name)) out.push(invalid(`${at}.name`, name, "must be a valid CEL identifier"));
-      if (expression.trim() === "") return [...out, required(`${at}.expression`, "expression is not specified")];
+      if (name.trim() === "") out.push(required(`${itemPath}.name`, "name is not specified"));
+      else if (!isIdentifier(name)) out.push(invalid(`${itemPath}.name`, name, "must be a valid CEL identifier"));
+      if (expression.trim() === "") return [...out, required(`${itemPath}.expression`, "expression is not specified")];
       const environment = this.environment({});
       const result = environment.compile(expression);
-      out.push(...expressionErrors(environment, expression, [], `${at}.expression`));
+      out.push(...expressionErrors(environment, expression, [], `${itemPath}.expression`));
       this.variables?.set(name, "error" in result ? DYN : variableType(result.type));
       return out;
     });

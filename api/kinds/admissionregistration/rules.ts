@@ -141,17 +141,17 @@ export function validateMatchConditions(
   const names = new Set<string>();
   const out = list.length > MAX_MATCH_CONDITIONS ? [tooMany(path, list.length, MAX_MATCH_CONDITIONS)] : [];
   for (const [i, condition] of list.entries()) {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const expression = (condition.expression ?? "").trim();
-    if (expression === "") out.push(required(`${at}.expression`));
-    else out.push(...expressionErrors(env, expression, ["bool"], `${at}.expression`));
+    if (expression === "") out.push(required(`${itemPath}.expression`));
+    else out.push(...expressionErrors(env, expression, ["bool"], `${itemPath}.expression`));
     const name = condition.name ?? "";
     if (name === "") {
-      out.push(required(`${at}.name`));
+      out.push(required(`${itemPath}.name`));
       continue;
     }
-    out.push(...isQualifiedName(name).map((text) => invalid(`${at}.name`, name, text)));
-    if (names.has(name)) out.push(duplicate(`${at}.name`, name));
+    out.push(...isQualifiedName(name).map((text) => invalid(`${itemPath}.name`, name, text)));
+    if (names.has(name)) out.push(duplicate(`${itemPath}.name`, name));
     names.add(name);
   }
   return out;

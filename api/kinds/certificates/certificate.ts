@@ -39,7 +39,7 @@ const PURPOSES = "2.5.29.37";
  * Further extensions that Go understands: alternative names, name constraints, revocation, policies. None of them
  * affects the user's name.
  */
-const UNDERSTOOD = new Set([
+const KNOWN_EXTENSIONS = new Set([
   KEY_ID,
   KEY_USAGE,
   CONSTRAINTS,
@@ -88,7 +88,9 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
         .reader.rest()
         .map(({ content }) => oidOf(content)) ?? [],
     keyId: extensions.get(KEY_ID)?.value.octets() ?? Buffer.alloc(0),
-    unknown: [...extensions].filter(([type, { critical }]) => critical && !UNDERSTOOD.has(type)).map(([type]) => type),
+    unknown: [...extensions]
+      .filter(([type, { critical }]) => critical && !KNOWN_EXTENSIONS.has(type))
+      .map(([type]) => type),
   };
 }
 

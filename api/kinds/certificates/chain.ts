@@ -29,7 +29,7 @@ export function verifyChain({ certificate, others, authorities, purpose, now }: 
   if (leafError) return { fault: leafError };
   const search = new ChainSearch(others, authorities, now);
   const isLeaf = (authority: Certificate): boolean => authority.raw.equals(certificate.raw);
-  const chains = authorities.some(isLeaf) ? [[certificate]] : search.from([certificate]);
+  const chains = authorities.some(isLeaf) ? [[certificate]] : search.buildChains([certificate]);
   if (chains.length === 0)
     return {
       fault: search.exhausted ? SIGNATURE_LIMIT : `x509: certificate signed by unknown authority${search.hint}`,
@@ -78,12 +78,14 @@ class ChainSearch {
   }
 
   /** All chains from this certificate to an authority. Source: buildChains. */
-  from(chain: readonly Certificate[]): (readonly Certificate[])[] {
+  buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#hasIssued(candidate, chain));
     const ends = issuers(this.authorities).map((authority) => [...chain, authority]);
     return [
       ...ends,
-      ...issuers(this.others.filter((other) => other.isAuthority)).flatMap((other) => this.from([...chain, other])),
+      ...issuers(this.others.filter((other) => other.isAuthority)).flatMap((other) =>
+        this.buildChains([...chain, other]),
+      ),
     ];
   }
 

@@ -5,7 +5,7 @@ import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 const latin1 = (content: Buffer): string => content.toString("latin1");
 
 /** Creates a decoder for strings with a restricted character set. Go also accepts * and & in a PrintableString. */
-const restricted =
+const restrictedStringDecoder =
   (name: string, characters: RegExp) =>
   (content: Buffer): string => {
     const text = latin1(content);
@@ -34,16 +34,16 @@ function bmp(content: Buffer): string {
 
 const STRINGS: Readonly<Record<number, (content: Buffer) => string>> = {
   [TAG.utf8]: utf8,
-  [TAG.numeric]: restricted("NumericString", /^[0-9 ]*$/),
-  [TAG.printable]: restricted("PrintableString", /^[A-Za-z0-9 '()+,\-./:=?*&]*$/),
+  [TAG.numeric]: restrictedStringDecoder("NumericString", /^[0-9 ]*$/),
+  [TAG.printable]: restrictedStringDecoder("PrintableString", /^[A-Za-z0-9 '()+,\-./:=?*&]*$/),
   // T.61 is read as Latin-1
   [TAG.t61]: latin1,
   // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII may stand in it
-  [TAG.ia5]: restricted("IA5String", /^[\x00-\x7f]*$/),
+  [TAG.ia5]: restrictedStringDecoder("IA5String", /^[\x00-\x7f]*$/),
   [TAG.bmp]: bmp,
 };
 /** Types that are not strings, but must be well-formed. */
-const OTHERS: Readonly<Record<number, (content: Buffer) => unknown>> = {
+const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknown>> = {
   [TAG.boolean]: booleanOf,
   [TAG.integer]: int64Of,
   [TAG.bitString]: bitsOf,
@@ -58,6 +58,6 @@ const OTHERS: Readonly<Record<number, (content: Buffer) => unknown>> = {
  */
 export function decodeDerString({ class: cls, compound, tag, content }: DerElement): string | undefined {
   if (cls !== 0 || compound) return undefined;
-  OTHERS[tag]?.(content);
+  NON_STRING_VALIDATORS[tag]?.(content);
   return STRINGS[tag]?.(content);
 }

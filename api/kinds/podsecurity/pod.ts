@@ -3,7 +3,7 @@ import type { ObjectMeta } from "../object.js";
 import type { Container, PodSecurityContext, PodSpec, SecurityContext } from "../schema/api/core.v1.js";
 
 /** The security context of a pod or container. */
-export interface Setter {
+export interface ScopedSecurityContext {
   /** Undefined for the pod itself. */
   readonly container?: string;
   readonly context: Pick<SecurityContext, keyof SecurityContext & keyof PodSecurityContext>;
@@ -15,7 +15,7 @@ export interface PodSecuritySubject {
   /** Init containers first, then the others, then the ephemeral ones. */
   readonly containers: readonly Container[];
   /** All security contexts, the pod's first. */
-  readonly setters: readonly Setter[];
+  readonly setters: readonly ScopedSecurityContext[];
 }
 
 /** Why a pod is forbidden. */
@@ -49,15 +49,16 @@ export const quoted = (values: readonly string[]): string => values.map((value) 
 export const plural = (word: string, { length }: readonly unknown[]): string => (length === 1 ? word : `${word}s`);
 
 /** Formats a noun and names, as in `container "a"` or `containers "a", "b"`. */
-export const named = (word: string, names: readonly string[]): string => `${plural(word, names)} ${quoted(names)}`;
+export const formatNames = (word: string, names: readonly string[]): string =>
+  `${plural(word, names)} ${quoted(names)}`;
 
 export const namesOf = (containers: readonly Container[]): string[] => containers.map(({ name }) => name ?? "");
 
 /** Names the owners of security contexts, as in `pod and containers "a", "b"`. */
-export function describeSetters(setters: readonly Setter[]): string {
+export function describeSetters(setters: readonly ScopedSecurityContext[]): string {
   const names = setters.flatMap(({ container }) => container ?? []);
   return [
     ...(names.length < setters.length ? ["pod"] : []),
-    ...(names.length > 0 ? [named("container", names)] : []),
+    ...(names.length > 0 ? [formatNames("container", names)] : []),
   ].join(" and ");
 }

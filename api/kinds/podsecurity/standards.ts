@@ -66,8 +66,8 @@ export const LABELS: Readonly<Record<PodSecurityMode, ReturnType<typeof labelsOf
 export interface NamespacePolicy {
   readonly policy: ModeStandards;
   /**
-   * Errors in the namespace labels. An invalid `enforce` label falls back to the strictest policy, and an invalid
-   * `audit` or `warn` label has no effect.
+   * Errors in the namespace labels. An invalid `enforce` level falls back to `restricted`, and an invalid
+   * `audit` or `warn` level to `privileged`.
    */
   readonly errors: readonly FieldError[];
 }
@@ -79,7 +79,7 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
     return { policy: defaults, errors };
-  const read = (label: string, validate: typeof validateLevel): string | undefined => {
+  const readLabel = (label: string, validate: typeof validateLevel): string | undefined => {
     const value = labels[label];
     const error = value === undefined ? undefined : validate(value);
     if (error === undefined) return value;
@@ -87,8 +87,8 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
     return "";
   };
   const standard = (mode: PodSecurityMode): Standard => {
-    const level = read(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
-    const version = read(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
+    const level = readLabel(LABELS[mode].level, validateLevel) ?? defaults[mode].level;
+    const version = readLabel(LABELS[mode].version, validateVersion) ?? defaults[mode].version;
     return {
       level: (level || (mode === "enforce" ? "restricted" : "privileged")) as PodSecurityLevel,
       version: version || LATEST,

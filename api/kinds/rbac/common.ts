@@ -46,10 +46,12 @@ function validateRule(rule: PolicyRule, namespaced: boolean, path: string): Fiel
   const { verbs, apiGroups, resources, resourceNames, nonResourceURLs } = rule;
   if (!verbs?.length) out.push(required(`${path}.verbs`, "verbs must contain at least one value"));
   if (nonResourceURLs?.length) {
-    const at = `${path}.nonResourceURLs`;
-    if (namespaced) out.push(invalid(at, nonResourceURLs, "namespaced rules cannot apply to non-resource URLs"));
+    const fieldPath = `${path}.nonResourceURLs`;
+    if (namespaced) out.push(invalid(fieldPath, nonResourceURLs, "namespaced rules cannot apply to non-resource URLs"));
     if (apiGroups?.length || resources?.length || resourceNames?.length)
-      out.push(invalid(at, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"));
+      out.push(
+        invalid(fieldPath, nonResourceURLs, "rules cannot apply to both regular resources and non-resource URLs"),
+      );
     return out;
   }
   if (!apiGroups?.length) out.push(required(`${path}.apiGroups`, "resource rules must supply at least one api group"));

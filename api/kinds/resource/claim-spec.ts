@@ -136,21 +136,27 @@ const validateClaimConfiguration = (
 
 export function validateClaimSpec(spec: ResourceClaimSpec | undefined, path: string): FieldError[] {
   const claim = spec?.devices ?? {};
-  const at = `${path}.devices`;
+  const fieldPath = `${path}.devices`;
   const names = requestNamesOf(claim);
   return [
-    ...validateSet(claim.requests, MAX_REQUESTS, validateRequest, (request) => request.name ?? "", `${at}.requests`),
+    ...validateSet(
+      claim.requests,
+      MAX_REQUESTS,
+      validateRequest,
+      (request) => request.name ?? "",
+      `${fieldPath}.requests`,
+    ),
     ...validateSlice(
       claim.constraints,
       MAX_CONSTRAINTS,
       (c, i) => validateConstraint(c, i, names),
-      `${at}.constraints`,
+      `${fieldPath}.constraints`,
     ),
     ...validateSlice(
       claim.config,
       MAX_CONFIGURATIONS,
       (c, i) => validateClaimConfiguration(c, i, names),
-      `${at}.config`,
+      `${fieldPath}.config`,
     ),
   ];
 }

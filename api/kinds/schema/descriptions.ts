@@ -34,10 +34,11 @@ export function descriptions(): Descriptions {
 }
 
 function describe(file: DescriptionsFile): Descriptions {
-  const at = (index: number | undefined): string | undefined => (index === undefined ? undefined : file.texts[index]);
+  const textAt = (index: number | undefined): string | undefined =>
+    index === undefined ? undefined : file.texts[index];
   return {
-    definition: (name) => at(file.definitions[name]?.[0]),
-    field: (name, field) => at(file.definitions[name]?.[1][field]),
-    parameter: (options, name) => at(file.parameters[options]?.[name]),
+    definition: (name) => textAt(file.definitions[name]?.[0]),
+    field: (name, field) => textAt(file.definitions[name]?.[1][field]),
+    parameter: (options, name) => textAt(file.parameters[options]?.[name]),
   };
 }

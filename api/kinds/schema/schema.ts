@@ -39,13 +39,13 @@ export function builtIn(name: string): BuiltInSchema {
 
 /** Memoizes a function per schema or schema node, without keeping the schema alive. */
 export function compiled<S extends object, T>(compile: (schema: S) => T): (schema: S) => T {
-  const forms = new WeakMap<S, T>();
+  const cache = new WeakMap<S, T>();
   return (schema) => {
-    let form = forms.get(schema);
-    if (form === undefined && !forms.has(schema)) {
-      form = compile(schema);
-      forms.set(schema, form);
+    let result = cache.get(schema);
+    if (result === undefined && !cache.has(schema)) {
+      result = compile(schema);
+      cache.set(schema, result);
     }
-    return form as T;
+    return result as T;
   };
 }

@@ -7,16 +7,16 @@ const escaped = (char: string): string =>
   `U+${(char.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")} '${char}'`;
 
 /** Reads `text`, which begins inside an action, up to the closing brace; returns the rest. */
-function action(text: string): string {
+function parseAction(text: string): string {
   let rest = text;
   let recursive: boolean = false;
-  const take = (length: number): void => {
+  const consume = (length: number): void => {
     rest = rest.slice(length);
   };
   const field = (start: number): void => {
     let i = start;
     while (i < rest.length && !TERMINATOR.test(rest[i])) i += rest[i] === "\\" ? 2 : 1;
-    take(i);
+    consume(i);
   };
   for (;;) {
     const [char] = rest;
@@ -27,11 +27,11 @@ function action(text: string): string {
     if (rest.startsWith("[?(")) rest = filter(rest.slice(3));
     else if (rest.startsWith("..")) {
       if (wasRecursive) throw new JsonPathError("invalid multiple recursive descent");
-      take(2);
+      consume(2);
       if (/^[\p{L}\p{Nd}_]/u.test(rest)) field(0);
       else recursive = true;
     } else if (char === " " || char === "@" || char === "$") {
-      take(1);
+      consume(1);
       recursive = wasRecursive;
     } else if (char === "[") rest = array(rest);
     else if (char === '"' || char === "'") rest = quoted(rest, char);
@@ -39,7 +39,7 @@ function action(text: string): string {
     else if (/[+\-\d]/.test(char)) {
       const number = /^[+-]?[\d.]*/.exec(rest)?.[0] ?? "";
       if (!/^[+-]?(?:\d+\.?\d*|\.\d+)$/.test(number)) throw new JsonPathError(`cannot parse number ${number}`);
-      take(number.length);
+      consume(number.length);
     } else if (/^[\p{L}_]/u.test(rest)) field(0);
     else
       throw new JsonPathError(
@@ -59,8 +59,8 @@ function array(text: string): string {
   if (end < 0 || text[end] === "\n") throw new JsonPathError("unterminated array");
   const index = text.slice(1, end);
   const parts = index.split(",");
-  if (parts.length > 1) for (const part of parts) action(`[${part.replace(/^ +| +$/g, "")}]}`);
-  else if (/^'([^']*)'$/.test(index)) action(`.${index.slice(1, -1)}}`);
+  if (parts.length > 1) for (const part of parts) parseAction(`[${part.replace(/^ +| +$/g, "")}]}`);
+  else if (/^'([^']*)'$/.test(index)) parseAction(`.${index.slice(1, -1)}}`);
   else if (index !== "*" && !/^-?\d*(?::-?\d*)?(?::-?\d*)?$/.test(index))
     throw new JsonPathError(`invalid array index ${index}`);
   return text.slice(end + 1);
@@ -78,7 +78,7 @@ function filter(text: string): string {
       if (text[i + 1] !== "]") throw new JsonPathError("unclosed array expect ]");
       const inner = text.slice(0, i);
       const sides = /^([^!<>=]+)[!<>=]+(.+?)$/s.exec(inner);
-      for (const side of sides ? [sides[1], sides[2]] : [inner]) action(`${side}}`);
+      for (const side of sides ? [sides[1], sides[2]] : [inner]) parseAction(`${side}}`);
       return text.slice(i + 2);
     }
   }
@@ -89,7 +89,7 @@ function filter(text: string): string {
 export function jsonPathError(template: string): string | undefined {
   try {
     for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{"))
-      rest = action(rest.slice(at + 1));
+      rest = parseAction(rest.slice(at + 1));
     return undefined;
   } catch (e) {
     if (e instanceof RangeError) return "filters are nested too deeply";

@@ -149,14 +149,14 @@ export function validateFieldManager(manager: string, path: string): FieldError[
 
 function validateManagedFields(entries: readonly ManagedFieldsEntry[] | undefined, path: string): FieldError[] {
   return (entries ?? []).flatMap((entry, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     if (entry.operation !== "Apply" && entry.operation !== "Update")
-      out.push(invalid(`${at}.operation`, typed(entry.operation), "must be `Apply` or `Update`"));
+      out.push(invalid(`${itemPath}.operation`, typed(entry.operation), "must be `Apply` or `Update`"));
     if (entry.fieldsType && entry.fieldsType !== "FieldsV1")
-      out.push(invalid(`${at}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
-    out.push(...validateFieldManager(entry.manager ?? "", `${at}.manager`));
-    if (byteLength(entry.subresource ?? "") > 256) out.push(tooLong(`${at}.subresource`, 256));
+      out.push(invalid(`${itemPath}.fieldsType`, entry.fieldsType, "must be `FieldsV1`"));
+    out.push(...validateFieldManager(entry.manager ?? "", `${itemPath}.manager`));
+    if (byteLength(entry.subresource ?? "") > 256) out.push(tooLong(`${itemPath}.subresource`, 256));
     return out;
   });
 }
@@ -384,34 +384,36 @@ const CONDITION_REASON_RE = new RegExp(`^${CONDITION_REASON}$`);
 export function validateConditions(conditions: readonly Condition[] | undefined, path: string): FieldError[] {
   const seen = new Set<string>();
   return (conditions ?? []).flatMap((c, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     const type = c.type ?? "";
     if (seen.has(type))
-      out.push({ type: "FieldValueDuplicate", field: `${at}.type`, message: `Duplicate value: ${quote(type)}` });
+      out.push({ type: "FieldValueDuplicate", field: `${itemPath}.type`, message: `Duplicate value: ${quote(type)}` });
     seen.add(type);
-    out.push(...validateLabelName(type, `${at}.type`));
+    out.push(...validateLabelName(type, `${itemPath}.type`));
     if (!["True", "False", "Unknown"].includes(c.status ?? ""))
-      out.push(notSupported(`${at}.status`, c.status ?? "", ["False", "True", "Unknown"]));
+      out.push(notSupported(`${itemPath}.status`, c.status ?? "", ["False", "True", "Unknown"]));
     if ((c.observedGeneration ?? 0) < 0)
-      out.push(invalid(`${at}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"));
-    if (!c.lastTransitionTime) out.push(required(`${at}.lastTransitionTime`));
+      out.push(
+        invalid(`${itemPath}.observedGeneration`, c.observedGeneration, "must be greater than or equal to zero"),
+      );
+    if (!c.lastTransitionTime) out.push(required(`${itemPath}.lastTransitionTime`));
     const reason = c.reason ?? "";
-    if (reason === "") out.push(required(`${at}.reason`));
+    if (reason === "") out.push(required(`${itemPath}.reason`));
     else {
       const text =
         "a condition reason must start with alphabetic character, optionally followed by a string of alphanumeric characters or '_,:', and must end with an alphanumeric character or '_'";
       if (!CONDITION_REASON_RE.test(reason))
         out.push(
           invalid(
-            `${at}.reason`,
+            `${itemPath}.reason`,
             reason,
             regexError(text, CONDITION_REASON, "my_name", "MY_NAME", "MyName", "ReasonA,ReasonB", "ReasonA:ReasonB"),
           ),
         );
-      if (byteLength(reason) > 1024) out.push(tooLong(`${at}.reason`, 1024));
+      if (byteLength(reason) > 1024) out.push(tooLong(`${itemPath}.reason`, 1024));
     }
-    if (byteLength(c.message ?? "") > 32768) out.push(tooLong(`${at}.message`, 32768));
+    if (byteLength(c.message ?? "") > 32768) out.push(tooLong(`${itemPath}.message`, 32768));
     return out;
   });
 }

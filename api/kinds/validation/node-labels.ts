@@ -37,13 +37,13 @@ export const warningsForNodeSelectorTerm = (
   checkValues = false,
 ): string[] =>
   (term?.matchExpressions ?? []).flatMap(({ key, values = [] }, i) => {
-    const at = `${path}.matchExpressions[${i}]`;
+    const itemPath = `${path}.matchExpressions[${i}]`;
     const text = deprecatedNodeLabel(key);
     return [
-      ...(text ? [`${at}.key: ${key} is ${text}`] : []),
+      ...(text ? [`${itemPath}.key: ${key} is ${text}`] : []),
       ...(checkValues
         ? values.flatMap((value, j) =>
-            isValidLabelValue(value).map((error) => `${at}.values[${j}]: ${value} is invalid, ${error}`),
+            isValidLabelValue(value).map((error) => `${itemPath}.values[${j}]: ${value} is invalid, ${error}`),
           )
         : []),
     ];

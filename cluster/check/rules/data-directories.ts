@@ -70,11 +70,11 @@ function findMisplacedData(
 ): Pick<RawFinding, "message" | "fix"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
   if (!image || !runsServer(container, image)) return undefined;
-  const uses = ({ volumeMounts = [] }: Container, claim: string): boolean =>
+  const mountsClaim = ({ volumeMounts = [] }: Container, claim: string): boolean =>
     volumeMounts.some(({ name }) => name === claim);
   const claim =
-    claims.find((name) => uses(container, name)) ??
-    claims.find((name) => !spec.containers.some((other) => uses(other, name)));
+    claims.find((name) => mountsClaim(container, name)) ??
+    claims.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
   const directory = claim && findDataDirectory(spec, container, image, read);
   if (!directory) return undefined;
   const mount = container.volumeMounts

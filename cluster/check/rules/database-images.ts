@@ -14,22 +14,25 @@ export interface DatabaseImage {
   readonly usesWorkingDir?: true;
 }
 
-const at = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume"> => ({ dataDirectory: path, volume: path });
+const storedAt = (path: string): Pick<DatabaseImage, "dataDirectory" | "volume"> => ({
+  dataDirectory: path,
+  volume: path,
+});
 
-const MYSQL: DatabaseImage = { server: "mysqld|mariadbd", setting: "datadir", ...at("/var/lib/mysql") };
+const MYSQL: DatabaseImage = { server: "mysqld|mariadbd", setting: "datadir", ...storedAt("/var/lib/mysql") };
 const POSTGRES: DatabaseImage = {
   server: "postgres",
   setting: "data[-_]directory|(?:^|postgres )-D|(?<![\\w${])PGDATA(?==)",
   variable: "PGDATA",
-  ...at("/var/lib/postgresql/data"),
+  ...storedAt("/var/lib/postgresql/data"),
 };
 
 const IMAGES: ReadonlyMap<string, DatabaseImage> = new Map([
   ["mariadb", MYSQL],
-  ["mongo", { server: "mongod", setting: "db[Pp]ath", ...at("/data/db") }],
+  ["mongo", { server: "mongod", setting: "db[Pp]ath", ...storedAt("/data/db") }],
   ["mysql", MYSQL],
   ["postgres", POSTGRES],
-  ["redis", { server: "redis-server", setting: "--dir|^[ \\t]*dir(?= )", usesWorkingDir: true, ...at("/data") }],
+  ["redis", { server: "redis-server", setting: "--dir|^[ \\t]*dir(?= )", usesWorkingDir: true, ...storedAt("/data") }],
 ]);
 
 /** Since this version, the data is in a folder for each major version, and the `VOLUME` is one level higher. */

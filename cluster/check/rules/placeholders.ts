@@ -12,7 +12,7 @@ import { findConfig } from "./pod-causes.js";
 export const checkPlaceholder: Rule<Secret> = ({ skipHistory }, { ref, object }) => {
   if (!isPlaceholder(object)) return [];
   const keys = formatList(Object.keys(object.data ?? {}));
-  const creators = formatList(skipHistory.of(ref.namespace).secretCreators.map(formatObject));
+  const creators = formatList(skipHistory.forNamespace(ref.namespace).secretCreators.map(formatObject));
   return [
     {
       severity: "warning",

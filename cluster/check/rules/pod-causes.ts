@@ -35,7 +35,7 @@ function findMissingConfig({ informers, skipHistory }: CheckContext, { metadata,
       const add = say`add the key ${key} to ${kind} ${name}`;
       return { field, fix: present.length > 0 ? say`${add}, or ${say`use one of: ${formatList(present)}`}` : add };
     }
-    const creators = kind === "Secret" ? skipHistory.of(metadata.namespace).secretCreators : [];
+    const creators = kind === "Secret" ? skipHistory.forNamespace(metadata.namespace).secretCreators : [];
     if (creators.length === 0) return { field, fix: say`create ${kind} ${name}, or correct the name` };
     return {
       code: "SecretNotCreated",

@@ -15,7 +15,7 @@ const reasonsOf = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[]
   explain(ref, (object) => journal.about(object));
 
 /** A CronJob is judged by its latest Job. */
-function judgedSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
+function readinessSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
   if (subject.ref.kind !== "CronJob") return subject;
   const created = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
   return childrenOf(informers, subject)
@@ -32,7 +32,7 @@ const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =
 export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
-  const judged = judgedSubject(context, subject);
+  const judged = readinessSubject(context, subject);
   const resource = judged && WORKLOADS.get(judged.ref.kind);
   const kind = resource && context.kinds.findKind(resource.group, resource.version, judged.ref.kind);
   if (!kind) return true;
@@ -79,7 +79,7 @@ const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod)
 
 export const checkReadiness: Rule = (context, subject, tell) => {
   const verdict = readinessOf(context, subject);
-  const judged = judgedSubject(context, subject);
+  const judged = readinessSubject(context, subject);
   if (verdict === true || !judged) return [];
   const { ref } = subject;
   // the longest chain comes closest to the cause

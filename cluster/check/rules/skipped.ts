@@ -65,7 +65,7 @@ export const checkSkipped: Rule = (context, subject) => {
 
 /** Reports skipped commands of deleted Helm hooks. Helm usually deletes a hook as soon as it succeeds. */
 export const checkDeletedHooks = ({ informers, skipHistory }: CheckContext, namespace: string): RawFinding[] =>
-  skipHistory.of(namespace).hooks.flatMap((hook) => {
+  skipHistory.forNamespace(namespace).hooks.flatMap((hook) => {
     const resource = WORKLOADS.get(hook.workload.kind);
     const workload = resource && informers.informer(resource).get(namespace, hook.workload.name);
     if (workload && !workload.metadata.deletionTimestamp) return [];

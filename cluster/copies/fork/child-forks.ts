@@ -16,7 +16,7 @@ export interface ChildForks {
   /** Unregisters a fork that has stopped. */
   delete(stop: () => Promise<void>): void;
   /** Stops all forks recursively. */
-  end(): Promise<void>;
+  stopAll(): Promise<void>;
 }
 
 export const clusterStoppedError = (cause?: Error) =>
@@ -36,7 +36,7 @@ export function createChildForks(): ChildForks {
     },
     add: (stop) => void forks.add(stop),
     delete: (stop) => void forks.delete(stop),
-    async end() {
+    async stopAll() {
       isClosed = true;
       for (const listener of listeners) listener();
       listeners.clear();

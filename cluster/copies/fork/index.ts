@@ -112,7 +112,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   async function end(): Promise<void> {
     changes.stop();
     systemClock.clearTimeout(autoStartTimer);
-    await plane.childForks.end();
+    await plane.childForks.stopAll();
     await open.catch(() => {});
     await starting;
     await shutdown.unwind();

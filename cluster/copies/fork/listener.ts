@@ -37,11 +37,11 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     if (forkLease) socket.once("close", forkLease.hold());
     config.tlsTerminator().accept(socket, await getServer());
   };
-  const listener = await config.ports.take(() => listenTcp(config.host, 0, onConnection));
+  const listener = await config.ports.listenOnUnusedPort(() => listenTcp(config.host, 0, onConnection));
   port = listener.port;
   plane.apiListener = {
     port,
-    enter: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()),
+    accept: async (connection) => config.tlsTerminator().acceptInProcess(connection, await getServer()),
   };
   shutdown.add(() => listener.close());
   shutdown.add(async () => (await attached)?.closeStreams());

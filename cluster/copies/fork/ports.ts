@@ -11,7 +11,7 @@ export class PortHistory {
   readonly #used = new Set<number>();
 
   /** Calls `listen`, which picks any free port, until it returns one that was not used before. */
-  async take(listen: () => Promise<ListeningPort>): Promise<ListeningPort> {
+  async listenOnUnusedPort(listen: () => Promise<ListeningPort>): Promise<ListeningPort> {
     const rejected: ListeningPort[] = [];
     try {
       for (;;) {

@@ -80,15 +80,16 @@ const describeSecondDocument = (source: string, { line }: SourceDocument): strin
  * ignore.
  */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
-  const read = await yamlToJson(document.text).catch(() => undefined);
-  if (!read || read.duplicates.length > 0) {
+  const parsed = await yamlToJson(document.text).catch(() => undefined);
+  if (!parsed || parsed.duplicates.length > 0) {
     const { duplicates } = await yamlToJson(padToSourceLine(document)).catch((error: Error) => {
       throw new Error(`${source}: ${error.message}`);
     });
     throw new LinesError(duplicates.map((duplicate) => `${source}: yaml: ${duplicate}`));
   }
-  if (read.trailingLine !== undefined) throw new Error(describeTrailingText(source, document.line + read.trailingLine));
-  return toPlainJson(read.value as ExactJson);
+  if (parsed.trailingLine !== undefined)
+    throw new Error(describeTrailingText(source, document.line + parsed.trailingLine));
+  return toPlainJson(parsed.value as ExactJson);
 }
 
 /** The value of a file with a single YAML or JSON document; null if it is empty. */
@@ -106,8 +107,8 @@ export async function readYamlFile(file: string): Promise<unknown> {
 export async function readYamlText(file: string, onIgnored: (message: string) => void): Promise<string> {
   const [document, second] = splitDocuments(await readTextFile(file));
   if (!document) return "";
-  const read = await yamlToJson(document.text).catch(() => undefined);
-  if (read?.trailingLine !== undefined) onIgnored(describeTrailingText(file, document.line + read.trailingLine));
+  const parsed = await yamlToJson(document.text).catch(() => undefined);
+  if (parsed?.trailingLine !== undefined) onIgnored(describeTrailingText(file, document.line + parsed.trailingLine));
   if (second) onIgnored(describeSecondDocument(file, second));
   return padToSourceLine(document);
 }

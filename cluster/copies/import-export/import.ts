@@ -93,7 +93,7 @@ class Importer {
     const resource = await this.#resourceOf(manifest);
     const namespace = resource.namespaced ? (manifest.metadata.namespace ?? this.namespace) : "";
     if (namespace) await this.#ensureNamespace(namespace);
-    const ownerReferences = await this.#owners(manifest, namespace);
+    const ownerReferences = await this.#resolveOwners(manifest, namespace);
     const object: ConventionalObject = {
       ...manifest,
       metadata: { ...manifest.metadata, ...(ownerReferences && { ownerReferences }) },
@@ -208,7 +208,7 @@ class Importer {
    * Resolves owner references to UIDs in this cluster. Drops missing owners, which would make the garbage collector
    * delete the object.
    */
-  async #owners({ metadata }: ApiObject, namespace: string): Promise<ObjectMeta["ownerReferences"]> {
+  async #resolveOwners({ metadata }: ApiObject, namespace: string): Promise<ObjectMeta["ownerReferences"]> {
     if (!metadata.ownerReferences) return undefined;
     const found = await Promise.all(
       metadata.ownerReferences.map(async (owner) => {

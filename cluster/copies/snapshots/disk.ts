@@ -28,7 +28,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
       throw error;
     });
   /** Reads a snapshot's summary, or returns undefined if the folder is not a snapshot. */
-  const read = async (name: string): Promise<SnapshotSummary | undefined> => {
+  const readSummary = async (name: string): Promise<SnapshotSummary | undefined> => {
     const text = await readFile(path.join(snapshotFolder({ name }), "snapshot.json"), "utf8").catch(
       (error: NodeJS.ErrnoException) => {
         if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
@@ -57,7 +57,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
     async list() {
       await cleanup;
       assertFolderOwned(store);
-      const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(read));
+      const found = await Promise.all((await names()).filter((name) => !name.startsWith(".")).map(readSummary));
       return found.flatMap((summary) => summary ?? []);
     },
     async put(summary) {

@@ -115,9 +115,10 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
     swap() {
       assertFolderOwned(cluster.store);
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
-      const isOurs = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
-      for (const entry of entriesIn(current).filter(isOurs)) move(entry, current, staged(cluster.folder, id, "old"));
-      const added = entriesIn(fresh).filter(isOurs);
+      const belongsToCluster = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
+      for (const entry of entriesIn(current).filter(belongsToCluster))
+        move(entry, current, staged(cluster.folder, id, "old"));
+      const added = entriesIn(fresh).filter(belongsToCluster);
       writeFileSync(`${list}.partial`, JSON.stringify(added));
       renameSync(`${list}.partial`, list);
       for (const entry of added) move(entry, fresh, current);

@@ -38,7 +38,7 @@ export async function openIngress(
   shutdown.add(startIngressStatusUpdater(context, watched));
   let sites: ReadonlyMap<string, IngressHost> | undefined;
   shutdown.add(
-    watched.follow(() => {
+    watched.subscribe(() => {
       sites = undefined;
     }),
   );

@@ -40,7 +40,7 @@ export function watchIngresses(informers: Informers) {
     ingresses,
     isOurs,
     /** Calls `changed` when an Ingress or a class has changed. */
-    follow(changed: () => void): () => void {
+    subscribe(changed: () => void): () => void {
       const handler = { add: changed, update: changed, delete: changed };
       const stops = [ingresses.handle(handler), classes.handle(handler)];
       return () => {

@@ -29,7 +29,7 @@ it("does not call back after end()", () => {
   const ended = vi.fn();
   const lease = createIdleLease(1000, ended);
   const release = lease.hold();
-  lease.end();
+  lease.cancel();
   release();
   vi.advanceTimersByTime(5000);
   expect(ended).not.toHaveBeenCalled();

@@ -35,10 +35,10 @@ function validateMutation(mutation: Mutation, compiler: PolicyCompiler, path: st
   const patch = mutation[field];
   const out: FieldError[] = [];
   const expression = patch?.expression?.trim() ?? "";
-  const at = `${path}.${field}`;
-  if (!patch) out.push(required(at, `must be specified when patchType is ${type}`));
-  else if (expression === "") out.push(required(`${at}.expression`));
-  else out.push(...compiler.errors(expression, [wanted], `${at}.expression`, { patches: true }));
+  const fieldPath = `${path}.${field}`;
+  if (!patch) out.push(required(fieldPath, `must be specified when patchType is ${type}`));
+  else if (expression === "") out.push(required(`${fieldPath}.expression`));
+  else out.push(...compiler.errors(expression, [wanted], `${fieldPath}.expression`, { patches: true }));
   if (mutation[other])
     out.push(invalid(`${path}.${other}`, `{${other}}`, `must not be specified when patchType is ${type}`));
   return out;

@@ -54,7 +54,7 @@ export class Mutator {
 
   constructor({ paramKind, variables, matchConditions, mutations }: MutatingAdmissionPolicySpec) {
     const expressions = new Expressions({ params: Boolean(paramKind) });
-    for (const { name, expression } of variables ?? []) expressions.define(name, expression);
+    for (const { name, expression } of variables ?? []) expressions.addVariable(name, expression);
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
     this.#mutations = (mutations ?? []).map(({ patchType, applyConfiguration, jsonPatch }) => {
@@ -83,9 +83,9 @@ export class Mutator {
   }
 
   #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
-    let result: ReturnType<ReturnType<Expressions["round"]>["evaluate"]>;
+    let result: ReturnType<ReturnType<Expressions["startRound"]>["evaluate"]>;
     try {
-      result = this.#expressions.round(scope, BUDGET).evaluate(expression);
+      result = this.#expressions.startRound(scope, BUDGET).evaluate(expression);
     } catch (error) {
       throw error instanceof OutOfBudget ? new MutationError(error.message) : error;
     }

@@ -79,7 +79,7 @@ function environmentFor(
 ): CelEnvironment {
   const names = new TypeNames();
   const declare = ({ kind: name, schema }: Kind): string => {
-    names.at(`${name}${id}`, declaredObject(schema));
+    names.typeAtPath(`${name}${id}`, declaredObject(schema));
     return `${name}${id}`;
   };
   const [version = "", group = ""] = (paramKind?.apiVersion ?? "").split("/").reverse();

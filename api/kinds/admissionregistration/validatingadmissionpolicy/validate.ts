@@ -49,11 +49,11 @@ function validateAuditAnnotation(
   if (policy === "") out.push(invalid(`${path}.key`, key, "requires metadata.name be non-empty"));
   else out.push(...isQualifiedName(`${policy}/${key}`).map((text) => invalid(`${path}.key`, `${policy}/${key}`, text)));
   const expression = valueExpression.trim();
-  const at = `${path}.valueExpression`;
-  if (expression === "") return [...out, required(at, "valueExpression is not specified")];
+  const fieldPath = `${path}.valueExpression`;
+  if (expression === "") return [...out, required(fieldPath, "valueExpression is not specified")];
   if (byteLength(expression) > MAX_VALUE_EXPRESSION)
-    return [...out, required(at, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
-  return [...out, ...compiler.errors(expression, ["string", "null_type"], at, {}, valueExpression)];
+    return [...out, required(fieldPath, `must not exceed ${MAX_VALUE_EXPRESSION} bytes in length`)];
+  return [...out, ...compiler.errors(expression, ["string", "null_type"], fieldPath, {}, valueExpression)];
 }
 
 function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): FieldError[] {
@@ -84,9 +84,9 @@ function validateSpec(object: ValidatingAdmissionPolicy, conditions: boolean): F
   }
   const keys = new Set<string>();
   for (const [i, annotation] of auditAnnotations.entries()) {
-    const at = `spec.auditAnnotations[${i}]`;
-    out.push(...validateAuditAnnotation(object.metadata.name ?? "", annotation, compiler, at));
-    if (keys.has(annotation.key ?? "")) out.push(duplicate(`${at}.key`, annotation.key ?? ""));
+    const itemPath = `spec.auditAnnotations[${i}]`;
+    out.push(...validateAuditAnnotation(object.metadata.name ?? "", annotation, compiler, itemPath));
+    if (keys.has(annotation.key ?? "")) out.push(duplicate(`${itemPath}.key`, annotation.key ?? ""));
     keys.add(annotation.key ?? "");
   }
   return out;

@@ -66,7 +66,7 @@ export class PolicyValidator {
   }: ValidatingAdmissionPolicySpec) {
     this.#failsClosed = failurePolicy !== "Ignore";
     const expressions = new Expressions({ params: Boolean(paramKind) });
-    for (const { name, expression } of variables ?? []) expressions.define(name, expression);
+    for (const { name, expression } of variables ?? []) expressions.addVariable(name, expression);
     this.#expressions = expressions;
     this.#conditions = matchConditions?.length ? new MatchConditions(matchConditions, expressions) : undefined;
     this.#rules = (validations ?? []).map((validation) => ({
@@ -107,7 +107,7 @@ export class PolicyValidator {
   }
 
   #validate(scope: ExpressionScope): readonly PolicyViolation[] {
-    const round = this.#expressions.round(scope, BUDGET);
+    const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#rules.map(({ expression }) => round.evaluate(expression));
     const messages = this.#messages(scope, round, (i) => (results[i] as { value?: unknown }).value === false);
     return results.flatMap((result, index) => {
@@ -130,7 +130,7 @@ export class PolicyValidator {
   ): readonly (Evaluated | undefined)[] | OutOfBudget {
     const hasEnoughBudget = this.#maxMessageCost <= remaining;
     if (this.#maxMessageCost === 0 || (hasEnoughBudget && !this.#rules.some((_, i) => isNeeded(i)))) return [];
-    const round = this.#expressions.round(scope, remaining);
+    const round = this.#expressions.startRound(scope, remaining);
     try {
       return this.#rules.map(({ message }, i) =>
         message && (!hasEnoughBudget || isNeeded(i)) ? round.evaluate(message) : undefined,
@@ -143,7 +143,7 @@ export class PolicyValidator {
 
   #annotate(scope: ExpressionScope): PolicyResult {
     if (this.#annotations.length === 0) return EMPTY_RESULT;
-    const round = this.#expressions.round(scope, BUDGET);
+    const round = this.#expressions.startRound(scope, BUDGET);
     const results = this.#annotations.map(([key, expression]) => [key, round.evaluate(expression)] as const);
     return {
       refusals: [],

@@ -48,16 +48,16 @@ const TYPES: readonly {
   { path: ["response", "result", "message"], json: "string", field: "Status.response.result.message", type: "string" },
 ];
 
-const at = (value: unknown, path: readonly string[]): unknown =>
+const valueAtPath = (value: unknown, path: readonly string[]): unknown =>
   path.reduce<unknown>((found, key) => (isMap(found) ? found[key] : undefined), value);
-const textAt = (value: unknown, path: readonly string[]): string => (at(value, path) ?? "") as string;
+const textAt = (value: unknown, path: readonly string[]): string => (valueAtPath(value, path) ?? "") as string;
 
 /** Checks that a response is a ConversionReview of the version that was sent. */
 function checkType(review: unknown, version: ReviewVersion): void {
   const error = validateReviewType(review, GROUP, KIND, version);
   if (error !== undefined) throw new ConversionReviewError(error);
   for (const { path, json, field, type } of TYPES) {
-    const value = at(review, path);
+    const value = valueAtPath(review, path);
     if (value === undefined || value === null || jsonKind(value) === json) continue;
     throw new ConversionReviewError(
       `json: cannot unmarshal ${jsonKind(value)} into Go struct field ${field} of type ${type.replace("VERSION", version)}`,
@@ -86,5 +86,5 @@ export function convertedObjects(review: unknown, version: ReviewVersion, uid: s
     throw new ConversionReviewError(
       textAt(response, ["result", "message"]) || `response.result.status was '${status}', not 'Success'`,
     );
-  return (at(response, ["convertedObjects"]) ?? []) as readonly unknown[];
+  return (valueAtPath(response, ["convertedObjects"]) ?? []) as readonly unknown[];
 }

@@ -30,8 +30,8 @@ export function storedVersions(object: CustomResourceDefinition, before: string[
 
 function validateStoredVersions(object: CustomResourceDefinition): FieldError[] {
   const stored: readonly string[] | null = object.status?.storedVersions ?? null;
-  const at = "status.storedVersions";
-  if (!stored?.length) return [invalid(at, stored, "must have at least one stored version")];
+  const fieldPath = "status.storedVersions";
+  if (!stored?.length) return [invalid(fieldPath, stored, "must have at least one stored version")];
   const versions = versionsOf(object);
   const [known, names] = [new Set(stored), versions.map(({ name }) => name)];
   const [isDuplicate, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
@@ -40,11 +40,11 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => last.get(name) === i && !served.has(name));
   return [
-    ...missing.map(({ name }) => invalid(at, stored, `must have the storage version ${name}`)),
+    ...missing.map(({ name }) => invalid(fieldPath, stored, `must have the storage version ${name}`)),
     ...removed.map(({ name, i }) => {
       const until = `must remain in spec.versions until a storage migration ensures no data remains persisted in ${name} and removes ${name} from status.storedVersions`;
       return invalid(
-        `${at}[${i}]`,
+        `${fieldPath}[${i}]`,
         name,
         `missing from spec.versions; ${name} was previously a storage version, and ${until}`,
       );

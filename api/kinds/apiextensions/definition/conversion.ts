@@ -41,22 +41,22 @@ export function validateConversion(
   const { strategy = "", webhook } = conversion;
   const client = webhook?.clientConfig;
   const reviews = webhook?.conversionReviewVersions ?? [];
-  const at = `${path}.webhookClientConfig`;
+  const fieldPath = `${path}.webhookClientConfig`;
   const out: FieldError[] = [];
   if (strategy === "") out.push(required(`${path}.strategy`));
   else if (!STRATEGIES.includes(strategy)) out.push(notSupportedText(`${path}.strategy`, strategy, STRATEGIES));
   if (strategy !== "Webhook") {
-    if (client) out.push(forbidden(at, "should not be set when strategy is not set to Webhook"));
+    if (client) out.push(forbidden(fieldPath, "should not be set when strategy is not set to Webhook"));
     if (reviews.length > 0)
       out.push(forbidden(`${path}.conversionReviewVersions`, "should not be set when strategy is not set to Webhook"));
     return out;
   }
-  if (!client) out.push(required(at, "required when strategy is set to Webhook"));
+  if (!client) out.push(required(fieldPath, "required when strategy is set to Webhook"));
   else {
     const { caBundle } = client;
-    out.push(...validateWebhookClient(client, at));
+    out.push(...validateWebhookClient(client, fieldPath));
     const error = readableBundle ? validateCABundle(caBundle) : undefined;
-    if (error) out.push(invalid(`${at}.caBundle`, caBundle, error));
+    if (error) out.push(invalid(`${fieldPath}.caBundle`, caBundle, error));
   }
   return [...out, ...validateReviewVersions(reviews, knownReview, `${path}.conversionReviewVersions`)];
 }

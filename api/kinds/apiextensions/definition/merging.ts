@@ -73,9 +73,9 @@ export function validateListType(schema: JSONSchemaProps, path: string, atomicSe
 }
 
 function validateMap(schema: JSONSchemaProps, path: string, keys: readonly string[], out: FieldError[]): void {
-  const at = `${path}.x-kubernetes-list-map-keys`;
+  const fieldPath = `${path}.x-kubernetes-list-map-keys`;
   const item = itemOf(schema);
-  if (keys.length === 0) out.push(required(at, "must not be empty if x-kubernetes-list-type is map"));
+  if (keys.length === 0) out.push(required(fieldPath, "must not be empty if x-kubernetes-list-type is map"));
   if (schema.items === undefined)
     out.push(required(`${path}.items`, "must have a schema if x-kubernetes-list-type is map"));
   else if (!item)
@@ -95,7 +95,7 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
   const badValue = new PrintedValue(goJson(keys));
   for (const key of keys) {
     const { type } = item.properties?.[key] ?? {};
-    if (!item.properties?.[key]) out.push(invalid(at, badValue, "entries must all be names of item properties"));
+    if (!item.properties?.[key]) out.push(invalid(fieldPath, badValue, "entries must all be names of item properties"));
     else if (type === "array" || type === "object")
       out.push(
         invalid(
@@ -104,7 +104,7 @@ function validateMap(schema: JSONSchemaProps, path: string, keys: readonly strin
           "must be a scalar type if parent array's x-kubernetes-list-type is map",
         ),
       );
-    if (seen.has(key)) out.push(invalid(at, badValue, "must not contain duplicate entries"));
+    if (seen.has(key)) out.push(invalid(fieldPath, badValue, "must not contain duplicate entries"));
     seen.add(key);
   }
 }
@@ -123,11 +123,11 @@ export function validateMergeKeys(schema: JSONSchemaProps, path: string): FieldE
   for (const key of listType === "map" ? keys : []) {
     const property = item.properties?.[key];
     if (!property) continue;
-    const at = `${path}.items.properties[${key}]`;
+    const itemPath = `${path}.items.properties[${key}]`;
     const text = "this property is in x-kubernetes-list-map-keys, so it";
     if (!item.required?.includes(key) && property.default === undefined)
-      out.push(required(`${at}.default`, `${text} must have a default or be a required property`));
-    if (property.nullable) out.push(forbidden(`${at}.nullable`, `${text} cannot be nullable`));
+      out.push(required(`${itemPath}.default`, `${text} must have a default or be a required property`));
+    if (property.nullable) out.push(forbidden(`${itemPath}.nullable`, `${text} cannot be nullable`));
   }
   return out;
 }

@@ -47,10 +47,10 @@ export function validateSubresources(subresources: CustomResourceSubresources | 
   below("specReplicasPath", ".spec");
   below("statusReplicasPath", ".status");
   const selector = scale.labelSelectorPath ?? "";
-  const at = `${path}.scale.labelSelectorPath`;
-  const errors = selector === "" ? [] : simplePath(at, selector);
+  const fieldPath = `${path}.scale.labelSelectorPath`;
+  const errors = selector === "" ? [] : simplePath(fieldPath, selector);
   if (selector !== "" && errors.length === 0 && !/^\.(spec|status)\./.test(selector))
-    errors.push(invalid(at, typed(selector), "should be a json path under either .spec or .status"));
+    errors.push(invalid(fieldPath, typed(selector), "should be a json path under either .spec or .status"));
   return [...out, ...errors];
 }
 

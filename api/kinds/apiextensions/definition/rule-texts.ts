@@ -21,21 +21,23 @@ export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: Fi
       : undefined;
   for (const [i, item] of rules.entries()) {
     const { rule = "", message = "", messageExpression = "", reason, fieldPath: field = "" } = item;
-    const at = `${path}.x-kubernetes-validations[${i}]`;
+    const itemPath = `${path}.x-kubernetes-validations[${i}]`;
     const shortMessage = message.trim();
-    if (rule.trim() === "") out.push(required(`${at}.rule`, "rule is not specified"));
+    if (rule.trim() === "") out.push(required(`${itemPath}.rule`, "rule is not specified"));
     else if (message !== "" && shortMessage === "")
-      out.push(invalid(`${at}.message`, message, "must be non-empty if specified"));
-    else if (hasLineBreaks(shortMessage)) out.push(invalid(`${at}.message`, message, "must not contain line breaks"));
+      out.push(invalid(`${itemPath}.message`, message, "must be non-empty if specified"));
+    else if (hasLineBreaks(shortMessage))
+      out.push(invalid(`${itemPath}.message`, message, "must not contain line breaks"));
     else if (hasLineBreaks(rule.trim()) && shortMessage === "")
-      out.push(required(`${at}.message`, "message must be specified if rule contains line breaks"));
+      out.push(required(`${itemPath}.message`, "message must be specified if rule contains line breaks"));
     if (messageExpression !== "" && messageExpression.trim() === "")
-      out.push(required(`${at}.messageExpression`, "messageExpression must be non-empty if specified"));
-    if (reason !== undefined && !REASONS.includes(reason)) out.push(notSupported(`${at}.reason`, reason, REASONS));
+      out.push(required(`${itemPath}.messageExpression`, "messageExpression must be non-empty if specified"));
+    if (reason !== undefined && !REASONS.includes(reason))
+      out.push(notSupported(`${itemPath}.reason`, reason, REASONS));
     if (field === "") continue;
-    if (field.trim() === "") out.push(invalid(`${at}.fieldPath`, field, "must be non-empty if specified"));
-    if (hasLineBreaks(field)) out.push(invalid(`${at}.fieldPath`, field, "must not contain line breaks"));
+    if (field.trim() === "") out.push(invalid(`${itemPath}.fieldPath`, field, "must be non-empty if specified"));
+    if (hasLineBreaks(field)) out.push(invalid(`${itemPath}.fieldPath`, field, "must not contain line breaks"));
     if (structural && "error" in fieldPath(field, structural))
-      out.push(invalid(`${at}.fieldPath`, field, "must be a valid path"));
+      out.push(invalid(`${itemPath}.fieldPath`, field, "must be a valid path"));
   }
 }

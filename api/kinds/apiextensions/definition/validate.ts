@@ -51,10 +51,10 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   if (!shared.schema?.openAPIV3Schema)
     for (const [i, version] of versions.entries()) {
       if (version.schema?.openAPIV3Schema) continue;
-      const at = `spec.versions[${i}].schema.openAPIV3Schema`;
-      if (options.schemas) out.push(required(at));
+      const fieldPath = `spec.versions[${i}].schema.openAPIV3Schema`;
+      if (options.schemas) out.push(required(fieldPath));
       else if (!preserveUnknownFields && version.served)
-        out.push(required(at, "because otherwise all fields are pruned"));
+        out.push(required(fieldPath, "because otherwise all fields are pruned"));
     }
   const schemas = schemasOf(spec);
   const hasDefaults = preserveUnknownFields && someSchema(schemas, (schema) => schema.default !== undefined);
@@ -67,32 +67,35 @@ export function validateSpec(spec: DefinitionSpec, options: DefinitionValidation
   const byName = new Map([...versions].reverse().map((version) => [version.name, version]));
   const ownSubresources = versions.some(({ subresources }) => subresources);
   for (const [i, version] of versions.entries()) {
-    const at = `spec.versions[${i}]`;
+    const itemPath = `spec.versions[${i}]`;
     const messages = isDNS1035Label(version.name ?? "");
-    if (messages.length > 0) out.push(invalid(`${at}.name`, version.name ?? "", messages.join(",")));
+    if (messages.length > 0) out.push(invalid(`${itemPath}.name`, version.name ?? "", messages.join(",")));
     out.push(
       ...deprecationTexts(version).map((text) =>
-        invalid(`${at}.deprecationWarning`, typed(version.deprecationWarning), text),
+        invalid(`${itemPath}.deprecationWarning`, typed(version.deprecationWarning), text),
       ),
     );
     const { status } = (ownSubresources ? byName.get(version.name) : shared)?.subresources ?? {};
     out.push(
       ...validateSchemaOf(
         version.schema,
-        `${at}.schema`,
+        `${itemPath}.schema`,
         status !== undefined,
         all,
         options.unchanged.has(version.name),
       ),
     );
-    out.push(...validateSubresources(version.subresources, `${at}.subresources`), ...validateColumns(version, at));
+    out.push(
+      ...validateSubresources(version.subresources, `${itemPath}.subresources`),
+      ...validateColumns(version, itemPath),
+    );
     if (version.selectableFields?.length) {
       if (version.schema?.openAPIV3Schema)
-        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, at, version.name, options));
+        out.push(...validateSelectable(version, version.schema.openAPIV3Schema, itemPath, version.name, options));
       else
         out.push(
           invalid(
-            `${at}.selectableFields`,
+            `${itemPath}.selectableFields`,
             "",
             "may only be set when `version.schema.openAPIV3Schema` is not included",
           ),

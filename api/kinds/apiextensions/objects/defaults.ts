@@ -7,9 +7,9 @@ import { has, isMap } from "./values.js";
 /** How defaults are applied to a node. */
 interface DefaultingPlan {
   /** Defaults of this node's properties. */
-  readonly own: readonly (readonly [string, Structural])[];
+  readonly propertyDefaults: readonly (readonly [string, Structural])[];
   /** Whether a node below has defaults. */
-  readonly below: boolean;
+  readonly hasNestedDefaults: boolean;
 }
 
 const planOf = compiled(({ properties, additional, items }: Structural): DefaultingPlan => {
@@ -19,8 +19,8 @@ const planOf = compiled(({ properties, additional, items }: Structural): Default
     ...(items ? [items] : []),
   ];
   return {
-    own: [...properties].filter(([, property]) => hasDefault(property)),
-    below: children.some((child) => hasDefault(child) || planOf(child).below),
+    propertyDefaults: [...properties].filter(([, property]) => hasDefault(property)),
+    hasNestedDefaults: children.some((child) => hasDefault(child) || planOf(child).hasNestedDefaults),
   };
 });
 
@@ -34,7 +34,7 @@ const isNonNullableNull = (value: unknown, schema: Structural): boolean => value
 export function applyDefaults(value: unknown, schema: Structural | undefined): void {
   if (!schema || typeof value !== "object" || value === null) return;
   const plan = planOf(schema);
-  if (!plan.below) return;
+  if (!plan.hasNestedDefaults) return;
   const { properties, additional, items } = schema;
   if (Array.isArray(value)) {
     if (!items) return;
@@ -45,7 +45,7 @@ export function applyDefaults(value: unknown, schema: Structural | undefined): v
     return;
   }
   if (!isMap(value)) return;
-  for (const [name, property] of plan.own)
+  for (const [name, property] of plan.propertyDefaults)
     if (!has(value, name) || isNonNullableNull(value[name], property)) define(value, name, defaultOf(property));
   for (const key in value) {
     const property = properties.get(key);

@@ -24,7 +24,7 @@ export type ReadMetadata = (
 ) => { readonly metadata: ObjectMeta; readonly strictErrors: readonly string[] };
 
 /** Whether a schema has embedded resources. */
-const embeds = someNode(({ props }) => props["x-kubernetes-embedded-resource"] === true);
+const hasEmbeddedResources = someNode(({ props }) => props["x-kubernetes-embedded-resource"] === true);
 
 /** Calls `visit` for every embedded resource, outer ones first, with its path. */
 function visitEmbedded(
@@ -33,7 +33,7 @@ function visitEmbedded(
   path: string,
   visit: (resource: JsonMap, path: string) => void,
 ): void {
-  if (!schema || typeof value !== "object" || value === null || !embeds(schema)) return;
+  if (!schema || typeof value !== "object" || value === null || !hasEmbeddedResources(schema)) return;
   if (Array.isArray(value))
     for (const [i, item] of value.entries()) visitEmbedded(item, schema.items, `${path}[${i}]`, visit);
   if (!isMap(value)) return;

@@ -22,8 +22,8 @@ function nested(object: JsonMap, path: string, type: "int64" | "string"): Nested
     if (!has(value, part)) return { value: undefined };
     value = value[part];
   }
-  const fits = type === "string" ? typeof value === "string" : isInt(value);
-  return fits ? { value } : { fault: accessorError(parts, value, type) };
+  const hasExpectedType = type === "string" ? typeof value === "string" : isInt(value);
+  return hasExpectedType ? { value } : { fault: accessorError(parts, value, type) };
 }
 
 const accessorError = (parts: readonly string[], value: unknown, type: string): string =>

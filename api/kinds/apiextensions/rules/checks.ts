@@ -12,7 +12,7 @@ import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
 import { type DeclType, declaredType, isEmbedded } from "./types.js";
 import { usesOf } from "./uses.js";
-import { plainValue, reader } from "./values.js";
+import { createValueReader, plainValue } from "./values.js";
 
 /** The rules of a node, and how they read its values. */
 interface SchemaRules {
@@ -22,7 +22,7 @@ interface SchemaRules {
 }
 
 /** Functions whose result depends on whether a list is a set or a map. */
-const COMPARING = new Set(["_==_", "_!=_", "_+_"]);
+const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
 
 /** Only the program is kept: the syntax trees and the types of all nodes are much larger. */
 const runnable = (expression: Runnable | undefined): Runnable | undefined =>
@@ -36,14 +36,14 @@ function rulesOf(from: Structural, node: Structural, declared: DeclType, isResou
   const comparesLists = checked.some(({ facts }) =>
     Array.from(facts.calls).some(
       ([call, { name }]) =>
-        COMPARING.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
+        LIST_TYPE_OPERATORS.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
     ),
   );
   const uses = usesOf(
     checked.map(({ tree }) => tree),
     ["self", "oldSelf"],
   );
-  const readValue = (reader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
+  const readValue = (createValueReader(node, uses, comparesLists, isResource) ?? ((value) => value)) as (
     value: CelValue,
   ) => CelValue;
   const kept = list.map((item) => ({ ...item, rule: runnable(item.rule), message: runnable(item.message) }));

@@ -34,7 +34,7 @@ const SELF_TYPE = "selfType";
 
 function environmentOf(declared: DeclType, optionalOld: boolean): CelEnvironment {
   const names = new TypeNames();
-  const self = formatType(names.at(SELF_TYPE, declared));
+  const self = formatType(names.typeAtPath(SELF_TYPE, declared));
   return new CelEnvironment({
     variables: { self, oldSelf: optionalOld ? `optional_type(${self})` : self },
     dynamicTypes: names.provider,

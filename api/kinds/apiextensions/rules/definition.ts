@@ -103,14 +103,14 @@ class RuleValidator {
         declared: declared?.element,
       });
     if (rules.length === 0 || this.hasErrors(path)) return;
-    const at = `${path}.x-kubernetes-validations`;
+    const fieldPath = `${path}.x-kubernetes-validations`;
     if (declared)
       for (const [i, compiled] of compileRules(rules, node, declared).entries())
-        this.validateRule(compiled, `${at}[${i}]`, declared, context);
+        this.validateRule(compiled, `${fieldPath}[${i}]`, declared, context);
     else {
       const reason =
         "failed to construct type information for x-kubernetes-validations rules: unable to convert structural schema to CEL declarations";
-      this.errors.push(internal(at, `internal error: ${reason}`));
+      this.errors.push(internal(fieldPath, `internal error: ${reason}`));
     }
   }
 

@@ -9,17 +9,17 @@ export interface SchemasWithRules {
   readonly any: boolean;
 }
 
-const hasOwn = (props: JSONSchemaProps): boolean => (props["x-kubernetes-validations"]?.length ?? 0) > 0;
+const hasDirectRules = (props: JSONSchemaProps): boolean => (props["x-kubernetes-validations"]?.length ?? 0) > 0;
 
 /** Whether there are rules in parts of a schema that are not nodes themselves. */
-function within(parts: readonly JSONSchemaProps[] | undefined): boolean {
+function containsRules(parts: readonly JSONSchemaProps[] | undefined): boolean {
   return (
     parts?.some((part) => {
       const { properties = {}, additionalProperties: additional, items, allOf } = part;
       const below = [...Object.values(properties), additional, items].filter(
         (subschema): subschema is JSONSchemaProps => typeof subschema === "object" && !Array.isArray(subschema),
       );
-      return hasOwn(part) || within(allOf) || within(below);
+      return hasDirectRules(part) || containsRules(allOf) || containsRules(below);
     }) ?? false
   );
 }
@@ -29,9 +29,9 @@ export function findSchemasWithRules(schema: Structural): SchemasWithRules {
   let any = false;
   const visit = (node: Structural): boolean => {
     const { props, properties, additional, items } = node;
-    const own = hasOwn(props);
+    const own = hasDirectRules(props);
     any ||= own;
-    let found = own || within(props.allOf);
+    let found = own || containsRules(props.allOf);
     for (const property of properties.values()) if (visit(property)) found = true;
     if (typeof additional === "object" && visit(additional)) found = true;
     if (items && visit(items)) found = true;

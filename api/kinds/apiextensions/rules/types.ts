@@ -88,10 +88,10 @@ export const isEmbedded = (node: Structural): boolean => node.props["x-kubernete
  */
 export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
   (isResource ? typeOfResource : typeOfValue)(node);
-const typeOfResource = compiled((node: Structural) => read(node, true));
-const typeOfValue = compiled((node: Structural) => read(node, false));
+const typeOfResource = compiled((node: Structural) => buildDeclType(node, true));
+const typeOfValue = compiled((node: Structural) => buildDeclType(node, false));
 
-function read(schema: Structural, isResource: boolean): DeclType | undefined {
+function buildDeclType(schema: Structural, isResource: boolean): DeclType | undefined {
   const { props } = schema;
   if (props["x-kubernetes-int-or-string"]) return { type: DYN, maxElements: maxBytes(props.maxLength), minSize: 1 };
   const node = isResource ? withObjectMeta(schema) : schema;
@@ -133,13 +133,13 @@ function read(schema: Structural, isResource: boolean): DeclType | undefined {
 export const sizesOf =
   (declared: DeclType): Sizes =>
   ([, ...steps]) => {
-    let at: DeclType | undefined = declared;
+    let typeAtPath: DeclType | undefined = declared;
     for (const step of steps) {
-      if (step === "@items" || step === "@values") at = at?.element;
-      else if (step === "@keys") at = at?.type.kind === "map" ? KEY : undefined;
-      else at = at?.fields?.get(step);
+      if (step === "@items" || step === "@values") typeAtPath = typeAtPath?.element;
+      else if (step === "@keys") typeAtPath = typeAtPath?.type.kind === "map" ? KEY : undefined;
+      else typeAtPath = typeAtPath?.fields?.get(step);
     }
-    return at?.maxElements;
+    return typeAtPath?.maxElements;
   };
 
 /** Names object types by their path. Types are registered lazily, as rules refer to them. */
@@ -147,7 +147,7 @@ export class TypeNames {
   private readonly known = new Map<string, DeclType>();
 
   /** The type of the value at a path. */
-  at(path: string, declared: DeclType): CelType {
+  typeAtPath(path: string, declared: DeclType): CelType {
     const { element, fields } = declared;
     if (fields) {
       this.known.set(path, declared);
@@ -155,8 +155,8 @@ export class TypeNames {
     }
     if (!element) return declared.type;
     return declared.type.kind === "list"
-      ? listType(this.at(`${path}.@idx`, element))
-      : mapType(STRING, this.at(`${path}.@elem`, element));
+      ? listType(this.typeAtPath(`${path}.@idx`, element))
+      : mapType(STRING, this.typeAtPath(`${path}.@elem`, element));
   }
 
   readonly provider: TypeProvider = (name) => {
@@ -167,7 +167,7 @@ export class TypeNames {
         // `self.namespace` means the same as `self.__namespace__`.
         const key = !fields.has(field) && isReserved(field) ? `__${field}__` : field;
         const declared = fields.get(key);
-        return declared && this.at(`${name}.${key}`, declared);
+        return declared && this.typeAtPath(`${name}.${key}`, declared);
       },
     };
   };

@@ -85,7 +85,7 @@ function objectReader(node: Structural, use: Use, keepListTypes: boolean): Value
   const parts: [string, (value: CelValue) => CelValue | CelError | undefined][] = [];
   for (const [name, property] of node.properties) {
     const part = use.whole ? WHOLE : use.fields.get(name);
-    const read = part && reader(property, part, keepListTypes);
+    const read = part && createValueReader(property, part, keepListTypes);
     if (part && (read || property.props.nullable)) parts.push([name, unlessNull(read)]);
   }
   if (parts.length === 0) return undefined;
@@ -105,7 +105,7 @@ function objectReader(node: Structural, use: Use, keepListTypes: boolean): Value
 }
 
 function mapReader(values: Structural, keepListTypes: boolean): ValueReader | undefined {
-  const read = reader(values, WHOLE, keepListTypes);
+  const read = createValueReader(values, WHOLE, keepListTypes);
   if (!read) return undefined;
   return (value) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
@@ -127,7 +127,7 @@ function identityOf({ props }: Structural): ((element: CelValue) => unknown) | u
 }
 
 function listReader(node: Structural, keepListTypes: boolean): ValueReader | undefined {
-  const read = node.items && reader(node.items, WHOLE, keepListTypes);
+  const read = node.items && createValueReader(node.items, WHOLE, keepListTypes);
   const identity = keepListTypes ? identityOf(node) : undefined;
   if (!read && !identity) return undefined;
   return (value) => {
@@ -141,7 +141,7 @@ function listReader(node: Structural, keepListTypes: boolean): ValueReader | und
  * Returns a converter for a node's values, or undefined if none is needed. `keepListTypes` preserves set and map
  * semantics, for rules that compare or concatenate lists.
  */
-export function reader(
+export function createValueReader(
   schema: Structural,
   use: Use,
   keepListTypes: boolean,

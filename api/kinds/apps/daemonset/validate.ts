@@ -32,18 +32,18 @@ function validateStrategy(strategy: DaemonSetUpdateStrategy, path: string): Fiel
     return [notSupported(path, showInternal("DaemonSetUpdateStrategy", strategy), ["RollingUpdate", "OnDelete"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`)];
-  const at = `${path}.rollingUpdate`;
+  const fieldPath = `${path}.rollingUpdate`;
   const { maxUnavailable = 0, maxSurge = 0 } = rolling;
   const out = [
-    ...validatePositiveIntOrPercent(maxUnavailable, `${at}.maxUnavailable`),
-    ...validatePositiveIntOrPercent(maxSurge, `${at}.maxSurge`),
-    ...validateAtMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
-    ...validateAtMost100Percent(maxSurge, `${at}.maxSurge`),
+    ...validatePositiveIntOrPercent(maxUnavailable, `${fieldPath}.maxUnavailable`),
+    ...validatePositiveIntOrPercent(maxSurge, `${fieldPath}.maxSurge`),
+    ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
+    ...validateAtMost100Percent(maxSurge, `${fieldPath}.maxSurge`),
   ];
   const [unavailable, surge] = [intOrPercentValue(maxUnavailable) !== 0, intOrPercentValue(maxSurge) !== 0];
   if (unavailable && surge)
-    out.push(invalid(`${at}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
-  if (!unavailable && !surge) out.push(required(`${at}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
+    out.push(invalid(`${fieldPath}.maxSurge`, maxSurge, "may not be set when maxUnavailable is non-zero"));
+  if (!unavailable && !surge) out.push(required(`${fieldPath}.maxUnavailable`, "cannot be 0 when maxSurge is 0"));
   return out;
 }
 

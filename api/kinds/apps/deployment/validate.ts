@@ -34,15 +34,15 @@ function validateStrategy(strategy: DeploymentStrategy, path: string): FieldErro
     return [notSupported(path, showInternal("DeploymentStrategy", strategy), ["Recreate", "RollingUpdate"])];
   const rolling = strategy.rollingUpdate;
   if (!rolling) return [required(`${path}.rollingUpdate`, "this should be defaulted and never be nil")];
-  const at = `${path}.rollingUpdate`;
+  const fieldPath = `${path}.rollingUpdate`;
   const { maxUnavailable = 0, maxSurge = 0 } = rolling;
   return [
-    ...validatePositiveIntOrPercent(maxUnavailable, `${at}.maxUnavailable`),
-    ...validatePositiveIntOrPercent(maxSurge, `${at}.maxSurge`),
+    ...validatePositiveIntOrPercent(maxUnavailable, `${fieldPath}.maxUnavailable`),
+    ...validatePositiveIntOrPercent(maxSurge, `${fieldPath}.maxSurge`),
     ...(intOrPercentValue(maxUnavailable) === 0 && intOrPercentValue(maxSurge) === 0
-      ? [invalid(`${at}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0")]
+      ? [invalid(`${fieldPath}.maxUnavailable`, maxUnavailable, "may not be 0 when `maxSurge` is 0")]
       : []),
-    ...validateAtMost100Percent(maxUnavailable, `${at}.maxUnavailable`),
+    ...validateAtMost100Percent(maxUnavailable, `${fieldPath}.maxUnavailable`),
   ];
 }
 

@@ -42,10 +42,10 @@ function validateRollingUpdate(rolling: RollingUpdateStatefulSetStrategy, path: 
   const out = validateNonnegative(rolling.partition ?? 0, `${path}.partition`);
   const max = rolling.maxUnavailable;
   if (max === undefined) return out;
-  const at = `${path}.maxUnavailable`;
-  out.push(...validatePositiveIntOrPercent(max, at));
-  if (intOrPercentValue(max) === 0) out.push(invalid(at, max, "cannot be 0"));
-  return [...out, ...validateAtMost100Percent(max, at)];
+  const fieldPath = `${path}.maxUnavailable`;
+  out.push(...validatePositiveIntOrPercent(max, fieldPath));
+  if (intOrPercentValue(max) === 0) out.push(invalid(fieldPath, max, "cannot be 0"));
+  return [...out, ...validateAtMost100Percent(max, fieldPath)];
 }
 
 function validateUpdateStrategy(spec: StatefulSetSpec, path: string): FieldError[] {
@@ -89,10 +89,10 @@ function templateOfPods(spec: StatefulSetSpec): PodTemplateSpec {
   const claims = new Set((spec.volumeClaimTemplates ?? []).map((c) => c.metadata?.name ?? ""));
   if (!template.spec || (claims.size === 0 && !template.spec.subdomain && !template.spec.hostname)) return template;
   const volumes: Volume[] = Array.from(claims, (name) => ({ name, persistentVolumeClaim: { claimName: name } }));
-  const own = (template.spec.volumes ?? []).filter((v) => !claims.has(v.name ?? ""));
+  const templateVolumes = (template.spec.volumes ?? []).filter((v) => !claims.has(v.name ?? ""));
   return {
     ...template,
-    spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...own] },
+    spec: { ...template.spec, subdomain: undefined, hostname: undefined, volumes: [...volumes, ...templateVolumes] },
   };
 }
 
@@ -132,15 +132,15 @@ function validateSpec(
   if (!compiled) out.push(invalid(`${path}.selector`, showSelector(selector), ""));
   else {
     const template = templateOfPods(spec);
-    const at = `${path}.template`;
+    const fieldPath = `${path}.template`;
     const annotations = template.metadata?.annotations;
-    out.push(...validateTemplateLabels(template, compiled, at));
-    if (!set.skipPodTemplate) out.push(...validatePodTemplateSpec(template, at, options));
+    out.push(...validateTemplateLabels(template, compiled, fieldPath));
+    if (!set.skipPodTemplate) out.push(...validatePodTemplateSpec(template, fieldPath, options));
     // Labels and annotations are validated twice, as upstream does, so the causes list both.
     out.push(
-      ...validateLabels(template.metadata?.labels, `${at}.labels`),
-      ...validateAnnotations(annotations, `${at}.annotations`),
-      ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${at}.annotations`, options),
+      ...validateLabels(template.metadata?.labels, `${fieldPath}.labels`),
+      ...validateAnnotations(annotations, `${fieldPath}.annotations`),
+      ...validatePodAnnotations(annotations, template.spec ?? { containers: [] }, `${fieldPath}.annotations`, options),
     );
   }
   return [...out, ...validateLongRunningTemplate(spec.template, "StatefulSet", `${path}.template`)];

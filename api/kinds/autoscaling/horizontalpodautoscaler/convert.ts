@@ -90,8 +90,8 @@ export function toV1(object: HorizontalPodAutoscaler): AutoscalerV1 {
     object;
   const metadata = dropRoundTripAnnotations(object.metadata);
   const annotations: Record<string, string> = {};
-  const others = (spec.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
-  if (others.length) annotations[METRICS] = goJson(others.map(specToV1));
+  const otherMetrics = (spec.metrics ?? []).filter((metric) => !isCpuUtilization(metric));
+  if (otherMetrics.length) annotations[METRICS] = goJson(otherMetrics.map(specToV1));
   if (status.currentMetrics?.length) annotations[CURRENT_METRICS] = goJson(status.currentMetrics.map(statusToV1));
   if (spec.behavior)
     annotations[BEHAVIOR] = goJson({
@@ -140,20 +140,20 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
     status = emptyStruct<autoscalingV1.HorizontalPodAutoscalerStatus>(),
   } = object;
   const annotations = object.metadata.annotations ?? {};
-  const read = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
+  const readAnnotation = <T>(name: string, parse: (text: string) => T | undefined): T | undefined =>
     annotations[name] === undefined ? undefined : parse(annotations[name]);
   const utilization = spec.targetCPUUtilizationPercentage ?? undefined;
   let metrics = utilization === undefined ? [] : DEFAULT_METRICS(utilization);
-  const others = read(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
-  if (others) metrics = [...others, ...metrics];
-  const behavior = read(BEHAVIOR, (text) =>
+  const otherMetrics = readAnnotation(METRICS, (text) => JsonObjectReader.list(text, specFromV1));
+  if (otherMetrics) metrics = [...otherMetrics, ...metrics];
+  const behavior = readAnnotation(BEHAVIOR, (text) =>
     JsonObjectReader.object(text, (r) => ({
       scaleUp: rulesFromText(r.object("ScaleUp")),
       scaleDown: rulesFromText(r.object("ScaleDown")),
     })),
   );
   const cpu = status.currentCPUUtilizationPercentage ?? undefined;
-  const conditions = read(CONDITIONS, (text) =>
+  const conditions = readAnnotation(CONDITIONS, (text) =>
     JsonObjectReader.list(text, (r) => ({
       type: r.text("type") ?? "",
       status: r.text("status") ?? "",
@@ -178,7 +178,7 @@ export function fromV1(object: AutoscalerV1): HorizontalPodAutoscaler {
       currentReplicas: status.currentReplicas,
       desiredReplicas: status.desiredReplicas,
       currentMetrics:
-        read(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)) ??
+        readAnnotation(CURRENT_METRICS, (text) => JsonObjectReader.list(text, statusFromV1)) ??
         (cpu === undefined
           ? undefined
           : [{ type: "Resource", resource: { name: "cpu", current: { averageUtilization: cpu } } }]),

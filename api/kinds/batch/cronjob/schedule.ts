@@ -127,7 +127,7 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
     }
     spec = text.slice(space).trim();
   }
-  if (spec.startsWith(EVERY)) return every(spec);
+  if (spec.startsWith(EVERY)) return parseEvery(spec);
   if (spec.startsWith("@")) {
     const fields = Object.hasOwn(DESCRIPTORS, spec) ? DESCRIPTORS[spec] : undefined;
     if (fields === undefined) throw new ScheduleError(`unrecognized descriptor: ${spec}`);
@@ -144,11 +144,11 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
     month: parseField(month, MONTHS),
     weekday: parseField(weekday, WEEKDAYS),
   };
-  return { next: (at) => nextOf(fields, location, at) };
+  return { next: (at) => nextFireTime(fields, location, at) };
 }
 
 /** `@every`: a constant delay in whole seconds, at least one, counted from the current second. */
-function every(descriptor: string): Schedule {
+function parseEvery(descriptor: string): Schedule {
   let delay: number;
   try {
     delay = Math.max(Math.trunc(parseDuration(descriptor.slice(EVERY.length)) / 1000) * 1000, 1000);
@@ -177,7 +177,7 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
  * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `localTime`
  * returns a Date whose UTC fields hold the local time.
  */
-function nextOf(fields: CronFields, zone: TimeZone, from: number): number | undefined {
+function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));
   let at = Math.floor(from / 1000) * 1000 + 1000;
   // the smaller fields start again once a larger one has changed

@@ -75,10 +75,10 @@ function validateOnPodConditions(
 ): FieldError[] {
   const out = patterns.length > MAX_PATTERNS ? [tooMany(path, patterns.length, MAX_PATTERNS)] : [];
   for (const [i, pattern] of patterns.entries()) {
-    const at = `${path}[${i}]`;
-    out.push(...validateQualifiedName(pattern.type ?? "", `${at}.type`));
-    if (!pattern.status) out.push(required(`${at}.status`, validValues(STATUSES)));
-    else if (!STATUSES.includes(pattern.status)) out.push(notSupported(`${at}.status`, pattern.status, STATUSES));
+    const itemPath = `${path}[${i}]`;
+    out.push(...validateQualifiedName(pattern.type ?? "", `${itemPath}.type`));
+    if (!pattern.status) out.push(required(`${itemPath}.status`, validValues(STATUSES)));
+    else if (!STATUSES.includes(pattern.status)) out.push(notSupported(`${itemPath}.status`, pattern.status, STATUSES));
   }
   return out;
 }
@@ -139,16 +139,16 @@ function validateSuccessRule(rule: SuccessPolicyRule, completions: number, path:
     }
   }
   if (count !== undefined) {
-    const at = `${path}.succeededCount`;
-    out.push(...validateNonnegative(count, at));
+    const fieldPath = `${path}.succeededCount`;
+    out.push(...validateNonnegative(count, fieldPath));
     if (count > completions)
       out.push(
-        invalid(at, count, `must be less than or equal to ${completions} (the number of specified completions)`),
+        invalid(fieldPath, count, `must be less than or equal to ${completions} (the number of specified completions)`),
       );
     if (indexes !== undefined && count > total)
       out.push(
         invalid(
-          at,
+          fieldPath,
           count,
           `must be less than or equal to ${total} (the number of indexes in the specified succeededIndexes field)`,
         ),

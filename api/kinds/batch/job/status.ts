@@ -21,9 +21,9 @@ function validateUncounted(pods: JobStatus["uncountedTerminatedPods"]): FieldErr
   const seen = new Set<string>();
   return (["succeeded", "failed"] as const).flatMap((list) =>
     (pods?.[list] ?? []).flatMap((uid, i) => {
-      const at = `status.uncountedTerminatedPods.${list}[${i}]`;
-      if (uid === "") return [invalid(at, uid, "must not be empty")];
-      if (seen.has(uid)) return [duplicate(at, typed(uid))];
+      const itemPath = `status.uncountedTerminatedPods.${list}[${i}]`;
+      if (uid === "") return [invalid(itemPath, uid, "must not be empty")];
+      if (seen.has(uid)) return [duplicate(itemPath, typed(uid))];
       seen.add(uid);
       return [];
     }),

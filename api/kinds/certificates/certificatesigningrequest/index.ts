@@ -34,7 +34,7 @@ function populateTimestamps(
  * Existing approval conditions stay unchanged. When conditions were added or removed, validation reports it. Source:
  * preserveConditionInstances.
  */
-function preserve(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
+function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
   const kept = conditionsOf(old).filter((c) => c.type === type);
   const conditions = conditionsOf(object);
   if (kept.length !== conditions.filter((c) => c.type === type).length) return;
@@ -44,8 +44,8 @@ function preserve(object: CertificateSigningRequest, old: CertificateSigningRequ
 const status = statusView<CertificateSigningRequest>({
   resetFields: [["spec"], ["status", "conditions"]],
   prepareForUpdate(object, old, ctx) {
-    preserve(object, old, "Approved");
-    preserve(object, old, "Denied");
+    preserveConditions(object, old, "Approved");
+    preserveConditions(object, old, "Denied");
     populateTimestamps(object, old, ctx);
   },
   validateUpdate: (object, old) => validateCertificateSigningRequestUpdate(object, old, { certificate: true }),

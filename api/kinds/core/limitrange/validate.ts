@@ -53,8 +53,8 @@ function validateResource(
     add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is less than 1`);
   if (ratio !== undefined && min !== undefined && max !== undefined) {
     const fitsMilli = [ratio, min, max].every((q) => quantityValue(q) < MAX_MILLI);
-    const of = fitsMilli ? quantityMilliValue : quantityValue;
-    const bound = of(max) / of(min);
+    const toNumber = fitsMilli ? quantityMilliValue : quantityValue;
+    const bound = toNumber(max) / toNumber(min);
     if ((fitsMilli ? quantityMilliValue(ratio) / 1000 : quantityValue(ratio)) > bound)
       add("maxLimitRequestRatio", ratio, `ratio ${show(ratio)} is greater than max/min = ${bound.toFixed(6)}`);
   }

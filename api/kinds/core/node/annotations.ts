@@ -10,11 +10,11 @@ const PATH = "metadata.annotations";
 type AnnotationFields = Readonly<Record<string, unknown>>;
 
 /** Go's decoder matches keys in any case. */
-function lowered(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(lowered);
+function lowercaseKeys(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(lowercaseKeys);
   if (!value || typeof value !== "object") return value;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key.charAt(0).toLowerCase() + key.slice(1), lowered(item)]),
+    Object.entries(value).map(([key, item]) => [key.charAt(0).toLowerCase() + key.slice(1), lowercaseKeys(item)]),
   );
 }
 
@@ -42,15 +42,15 @@ function validateAvoidPods(text: string): FieldError[] {
   const reject = (error: string): FieldError[] => [invalid(`${PATH}.AvoidPods`, AVOID_PODS, error)];
   const error = goJSONError(text, "object", "v1.AvoidPods");
   if (error) return reject(error);
-  const entries = ((lowered(JSON.parse(text)) ?? {}) as AnnotationFields).preferAvoidPods ?? [];
+  const entries = ((lowercaseKeys(JSON.parse(text)) ?? {}) as AnnotationFields).preferAvoidPods ?? [];
   if (!Array.isArray(entries))
     return reject(mismatch(entries, "struct field AvoidPods.preferAvoidPods of type []v1.PreferAvoidPodsEntry"));
   return entries.flatMap((entry: unknown, i) => {
-    const at = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
+    const fieldPath = `${PATH}.${AVOID_PODS}[${i}].PodSignature`;
     const signature = isFields(entry) && isFields(entry.podSignature) ? entry.podSignature : {};
-    if (!isFields(signature.podController)) return [required(at)];
+    if (!isFields(signature.podController)) return [required(fieldPath)];
     return signature.podController.controller === false
-      ? [invalid(`${at}.PodController.Controller`, false, "must point to a controller")]
+      ? [invalid(`${fieldPath}.PodController.Controller`, false, "must point to a controller")]
       : [];
   });
 }

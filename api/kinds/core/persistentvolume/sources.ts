@@ -72,12 +72,12 @@ function iscsi(source: ISCSIPersistentVolumeSource, name: string, path: string):
 function glusterfs(source: GlusterfsPersistentVolumeSource, path: string): FieldError[] {
   const out = [...requireField(source.endpoints, `${path}.endpoints`), ...requireField(source.path, `${path}.path`)];
   const namespace = source.endpointsNamespace ?? undefined;
-  const at = `${path}.endpointsNamespace`;
+  const fieldPath = `${path}.endpointsNamespace`;
   if (namespace === "")
-    return [...out, invalid(at, "", "if the endpointnamespace is set, it must be a valid namespace name")];
+    return [...out, invalid(fieldPath, "", "if the endpointnamespace is set, it must be a valid namespace name")];
   return namespace === undefined
     ? out
-    : [...out, ...nameIsDNSLabel(namespace, false).map((text) => invalid(at, namespace, text))];
+    : [...out, ...nameIsDNSLabel(namespace, false).map((text) => invalid(fieldPath, namespace, text))];
 }
 
 const cinder = (source: CinderPersistentVolumeSource, path: string): FieldError[] => [

@@ -70,11 +70,11 @@ export function validateClaimSpec(
   if (modes.includes("ReadWriteOncePod") && modes.some((m) => m !== "ReadWriteOncePod" && ACCESS_MODES.includes(m)))
     out.push(forbidden(`${path}.accessModes`, "may not use ReadWriteOncePod with other access modes"));
   const storage = spec.resources?.requests?.storage;
-  const at = `${path}.resources[storage]`;
-  if (storage === undefined) out.push(required(at));
+  const fieldPath = `${path}.resources[storage]`;
+  if (storage === undefined) out.push(required(fieldPath));
   else if (compareQuantity(String(storage), "0") <= 0)
-    out.push(invalid(at, canonicalQuantity(String(storage)), "must be greater than zero"));
-  else out.push(...validateAmount("storage", String(storage), at));
+    out.push(invalid(fieldPath, canonicalQuantity(String(storage)), "must be greater than zero"));
+  else out.push(...validateAmount("storage", String(storage), fieldPath));
   if (spec.storageClassName) out.push(...validateDNS1123Subdomain(spec.storageClassName, `${path}.storageClassName`));
   if (spec.volumeMode !== undefined && !VOLUME_MODES.includes(spec.volumeMode))
     out.push(notSupported(`${path}.volumeMode`, spec.volumeMode, VOLUME_MODES));

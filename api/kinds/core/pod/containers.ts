@@ -46,18 +46,18 @@ export interface ContainerContext {
 function validateContainerPorts(ports: readonly ContainerPort[] | undefined, path: string): FieldError[] {
   const names = new Set<string>();
   return (ports ?? []).flatMap((port, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     if (port.name) {
       const messages = isValidPortName(port.name);
-      if (messages.length > 0) for (const text of messages) out.push(invalid(`${at}.name`, port.name, text));
-      else if (names.has(port.name)) out.push(duplicate(`${at}.name`, port.name));
+      if (messages.length > 0) for (const text of messages) out.push(invalid(`${itemPath}.name`, port.name, text));
+      else if (names.has(port.name)) out.push(duplicate(`${itemPath}.name`, port.name));
       else names.add(port.name);
     }
-    out.push(...validateRequired(port.containerPort, isValidPortNum, `${at}.containerPort`));
+    out.push(...validateRequired(port.containerPort, isValidPortNum, `${itemPath}.containerPort`));
     if (port.hostPort)
-      for (const text of isValidPortNum(port.hostPort)) out.push(invalid(`${at}.hostPort`, port.hostPort, text));
-    out.push(...validateOneOf(port.protocol, PROTOCOLS, `${at}.protocol`));
+      for (const text of isValidPortNum(port.hostPort)) out.push(invalid(`${itemPath}.hostPort`, port.hostPort, text));
+    out.push(...validateOneOf(port.protocol, PROTOCOLS, `${itemPath}.protocol`));
     return out;
   });
 }
@@ -111,17 +111,17 @@ function validateRestartRules(
     out.push(notSupported(`${path}.restartPolicy`, policy, RESTART_POLICIES));
   if (rules && rules.length > 20) out.push(tooMany(`${path}.restartPolicyRules`, rules.length, 20));
   for (const [i, rule] of (rules ?? []).entries()) {
-    const at = `${path}.restartPolicyRules[${i}]`;
+    const itemPath = `${path}.restartPolicyRules[${i}]`;
     const actions = ["Restart", "RestartAllContainers"];
-    if (!actions.includes(rule.action ?? "")) out.push(notSupported(`${at}.action`, rule.action ?? "", actions));
+    if (!actions.includes(rule.action ?? "")) out.push(notSupported(`${itemPath}.action`, rule.action ?? "", actions));
     if (!rule.exitCodes) {
-      out.push(required(`${at}.exitCodes`, "must be specified"));
+      out.push(required(`${itemPath}.exitCodes`, "must be specified"));
       continue;
     }
     const { operator = "", values = [] } = rule.exitCodes;
     if (!["In", "NotIn"].includes(operator))
-      out.push(notSupported(`${at}.exitCodes.operator`, operator, ["In", "NotIn"]));
-    if (values.length > 255) out.push(tooMany(`${at}.exitCodes.values`, values.length, 255));
+      out.push(notSupported(`${itemPath}.exitCodes.operator`, operator, ["In", "NotIn"]));
+    if (values.length > 255) out.push(tooMany(`${itemPath}.exitCodes.values`, values.length, 255));
   }
   return out;
 }
@@ -168,14 +168,14 @@ export function validateContainers(path: string, ctx: ContainerContext): FieldEr
   const names = new Set<string>();
   const out: FieldError[] = [];
   for (const [i, c] of containers.entries()) {
-    const at = `${path}[${i}]`;
-    addTo(out, validateContainerCommon(c, at, ctx));
-    if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
+    const itemPath = `${path}[${i}]`;
+    addTo(out, validateContainerCommon(c, itemPath, ctx));
+    if (names.has(c.name ?? "")) out.push(duplicate(`${itemPath}.name`, c.name ?? ""));
     names.add(c.name ?? "");
     if (c.lifecycle)
-      addTo(out, validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`));
-    addTo(out, validateProbes(c, at));
-    addTo(out, validateRestartRules(c.restartPolicy, c.restartPolicyRules, at));
+      addTo(out, validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${itemPath}.lifecycle`));
+    addTo(out, validateProbes(c, itemPath));
+    addTo(out, validateRestartRules(c.restartPolicy, c.restartPolicyRules, itemPath));
   }
   return [...out, ...hostPortConflicts(containers, path)];
 }
@@ -185,32 +185,35 @@ export function validateInitContainers(path: string, ctx: ContainerContext): Fie
   const names = new Set((ctx.spec.containers ?? []).map((c) => c.name ?? ""));
   const out: FieldError[] = [];
   for (const [i, c] of ctx.spec.initContainers.entries()) {
-    const at = `${path}[${i}]`;
-    out.push(...validateContainerCommon(c, at, ctx));
+    const itemPath = `${path}[${i}]`;
+    out.push(...validateContainerCommon(c, itemPath, ctx));
     // Without a restart policy the rules are not validated.
-    if (c.restartPolicy !== undefined) out.push(...validateRestartRules(c.restartPolicy, c.restartPolicyRules, at));
+    if (c.restartPolicy !== undefined)
+      out.push(...validateRestartRules(c.restartPolicy, c.restartPolicyRules, itemPath));
     else if (c.restartPolicyRules?.length)
-      out.push(required(`${at}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
-    if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
+      out.push(required(`${itemPath}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
+    if (names.has(c.name ?? "")) out.push(duplicate(`${itemPath}.name`, c.name ?? ""));
     else if (c.name) names.add(c.name);
     // Init containers run one after the other, so only ports within one container can conflict. Errors name the list's
     // first item.
     out.push(...hostPortConflicts([c], path));
     if (isSidecar(c))
       out.push(
-        ...validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${at}.lifecycle`),
-        ...validateProbes(c, at),
+        ...validateLifecycle(c.lifecycle, ctx.spec.terminationGracePeriodSeconds, `${itemPath}.lifecycle`),
+        ...validateProbes(c, itemPath),
       );
     else {
       for (const field of ["lifecycle", "livenessProbe", "readinessProbe", "startupProbe"] as const)
         if (c[field])
-          out.push(forbidden(`${at}.${field}`, "may not be set for init containers without restartPolicy=Always"));
+          out.push(
+            forbidden(`${itemPath}.${field}`, "may not be set for init containers without restartPolicy=Always"),
+          );
       if (!ctx.options.allowExistingRestartContainerForNonSidecarInitContainer)
         for (const [j, p] of (c.resizePolicy ?? []).entries())
           if (p.restartPolicy === "RestartContainer")
             out.push(
               invalid(
-                `${at}.resizePolicy[${j}].restartPolicy`,
+                `${itemPath}.resizePolicy[${j}].restartPolicy`,
                 typed(p.restartPolicy),
                 "must not be set to 'RestartContainer' for non-sidecar initContainers",
               ),
@@ -243,22 +246,24 @@ function isSet(c: EphemeralContainer, field: (typeof NOT_FOR_EPHEMERAL)[number])
 
 export function validateEphemeralContainers(path: string, ctx: ContainerContext): FieldError[] {
   if (!ctx.spec.ephemeralContainers?.length) return [];
-  const others = new Set([...(ctx.spec.containers ?? []), ...(ctx.spec.initContainers ?? [])].map((c) => c.name ?? ""));
-  const names = new Set(others);
+  const containerNames = new Set(
+    [...(ctx.spec.containers ?? []), ...(ctx.spec.initContainers ?? [])].map((c) => c.name ?? ""),
+  );
+  const names = new Set(containerNames);
   const out: FieldError[] = [];
   for (const [i, c] of ctx.spec.ephemeralContainers.entries()) {
-    const at = `${path}[${i}]`;
-    out.push(...validateContainerCommon(c, at, ctx), ...validateImageSpaces(c, at));
-    if (names.has(c.name ?? "")) out.push(duplicate(`${at}.name`, c.name ?? ""));
+    const itemPath = `${path}[${i}]`;
+    out.push(...validateContainerCommon(c, itemPath, ctx), ...validateImageSpaces(c, itemPath));
+    if (names.has(c.name ?? "")) out.push(duplicate(`${itemPath}.name`, c.name ?? ""));
     names.add(c.name ?? "");
-    if (c.targetContainerName && !others.has(c.targetContainerName))
-      out.push(notFound(`${at}.targetContainerName`, c.targetContainerName));
+    if (c.targetContainerName && !containerNames.has(c.targetContainerName))
+      out.push(notFound(`${itemPath}.targetContainerName`, c.targetContainerName));
     for (const field of NOT_FOR_EPHEMERAL)
-      if (isSet(c, field)) out.push(forbidden(`${at}.${field}`, "cannot be set for an Ephemeral Container"));
+      if (isSet(c, field)) out.push(forbidden(`${itemPath}.${field}`, "cannot be set for an Ephemeral Container"));
     for (const [j, mount] of (c.volumeMounts ?? []).entries())
       for (const field of ["subPath", "subPathExpr"] as const)
         if (mount[field])
-          out.push(forbidden(`${at}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
+          out.push(forbidden(`${itemPath}.volumeMounts[${j}].${field}`, "cannot be set for an Ephemeral Container"));
   }
   return out;
 }

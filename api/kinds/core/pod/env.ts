@@ -172,15 +172,16 @@ export function validateEnv(vars: readonly EnvVar[] | undefined, path: string): 
 
 export function validateEnvFrom(sources: readonly EnvFromSource[] | undefined, path: string): FieldError[] {
   return (sources ?? []).flatMap((source, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = source.prefix
-      ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${at}.prefix`, source.prefix, text))
+      ? isRelaxedEnvVarName(source.prefix).map((text) => invalid(`${itemPath}.prefix`, source.prefix, text))
       : [];
     const refs = (["configMapRef", "secretRef"] as const).filter((field) => source[field]);
     for (const field of refs) {
       const name = source[field]?.name ?? "";
-      if (name === "") out.push(required(`${at}.${field}.name`));
-      else for (const text of nameIsDNSSubdomain(name, true)) out.push(invalid(`${at}.${field}.name`, name, text));
+      if (name === "") out.push(required(`${itemPath}.${field}.name`));
+      else
+        for (const text of nameIsDNSSubdomain(name, true)) out.push(invalid(`${itemPath}.${field}.name`, name, text));
     }
     // Upstream's error names the list, not the item.
     if (refs.length === 0) out.push(invalid(path, "", "must specify one of: `configMapRef` or `secretRef`"));

@@ -10,7 +10,7 @@ const REFERENCE = new RegExp(
   `^((?:${HOST}/)?${PATH}(?:/${PATH})*)(?::([\\w][\\w.-]{0,127}))?(?:@([A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,}))?$`,
 );
 
-/** Returns an image's tag. It is "latest" without a tag or digest, and "" for digests and invalid references. */
+/** Returns an image's tag. It is "latest" without a tag or digest, and "" for digest-only or invalid references. */
 export function imageTag(image: string): string {
   if (/^[a-f0-9]{64}$/.test(image)) return "";
   const match = REFERENCE.exec(image);

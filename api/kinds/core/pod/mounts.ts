@@ -18,19 +18,19 @@ function validateMountModes(mount: VolumeMount, privileged: boolean, path: strin
   const out: FieldError[] = [];
   const propagation = mount.mountPropagation;
   if (propagation !== undefined) {
-    const at = `${path}.mountPropagation`;
-    if (!PROPAGATIONS.includes(propagation)) out.push(notSupported(at, propagation, PROPAGATIONS));
+    const fieldPath = `${path}.mountPropagation`;
+    if (!PROPAGATIONS.includes(propagation)) out.push(notSupported(fieldPath, propagation, PROPAGATIONS));
     if (propagation === "Bidirectional" && !privileged)
-      out.push(forbidden(at, "Bidirectional mount propagation is available only to privileged containers"));
+      out.push(forbidden(fieldPath, "Bidirectional mount propagation is available only to privileged containers"));
   }
   const recursive = mount.recursiveReadOnly;
-  const at = `${path}.recursiveReadOnly`;
+  const fieldPath = `${path}.recursiveReadOnly`;
   if (recursive === "Enabled" || recursive === "IfPossible") {
-    if (!mount.readOnly) out.push(forbidden(at, "may only be specified when readOnly is true"));
+    if (!mount.readOnly) out.push(forbidden(fieldPath, "may only be specified when readOnly is true"));
     if (propagation !== undefined && propagation !== "None")
-      out.push(forbidden(at, "may only be specified when mountPropagation is None or not specified"));
+      out.push(forbidden(fieldPath, "may only be specified when mountPropagation is None or not specified"));
   } else if (recursive !== undefined && recursive !== "Disabled")
-    out.push(notSupported(at, recursive, RECURSIVE_READ_ONLY));
+    out.push(notSupported(fieldPath, recursive, RECURSIVE_READ_ONLY));
   return out;
 }
 
@@ -40,20 +40,22 @@ export function validateVolumeMounts(c: Container, volumes: VolumesByName, path:
   const devicePaths = devices && new Set(devices.values());
   const out: FieldError[] = [];
   for (const [i, mount] of (c.volumeMounts ?? []).entries()) {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const [name, mountPath] = [mount.name ?? "", mount.mountPath ?? ""];
-    if (name === "") out.push(required(`${at}.name`));
-    if (!volumes.has(name)) out.push(notFound(`${at}.name`, name));
-    if (mountPath === "") out.push(required(`${at}.mountPath`));
-    if (seen.has(mountPath)) out.push(invalid(`${at}.mountPath`, mountPath, "must be unique"));
+    if (name === "") out.push(required(`${itemPath}.name`));
+    if (!volumes.has(name)) out.push(notFound(`${itemPath}.name`, name));
+    if (mountPath === "") out.push(required(`${itemPath}.mountPath`));
+    if (seen.has(mountPath)) out.push(invalid(`${itemPath}.mountPath`, mountPath, "must be unique"));
     seen.add(mountPath);
-    if (devices?.has(name)) out.push(invalid(`${at}.name`, name, "must not already exist in volumeDevices"));
+    if (devices?.has(name)) out.push(invalid(`${itemPath}.name`, name, "must not already exist in volumeDevices"));
     if (devicePaths?.has(mountPath))
-      out.push(invalid(`${at}.mountPath`, mountPath, "must not already exist as a path in volumeDevices"));
+      out.push(invalid(`${itemPath}.mountPath`, mountPath, "must not already exist as a path in volumeDevices"));
     if (mount.subPath) out.push(...validateLocalDescendingPath(mount.subPath, `${path}.subPath`));
     if (mount.subPathExpr) {
       if (mount.subPath)
-        out.push(invalid(`${at}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"));
+        out.push(
+          invalid(`${itemPath}.subPathExpr`, mount.subPathExpr, "subPathExpr and subPath are mutually exclusive"),
+        );
       out.push(...validateLocalDescendingPath(mount.subPathExpr, `${path}.subPathExpr`));
     }
     if (mount.mountPropagation !== undefined || mount.recursiveReadOnly !== undefined)
@@ -68,29 +70,29 @@ export function validateVolumeDevices(c: Container, volumes: VolumesByName, path
   const mounts = new Map((c.volumeMounts ?? []).map((m) => [m.name ?? "", m.mountPath ?? ""]));
   const mountPaths = new Set(mounts.values());
   return (c.volumeDevices ?? []).flatMap((device, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     const [name, devicePath] = [device.name ?? "", device.devicePath ?? ""];
     const volume = volumes.get(name);
-    if (name === "") out.push(required(`${at}.name`));
-    if (names.has(name)) out.push(invalid(`${at}.name`, name, "must be unique"));
+    if (name === "") out.push(required(`${itemPath}.name`));
+    if (names.has(name)) out.push(invalid(`${itemPath}.name`, name, "must be unique"));
     if (volume && !volume.persistentVolumeClaim && !volume.ephemeral)
       out.push(
         invalid(
-          `${at}.name`,
+          `${itemPath}.name`,
           name,
           "can only use volume source type of PersistentVolumeClaim or Ephemeral for block mode",
         ),
       );
-    if (!volume) out.push(notFound(`${at}.name`, name));
-    if (devicePath === "") out.push(required(`${at}.devicePath`));
-    if (paths.has(devicePath)) out.push(invalid(`${at}.devicePath`, devicePath, "must be unique"));
+    if (!volume) out.push(notFound(`${itemPath}.name`, name));
+    if (devicePath === "") out.push(required(`${itemPath}.devicePath`));
+    if (paths.has(devicePath)) out.push(invalid(`${itemPath}.devicePath`, devicePath, "must be unique"));
     if (validatePathNoBacksteps(devicePath, "").length > 0)
-      out.push(invalid(`${at}.devicePath`, devicePath, "can not contain backsteps ('..')"));
+      out.push(invalid(`${itemPath}.devicePath`, devicePath, "can not contain backsteps ('..')"));
     else paths.add(devicePath);
-    if (mounts.has(name)) out.push(invalid(`${at}.name`, name, "must not already exist in volumeMounts"));
+    if (mounts.has(name)) out.push(invalid(`${itemPath}.name`, name, "must not already exist in volumeMounts"));
     if (mountPaths.has(devicePath))
-      out.push(invalid(`${at}.devicePath`, devicePath, "must not already exist as a path in volumeMounts"));
+      out.push(invalid(`${itemPath}.devicePath`, devicePath, "must not already exist as a path in volumeMounts"));
     if (name !== "") names.add(name);
     return out;
   });

@@ -55,13 +55,13 @@ export function portWarnings(spec: PodSpec, path: string): string[] {
   const containers = visitContainers(spec, path, (c) => c.ports);
   for (const [c, cPath] of containers)
     for (const [i, port] of (c.ports ?? []).entries()) {
-      const at = `${cPath}.ports[${i}]`;
-      if (port.hostIP && !port.hostPort) out.push(`${at}: hostIP set without hostPort: ${goPort(port)}`);
+      const itemPath = `${cPath}.ports[${i}]`;
+      if (port.hostIP && !port.hostPort) out.push(`${itemPath}: hostIP set without hostPort: ${goPort(port)}`);
       for (const other of ports.findConflicts(port)) {
-        out.push(`${at}: ${conflict(port, other.port)} port definition with ${other.at}`);
+        out.push(`${itemPath}: ${conflict(port, other.port)} port definition with ${other.at}`);
         if (out.length >= MAX_WARNINGS) return out;
       }
-      ports.add(at, port);
+      ports.add(itemPath, port);
     }
   const names = new Map<string, string>();
   for (const [c, cPath] of containers)

@@ -54,9 +54,9 @@ type ProbeKind = "livenessProbe" | "readinessProbe" | "startupProbe";
 /** Validates one probe of the container at `path`. */
 export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: string): FieldError[] {
   if (!probe) return [];
-  const at = `${path}.${kind}`;
+  const fieldPath = `${path}.${kind}`;
   // Probes have no sleep handler, so they need no grace period.
-  const out = validateHandler(probe, undefined, at);
+  const out = validateHandler(probe, undefined, fieldPath);
   for (const field of [
     "initialDelaySeconds",
     "timeoutSeconds",
@@ -64,15 +64,15 @@ export function validateProbe(kind: ProbeKind, probe: Probe | undefined, path: s
     "successThreshold",
     "failureThreshold",
   ] as const)
-    out.push(...validateNonnegative(probe[field] ?? 0, `${at}.${field}`));
+    out.push(...validateNonnegative(probe[field] ?? 0, `${fieldPath}.${field}`));
   const grace = probe.terminationGracePeriodSeconds;
   if (grace !== undefined && grace <= 0)
-    out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
+    out.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must be greater than 0"));
   if (kind === "readinessProbe") {
     if (grace !== undefined)
-      out.push(invalid(`${at}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
+      out.push(invalid(`${fieldPath}.terminationGracePeriodSeconds`, grace, "must not be set for readinessProbes"));
   } else if ((probe.successThreshold ?? 0) !== 1)
-    out.push(invalid(`${at}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
+    out.push(invalid(`${fieldPath}.successThreshold`, probe.successThreshold ?? 0, "must be 1"));
   return out;
 }
 

@@ -24,18 +24,18 @@ export const hasPodLevelResources = (spec: PodSpec): boolean =>
 export function aggregateContainers(
   spec: PodSpec,
   field: ResourceField,
-  of: (c: Container) => SomeList = (c) => c.resources?.[field],
+  resourcesOf: (c: Container) => SomeList = (c) => c.resources?.[field],
 ): ResourceList {
   let total: ResourceList = {};
-  for (const c of spec.containers ?? []) total = addLists(total, of(c));
+  for (const c of spec.containers ?? []) total = addLists(total, resourcesOf(c));
   let sidecars: ResourceList = {};
   let init: ResourceList = {};
   for (const c of spec.initContainers ?? []) {
     if (isSidecar(c)) {
-      total = addLists(total, of(c));
-      sidecars = addLists(sidecars, of(c));
+      total = addLists(total, resourcesOf(c));
+      sidecars = addLists(sidecars, resourcesOf(c));
       init = maxLists(init, sidecars);
-    } else init = maxLists(init, addLists(of(c), sidecars));
+    } else init = maxLists(init, addLists(resourcesOf(c), sidecars));
   }
   return maxLists(total, init);
 }
@@ -62,9 +62,9 @@ function resourcesDuringResize(status: PodStatus | undefined, field: ResourceFie
 
 /** Of the init containers, only sidecars count with their actual resources. Source: AggregateContainerRequests. */
 const exceptInitContainers =
-  (spec: PodSpec, field: ResourceField, of: (c: Container) => SomeList): ((c: Container) => SomeList) =>
+  (spec: PodSpec, field: ResourceField, resourcesOf: (c: Container) => SomeList): ((c: Container) => SomeList) =>
   (c) =>
-    (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : of(c);
+    (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : resourcesOf(c);
 
 /**
  * The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus`
@@ -72,8 +72,10 @@ const exceptInitContainers =
  */
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };
-  const of = useStatus ? exceptInitContainers(spec, field, resourcesDuringResize(pod.status, field)) : undefined;
-  let total: Record<string, string> = { ...aggregateContainers(spec, field, of) };
+  const resourcesOf = useStatus
+    ? exceptInitContainers(spec, field, resourcesDuringResize(pod.status, field))
+    : undefined;
+  let total: Record<string, string> = { ...aggregateContainers(spec, field, resourcesOf) };
   const podLevel = spec.resources?.[field] ?? {};
   for (const [name, amount] of Object.entries(podLevel)) if (isPodLevelResource(name)) total[name] = String(amount);
   // Overhead is added to every request, but only to existing limits.

@@ -141,24 +141,24 @@ function validateClaimNames(
   const out: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, claim] of (claims ?? []).entries()) {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const name = claim.name ?? "";
     if (name === "") {
-      out.push(required(at));
+      out.push(required(itemPath));
       continue;
     }
-    if (seen.has(name)) out.push(duplicate(at, name));
+    if (seen.has(name)) out.push(duplicate(itemPath, name));
     else {
       const key = claim.request ? `${name}/${claim.request}` : name;
-      if (claim.request) out.push(...validateDNS1123Label(claim.request, `${at}.request`));
-      if (seen.has(key)) out.push(duplicate(at, key));
+      if (claim.request) out.push(...validateDNS1123Label(claim.request, `${itemPath}.request`));
+      if (seen.has(key)) out.push(duplicate(itemPath, key));
       else if (!claim.request)
-        for (const other of seen) if (other.startsWith(`${name}/`)) out.push(duplicate(at, name));
+        for (const other of seen) if (other.startsWith(`${name}/`)) out.push(duplicate(itemPath, name));
       seen.add(key);
     }
     if (!podClaims.has(name)) {
       const which = podClaims.size === 0 ? " which is empty" : `: ${[...podClaims].sort().join(", ")}`;
-      const error = notFound(at, name);
+      const error = notFound(itemPath, name);
       out.push({ ...error, message: `${error.message}: must be one of the names in pod.spec.resourceClaims${which}` });
     }
   }
@@ -186,13 +186,13 @@ function validateRequirements(
       );
   };
   for (const [name, quantity] of entries(limits)) {
-    const at = `${path}.limits[${name}]`;
-    out.push(...nameRule(name, at), ...validateAmount(name, quantity, at));
-    hugePages(name, quantity, at);
+    const itemPath = `${path}.limits[${name}]`;
+    out.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
+    hugePages(name, quantity, itemPath);
   }
   for (const [name, quantity] of entries(rr.requests as ResourceAmounts)) {
-    const at = `${path}.requests[${name}]`;
-    out.push(...nameRule(name, at), ...validateAmount(name, quantity, at));
+    const itemPath = `${path}.requests[${name}]`;
+    out.push(...nameRule(name, itemPath), ...validateAmount(name, quantity, itemPath));
     const limit = amountOf(limits, name);
     if (limit !== undefined) {
       const order = compareQuantity(quantity, limit);
@@ -203,7 +203,7 @@ function validateRequirements(
         out.push(invalid(`${path}.requests`, canonicalQuantity(quantity), `must be less than or equal to ${printed}`));
     } else if (!isOvercommitAllowed(name))
       out.push(required(`${path}.limits`, "Limit must be set for non overcommitable resources"));
-    hugePages(name, quantity, at);
+    hugePages(name, quantity, itemPath);
   }
   const names = [...Object.keys(limits), ...Object.keys(rr.requests ?? {})];
   if (names.some(isHugePageName) && !names.includes("cpu") && !names.includes("memory"))
@@ -258,36 +258,36 @@ export function validatePodResources(
     ...validateRequirements(rr, validatePodResourceName, podClaims, path, options.allowIndivisibleHugePagesValues),
   );
   for (const [name, sum] of entries(aggregateContainers(spec, "requests"))) {
-    const own = amountOf(rr.requests as ResourceAmounts, name);
-    if (own !== undefined && compareQuantity(sum, own) > 0)
+    const amount = amountOf(rr.requests as ResourceAmounts, name);
+    if (amount !== undefined && compareQuantity(sum, amount) > 0)
       out.push(
         invalid(
           `${path}.requests[${name}]`,
-          canonicalQuantity(own),
+          canonicalQuantity(amount),
           `must be greater than or equal to aggregate container requests of ${canonicalQuantity(sum)}`,
         ),
       );
   }
   for (const [name, sum] of entries(aggregateContainers(spec, "limits"))) {
-    const own = amountOf(rr.limits as ResourceAmounts, name);
-    if (isHugePageName(name) && own !== undefined && compareQuantity(sum, own) > 0)
+    const amount = amountOf(rr.limits as ResourceAmounts, name);
+    if (isHugePageName(name) && amount !== undefined && compareQuantity(sum, amount) > 0)
       out.push(
         invalid(
           `${path}.limits[${name}]`,
-          canonicalQuantity(own),
+          canonicalQuantity(amount),
           `must be greater than or equal to aggregate container limits of ${canonicalQuantity(sum)}`,
         ),
       );
   }
   for (const [i, c] of (spec.containers ?? []).entries())
     for (const [name, limit] of entries(c.resources?.limits as ResourceAmounts)) {
-      const own = amountOf(rr.limits as ResourceAmounts, name);
-      if (own !== undefined && compareQuantity(limit, own) > 0)
+      const amount = amountOf(rr.limits as ResourceAmounts, name);
+      if (amount !== undefined && compareQuantity(limit, amount) > 0)
         out.push(
           invalid(
             `${path}.containers[${i}][${name}].limits`,
             canonicalQuantity(limit),
-            `must be less than or equal to pod limits of ${canonicalQuantity(own)}`,
+            `must be less than or equal to pod limits of ${canonicalQuantity(amount)}`,
           ),
         );
     }
@@ -314,9 +314,9 @@ export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed"
         guaranteed = false;
         continue;
       }
-      const own = compute(c.resources.limits);
-      limits = addLists(limits, own);
-      if (Object.keys(own).length < 2) guaranteed = false;
+      const amount = compute(c.resources.limits);
+      limits = addLists(limits, amount);
+      if (Object.keys(amount).length < 2) guaranteed = false;
     }
   const names = Object.keys(requests);
   if (names.length === 0 && Object.keys(limits).length === 0) return "BestEffort";

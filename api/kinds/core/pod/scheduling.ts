@@ -114,10 +114,10 @@ function validateNodeAffinity(na: NodeAffinity, options: PodValidationOptions, p
       ),
     );
   for (const [i, term] of (na.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
-    const at = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
+    const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = term.weight ?? 0;
-    if (weight <= 0 || weight > 100) out.push(invalid(`${at}.weight`, weight, OUT_OF_RANGE));
-    out.push(...validateNodeSelectorTerm(term.preference ?? {}, true, `${at}.preference`));
+    if (weight <= 0 || weight > 100) out.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
+    out.push(...validateNodeSelectorTerm(term.preference ?? {}, true, `${itemPath}.preference`));
   }
   return out;
 }
@@ -156,9 +156,9 @@ export function validateMatchLabelKeys(
       seen.add(key);
     }
   }
-  const others = new Set(mismatch);
+  const mismatchKeys = new Set(mismatch);
   for (const [i, key] of (match ?? []).entries())
-    if (others.has(key))
+    if (mismatchKeys.has(key))
       out.push(invalid(`${path}.matchLabelKeys[${i}]`, key, "exists in both matchLabelKeys and mismatchLabelKeys"));
   return out;
 }
@@ -202,11 +202,15 @@ function validatePodAffinity(affinity: PodAffinity, options: PodValidationOption
     validatePodAffinityTerm(term, options, `${path}.requiredDuringSchedulingIgnoredDuringExecution[${i}]`),
   );
   for (const [i, weighted] of (affinity.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries()) {
-    const at = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
+    const itemPath = `${path}.preferredDuringSchedulingIgnoredDuringExecution[${i}]`;
     const weight = weighted.weight ?? 0;
-    if (weight <= 0 || weight > 100) out.push(invalid(`${at}.weight`, weight, OUT_OF_RANGE));
+    if (weight <= 0 || weight > 100) out.push(invalid(`${itemPath}.weight`, weight, OUT_OF_RANGE));
     out.push(
-      ...validatePodAffinityTerm(weighted.podAffinityTerm ?? ({} as PodAffinityTerm), options, `${at}.podAffinityTerm`),
+      ...validatePodAffinityTerm(
+        weighted.podAffinityTerm ?? ({} as PodAffinityTerm),
+        options,
+        `${itemPath}.podAffinityTerm`,
+      ),
     );
   }
   return out;
@@ -249,40 +253,42 @@ export function validateTolerations(
 ): FieldError[] {
   return (tolerations ?? []).flatMap((t, i) => {
     const out: FieldError[] = [];
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const [key, operator, value, effect] = [t.key ?? "", t.operator ?? "", t.value ?? "", t.effect ?? ""];
-    if (key) out.push(...validateLabelName(key, `${at}.key`));
+    if (key) out.push(...validateLabelName(key, `${itemPath}.key`));
     else if (operator !== "Exists")
       out.push(
         invalid(
-          `${at}.operator`,
+          `${itemPath}.operator`,
           typed(operator),
           'operator must be Exists when `key` is empty, which means "match all values and all keys"',
         ),
       );
     if (t.tolerationSeconds !== undefined && effect !== "NoExecute")
-      out.push(invalid(`${at}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"));
+      out.push(
+        invalid(`${itemPath}.effect`, typed(effect), "effect must be 'NoExecute' when `tolerationSeconds` is set"),
+      );
     switch (operator) {
       case "Equal":
       case "": {
         const messages = isValidLabelValue(value);
-        if (messages.length > 0) out.push(invalid(`${at}.operator`, value, messages.join(";")));
+        if (messages.length > 0) out.push(invalid(`${itemPath}.operator`, value, messages.join(";")));
         break;
       }
       case "Exists":
-        if (value) out.push(invalid(`${at}.operator`, value, "value must be empty when `operator` is 'Exists'"));
+        if (value) out.push(invalid(`${itemPath}.operator`, value, "value must be empty when `operator` is 'Exists'"));
         break;
       case "Lt":
       case "Gt":
         if (!options.allowTaintTolerationComparisonOperators)
-          out.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
-        else for (const text of decimalInteger(value)) out.push(invalid(`${at}.value`, value, text));
+          out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
+        else for (const text of decimalInteger(value)) out.push(invalid(`${itemPath}.value`, value, text));
         break;
       default:
-        out.push(notSupported(`${at}.operator`, operator, ["Equal", "Exists"]));
+        out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));
     }
     if (effect && !(TAINT_EFFECTS as readonly string[]).includes(effect))
-      out.push(notSupported(`${at}.effect`, effect, TAINT_EFFECTS));
+      out.push(notSupported(`${itemPath}.effect`, effect, TAINT_EFFECTS));
     return out;
   });
 }
@@ -318,19 +324,21 @@ export function validateTopologySpreadConstraints(
     (constraints ?? []).map((c) => JSON.stringify([c.topologyKey ?? "", c.whenUnsatisfiable ?? ""])).reverse(),
   ).toReversed();
   return (constraints ?? []).flatMap((c, i) => {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
     const [topologyKey, action, maxSkew] = [c.topologyKey ?? "", c.whenUnsatisfiable ?? "", c.maxSkew ?? 0];
-    if (maxSkew <= 0) out.push(invalid(`${at}.maxSkew`, maxSkew, NOT_POSITIVE));
-    if (topologyKey === "") out.push(required(`${at}.topologyKey`, "can not be empty"));
-    if (!SPREAD_ACTIONS.includes(action)) out.push(notSupported(`${at}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
-    if (isRepeated[i]) out.push(duplicate(`${at}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
+    if (maxSkew <= 0) out.push(invalid(`${itemPath}.maxSkew`, maxSkew, NOT_POSITIVE));
+    if (topologyKey === "") out.push(required(`${itemPath}.topologyKey`, "can not be empty"));
+    if (!SPREAD_ACTIONS.includes(action))
+      out.push(notSupported(`${itemPath}.whenUnsatisfiable`, action, SPREAD_ACTIONS));
+    if (isRepeated[i])
+      out.push(duplicate(`${itemPath}.{topologyKey, whenUnsatisfiable}`, `{${topologyKey}, ${action}}`));
     if (c.minDomains !== undefined) {
-      if (c.minDomains <= 0) out.push(invalid(`${at}.minDomains`, c.minDomains, NOT_POSITIVE));
+      if (c.minDomains <= 0) out.push(invalid(`${itemPath}.minDomains`, c.minDomains, NOT_POSITIVE));
       if (action !== "DoNotSchedule")
         out.push(
           invalid(
-            `${at}.minDomains`,
+            `${itemPath}.minDomains`,
             c.minDomains,
             `can only use minDomains if whenUnsatisfiable=DoNotSchedule, not ${action}`,
           ),
@@ -338,13 +346,13 @@ export function validateTopologySpreadConstraints(
     }
     for (const field of ["nodeAffinityPolicy", "nodeTaintsPolicy"] as const)
       if (c[field] !== undefined && !NODE_INCLUSION_POLICIES.includes(c[field]))
-        out.push(notSupported(`${at}.${field}`, c[field], NODE_INCLUSION_POLICIES));
+        out.push(notSupported(`${itemPath}.${field}`, c[field], NODE_INCLUSION_POLICIES));
     const selector = c.labelSelector;
     if (options.oldPodViolatesMatchLabelKeysValidation)
-      out.push(...validateMatchLabelKeysInTopologySpread(`${at}.matchLabelKeys`, c.matchLabelKeys, selector));
-    else out.push(...validateMatchLabelKeys(at, c.matchLabelKeys, undefined, selector));
+      out.push(...validateMatchLabelKeysInTopologySpread(`${itemPath}.matchLabelKeys`, c.matchLabelKeys, selector));
+    else out.push(...validateMatchLabelKeys(itemPath, c.matchLabelKeys, undefined, selector));
     if (!options.allowInvalidTopologySpreadConstraintLabelSelector)
-      out.push(...validateLabelSelector(selector, {}, `${at}.labelSelector`));
+      out.push(...validateLabelSelector(selector, {}, `${itemPath}.labelSelector`));
     return out;
   });
 }

@@ -39,12 +39,15 @@ function validateSeccompProfile(profile: SeccompProfile | undefined, path: strin
   const type = profile.type ?? "";
   if (type === "") out.push(required(`${path}.type`, "type is required when seccompProfile is set"));
   else if (!PROFILE_TYPES.includes(type)) out.push(notSupported(`${path}.type`, type, PROFILE_TYPES));
-  const at = `${path}.localhostProfile`;
+  const fieldPath = `${path}.localhostProfile`;
   if (type === "Localhost") {
-    if (profile.localhostProfile === undefined) out.push(required(at, "must be set when seccomp type is Localhost"));
-    else out.push(...validateLocalDescendingPath(profile.localhostProfile, at));
+    if (profile.localhostProfile === undefined)
+      out.push(required(fieldPath, "must be set when seccomp type is Localhost"));
+    else out.push(...validateLocalDescendingPath(profile.localhostProfile, fieldPath));
   } else if (profile.localhostProfile !== undefined)
-    out.push(invalid(at, showInternal("SeccompProfile", profile), "can only be set when seccomp type is Localhost"));
+    out.push(
+      invalid(fieldPath, showInternal("SeccompProfile", profile), "can only be set when seccomp type is Localhost"),
+    );
   return out;
 }
 
@@ -52,20 +55,21 @@ function validateSeccompProfile(profile: SeccompProfile | undefined, path: strin
 export function validateAppArmorProfile(profile: AppArmorProfile | undefined, path: string): FieldError[] {
   if (!profile) return [];
   const out: FieldError[] = [];
-  const at = `${path}.localhostProfile`;
+  const fieldPath = `${path}.localhostProfile`;
   const local = profile.localhostProfile;
   switch (profile.type ?? "") {
     case "Localhost":
-      if (local === undefined) out.push(required(at, "must be set when AppArmor type is Localhost"));
+      if (local === undefined) out.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
       else {
-        if (local.trim() !== local) out.push(invalid(at, local, "must not be padded with whitespace"));
-        else if (local === "") out.push(required(at, "must be set when AppArmor type is Localhost"));
-        if (byteLength(local) > 4095) out.push(tooLong(at, 4095));
+        if (local.trim() !== local) out.push(invalid(fieldPath, local, "must not be padded with whitespace"));
+        else if (local === "") out.push(required(fieldPath, "must be set when AppArmor type is Localhost"));
+        if (byteLength(local) > 4095) out.push(tooLong(fieldPath, 4095));
       }
       break;
     case "RuntimeDefault":
     case "Unconfined":
-      if (local !== undefined) out.push(invalid(at, typed(local), "can only be set when AppArmor type is Localhost"));
+      if (local !== undefined)
+        out.push(invalid(fieldPath, typed(local), "can only be set when AppArmor type is Localhost"));
       break;
     case "":
       out.push(required(`${path}.type`, "type is required when appArmorProfile is set"));
@@ -158,13 +162,13 @@ function validateSysctls(spec: PodSpec, path: string, options: PodValidationOpti
   const out: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, sysctl] of (spec.securityContext?.sysctls ?? []).entries()) {
-    const at = `${path}[${i}].name`;
+    const fieldPath = `${path}[${i}].name`;
     const name = sysctl.name ?? "";
-    if (name === "") out.push(required(at));
-    else if (name.length > 253 || !SYSCTL.test(name)) out.push(invalid(at, name, SYSCTL_TEXT));
-    else if (seen.has(name)) out.push(duplicate(at, name));
+    if (name === "") out.push(required(fieldPath));
+    else if (name.length > 253 || !SYSCTL.test(name)) out.push(invalid(fieldPath, name, SYSCTL_TEXT));
+    else if (seen.has(name)) out.push(duplicate(fieldPath, name));
     const conflict = options.allowNamespacedSysctlsForHostNetAndHostIPC ? undefined : hostSysctlConflict(name, spec);
-    if (conflict) out.push(invalid(at, name, `may not be specified when '${conflict}' is true`));
+    if (conflict) out.push(invalid(fieldPath, name, `may not be specified when '${conflict}' is true`));
     seen.add(name);
   }
   return out;

@@ -55,22 +55,27 @@ function validateResourceClaims(
     // Go's root path has no name.
     if (meta?.annotations && MIRROR_POD in meta.annotations)
       return [forbidden(EMPTY_PATH, "static pods do not support resource claims")];
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const out: FieldError[] = [];
-    if (!claim.name) out.push(required(`${at}.name`));
-    else if (seen.has(claim.name)) out.push(duplicate(`${at}.name`, claim.name));
-    else out.push(...validateDNS1123Label(claim.name, `${at}.name`));
+    if (!claim.name) out.push(required(`${itemPath}.name`));
+    else if (seen.has(claim.name)) out.push(duplicate(`${itemPath}.name`, claim.name));
+    else out.push(...validateDNS1123Label(claim.name, `${itemPath}.name`));
     seen.add(claim.name ?? "");
     const { resourceClaimName: direct, resourceClaimTemplateName: template } = claim;
     const badValue = showInternal("PodResourceClaim", claim);
     if (direct !== undefined && template !== undefined)
       out.push(
-        invalid(at, badValue, "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified"),
+        invalid(
+          itemPath,
+          badValue,
+          "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
+        ),
       );
     if (direct === undefined && template === undefined)
-      out.push(invalid(at, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
-    if (direct !== undefined) out.push(...validateDNS1123Subdomain(direct, `${at}.resourceClaimName`));
-    if (template !== undefined) out.push(...validateDNS1123Subdomain(template, `${at}.resourceClaimTemplateName`));
+      out.push(invalid(itemPath, badValue, "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`"));
+    if (direct !== undefined) out.push(...validateDNS1123Subdomain(direct, `${itemPath}.resourceClaimName`));
+    if (template !== undefined)
+      out.push(...validateDNS1123Subdomain(template, `${itemPath}.resourceClaimTemplateName`));
     return out;
   });
 }
@@ -129,12 +134,12 @@ function validateHostNetworkPorts(spec: PodSpec, path: string, options: PodValid
 function validateHostnameOverride(spec: PodSpec, path: string): FieldError[] {
   const name = spec.hostnameOverride;
   if (name === undefined) return [];
-  const at = `${path}.hostnameOverride`;
+  const fieldPath = `${path}.hostnameOverride`;
   return [
-    ...(spec.setHostnameAsFQDN ? [forbidden(at, "may not be specified when setHostnameAsFQDN is true")] : []),
-    ...(spec.hostNetwork ? [forbidden(at, "may not be specified when hostNetwork is true")] : []),
-    ...(byteLength(name) > 64 ? [tooLong(at, 64)] : []),
-    ...validateDNS1123Subdomain(name, at),
+    ...(spec.setHostnameAsFQDN ? [forbidden(fieldPath, "may not be specified when setHostnameAsFQDN is true")] : []),
+    ...(spec.hostNetwork ? [forbidden(fieldPath, "may not be specified when hostNetwork is true")] : []),
+    ...(byteLength(name) > 64 ? [tooLong(fieldPath, 64)] : []),
+    ...validateDNS1123Subdomain(name, fieldPath),
   ];
 }
 

@@ -75,7 +75,7 @@ function dropDisabledStatusFields(status: PodStatus, old: PodStatus | undefined)
 }
 
 /** Whether a policy restarts a container after `exitCode`; undefined for unknown policies. */
-function byPolicy(policy: string | undefined, exitCode: number): boolean | undefined {
+function policyRestarts(policy: string | undefined, exitCode: number): boolean | undefined {
   if (policy === "Always") return true;
   if (policy === "OnFailure") return exitCode !== 0;
   return policy === "Never" ? false : undefined;
@@ -92,10 +92,10 @@ function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
       return exitCodes?.operator === "In" ? hit : exitCodes?.operator === "NotIn" && !hit;
     });
     if (rule?.action === "Restart" || rule?.action === "RestartAllContainers") return true;
-    const own = byPolicy(c.restartPolicy, exitCode);
-    if (own !== undefined) return own;
+    const containerRestarts = policyRestarts(c.restartPolicy, exitCode);
+    if (containerRestarts !== undefined) return containerRestarts;
   }
-  return byPolicy(spec.restartPolicy, exitCode) ?? true;
+  return policyRestarts(spec.restartPolicy, exitCode) ?? true;
 }
 
 /**
@@ -151,13 +151,13 @@ function validateUsers(statuses: readonly ContainerStatus[] | undefined, path: s
   return (statuses ?? []).flatMap((status, i) => {
     const linux = status.user?.linux;
     if (!linux) return [];
-    const at = `${path}[${i}].user.linux`;
-    if (windows) return [forbidden(at, "cannot be set for a windows pod")];
+    const fieldPath = `${path}[${i}].user.linux`;
+    if (windows) return [forbidden(fieldPath, "cannot be set for a windows pod")];
     return [
-      ...isValidUserID(linux.uid ?? 0).map((text) => invalid(`${at}.uid`, linux.uid ?? 0, text)),
-      ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${at}.gid`, linux.gid ?? 0, text)),
+      ...isValidUserID(linux.uid ?? 0).map((text) => invalid(`${fieldPath}.uid`, linux.uid ?? 0, text)),
+      ...isValidGroupID(linux.gid ?? 0).map((text) => invalid(`${fieldPath}.gid`, linux.gid ?? 0, text)),
       ...(linux.supplementalGroups ?? []).flatMap((gid, g) =>
-        isValidGroupID(gid).map((text) => invalid(`${at}.supplementalGroups[${g}]`, gid, text)),
+        isValidGroupID(gid).map((text) => invalid(`${fieldPath}.supplementalGroups[${g}]`, gid, text)),
       ),
     ];
   });
@@ -173,7 +173,7 @@ function validateAllocated(
   const out: FieldError[] = [];
   for (const [i, status] of (statuses ?? []).entries())
     for (const [j, allocated] of (status.allocatedResourcesStatus ?? []).entries()) {
-      const at = `${path}[${i}].allocatedResourcesStatus[${j}]`;
+      const itemPath = `${path}[${i}].allocatedResourcesStatus[${j}]`;
       const container = containers?.find((c) => (c.name ?? "") === (status.name ?? ""));
       const name = allocated.name ?? "";
       if (container) {
@@ -186,11 +186,11 @@ function validateAllocated(
         const text = claim
           ? "must match one of the container's resource claims in a format 'claim:<claimName>/<request>' or 'claim:<claimName>' if request is empty"
           : "must match one of the container's resource requests";
-        if (!known) out.push(invalid(`${at}.name`, typed(name), text));
+        if (!known) out.push(invalid(`${itemPath}.name`, typed(name), text));
       }
       const seen = new Set<string>();
       for (const [k, r] of (allocated.resources ?? []).entries()) {
-        const item = `${at}.resources[${k}]`;
+        const item = `${itemPath}.resources[${k}]`;
         if (!HEALTH.includes(r.health ?? "")) out.push(notSupported(`${item}.health`, r.health ?? "", HEALTH));
         if (r.message === "") out.push(required(`${item}.message`, "must be non-empty if specified"));
         else if (r.message !== undefined && byteLength(r.message) > 1024) out.push(tooLong(`${item}.message`, 1024));
@@ -216,14 +216,14 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   const out: FieldError[] = [];
   const seen = new Set<string>();
   for (const [i, s] of (status.resourceClaimStatuses ?? []).entries()) {
-    const at = `status.resourceClaimStatuses[${i}]`;
+    const itemPath = `status.resourceClaimStatuses[${i}]`;
     if (!(pod.spec.resourceClaims ?? []).some((c) => (c.name ?? "") === (s.name ?? "")))
-      out.push(invalid(`${at}.name`, s.name ?? "", "must match the name of an entry in `spec.resourceClaims`"));
-    if (seen.has(s.name ?? "")) out.push(duplicate(`${at}.name`, s.name ?? ""));
+      out.push(invalid(`${itemPath}.name`, s.name ?? "", "must match the name of an entry in `spec.resourceClaims`"));
+    if (seen.has(s.name ?? "")) out.push(duplicate(`${itemPath}.name`, s.name ?? ""));
     seen.add(s.name ?? "");
     if (s.resourceClaimName !== undefined)
       for (const text of nameIsDNSSubdomain(s.resourceClaimName, false))
-        out.push(invalid(`${at}.resourceClaimName`, typed(s.resourceClaimName), text));
+        out.push(invalid(`${itemPath}.resourceClaimName`, typed(s.resourceClaimName), text));
   }
   const extended = status.extendedResourceClaimStatus;
   if (!extended) return out;
@@ -232,14 +232,14 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
   if (mappings.length === 0) out.push(required(`${path}.requestMappings`, "at least one request mapping is required"));
   const triples = new Set<string>();
   for (const [i, m] of mappings.entries()) {
-    const at = `${path}.requestMappings[${i}]`;
+    const itemPath = `${path}.requestMappings[${i}]`;
     const c = [...(pod.spec.initContainers ?? []), ...(pod.spec.containers ?? [])].findLast(
       (x) => (x.name ?? "") === (m.containerName ?? ""),
     );
     if (!c)
       out.push(
         invalid(
-          `${at}.containerName`,
+          `${itemPath}.containerName`,
           m.containerName ?? "",
           "must match the name of an entry in spec.initContainers.name or spec.containers.name",
         ),
@@ -247,7 +247,7 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
     else if (!Object.keys(c.resources?.requests ?? {}).includes(m.resourceName ?? ""))
       out.push(
         invalid(
-          `${at}.resourceName`,
+          `${itemPath}.resourceName`,
           m.resourceName ?? "",
           "must match the extended resource name of an entry in spec.initContainers.resources.requests or spec.containers.resources.requests",
         ),
@@ -256,7 +256,7 @@ function validateClaimStatuses(pod: Pod, status: PodStatus): FieldError[] {
     const triple = [m.containerName, m.resourceName, m.requestName].map((part) => part ?? "").join("/");
     if (triples.has(triple))
       for (const field of ["containerName", "resourceName", "requestName"] as const)
-        out.push(duplicate(`${at}.${field}`, m[field] ?? ""));
+        out.push(duplicate(`${itemPath}.${field}`, m[field] ?? ""));
     triples.add(triple);
   }
   out.push(...validateRequired(extended.resourceClaimName, isDNS1123Subdomain, `${path}.resourceClaimName`));

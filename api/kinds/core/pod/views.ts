@@ -185,14 +185,17 @@ function validateResize(pod: Pod, oldObject: Pod): FieldError[] {
   }
   for (const [i, c] of (pod.spec.initContainers ?? []).entries()) {
     const before = old.spec.initContainers?.[i];
-    const at = `spec.initContainers[${i}]`;
+    const itemPath = `spec.initContainers[${i}]`;
     if (!internalEqual("Container", { ...c, resources: mungedRequirements(c.resources, before?.resources) }, before))
-      out.push(forbidden(at, "only cpu and memory resources for init or sidecar containers are mutable"));
+      out.push(forbidden(itemPath, "only cpu and memory resources for init or sidecar containers are mutable"));
     if (!isSidecar(c) && !internalEqual("Container", c, before))
       for (const policy of c.resizePolicy ?? [])
         if (policy.restartPolicy === "RestartContainer")
           out.push(
-            forbidden(at, "non-sidecar init containers with a resize policy of RestartContainer cannot be resized"),
+            forbidden(
+              itemPath,
+              "non-sidecar init containers with a resize policy of RestartContainer cannot be resized",
+            ),
           );
   }
   return out;

@@ -69,22 +69,22 @@ function validateProjected(
     paths.add(file);
   };
   for (const [i, source] of (projected.sources ?? []).entries()) {
-    const at = `${path}.sources[${i}]`;
+    const itemPath = `${path}.sources[${i}]`;
     let count = 0;
     for (const field of ["secret", "configMap"] as const) {
       const named = source[field];
       if (!named) continue;
       count++;
-      if (!named.name) out.push(required(`${at}.${field}.name`));
+      if (!named.name) out.push(required(`${itemPath}.${field}.name`));
       for (const [j, item] of (named.items ?? []).entries()) {
-        out.push(...validateKeyToPath(item, `${at}.${field}.items[${j}]`));
+        out.push(...validateKeyToPath(item, `${itemPath}.${field}.items[${j}]`));
         if (item.path) claim(item.path, named.name ?? "");
       }
     }
     if (source.downwardAPI) {
       count++;
       for (const file of source.downwardAPI.items ?? []) {
-        out.push(...validateDownwardFile(file, `${at}.downwardAPI`));
+        out.push(...validateDownwardFile(file, `${itemPath}.downwardAPI`));
         if (file.path) claim(file.path, file.path);
       }
     }
@@ -92,7 +92,7 @@ function validateProjected(
     if (token) {
       count++;
       const seconds = token.expirationSeconds ?? 0;
-      const field = `${at}.serviceAccountToken.expirationSeconds`;
+      const field = `${itemPath}.serviceAccountToken.expirationSeconds`;
       if (seconds < 600) out.push(invalid(field, seconds, "may not specify a duration less than 10 minutes"));
       if (seconds > 2 ** 32) out.push(invalid(field, seconds, "may not specify a duration larger than 2^32 seconds"));
       // Upstream's error has the volume's path here, not the source's.
@@ -100,17 +100,17 @@ function validateProjected(
       else if (!options.allowNonLocalProjectedTokenPath)
         out.push(...validateLocalNonReservedPath(token.path, `${path}.path`));
     }
-    if (count > 1) out.push(forbidden(at, "may not specify more than 1 volume type per source"));
+    if (count > 1) out.push(forbidden(itemPath, "may not specify more than 1 volume type per source"));
   }
   return out;
 }
 
 function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldError[] {
   const template = source.volumeClaimTemplate;
-  const at = `${path}.volumeClaimTemplate`;
-  if (!template) return [required(at)];
-  const out = validateTemplateObjectMeta(template.metadata, `${at}.metadata`);
-  return [...out, ...validateClaimSpec(template.spec ?? {}, `${at}.spec`)];
+  const fieldPath = `${path}.volumeClaimTemplate`;
+  if (!template) return [required(fieldPath)];
+  const out = validateTemplateObjectMeta(template.metadata, `${fieldPath}.metadata`);
+  return [...out, ...validateClaimSpec(template.spec ?? {}, `${fieldPath}.spec`)];
 }
 
 /**
@@ -250,18 +250,18 @@ export function validateVolumes(
     podName ? (volumes ?? []).filter((v) => v.ephemeral).map((v) => `${podName}-${v.name ?? ""}`) : [],
   );
   for (const [i, volume] of (volumes ?? []).entries()) {
-    const at = `${path}[${i}]`;
+    const itemPath = `${path}[${i}]`;
     const name = volume.name ?? "";
-    const errors = validateSource(volume, at, podName, options);
-    errors.push(...validateRequired(name, isDNS1123Label, `${at}.name`));
-    if (passed.has(name)) errors.push(duplicate(`${at}.name`, name));
+    const errors = validateSource(volume, itemPath, podName, options);
+    errors.push(...validateRequired(name, isDNS1123Label, `${itemPath}.name`));
+    if (passed.has(name)) errors.push(duplicate(`${itemPath}.name`, name));
     if (errors.length === 0) passed.set(name, volume);
     else out.push(...errors);
     const claim = volume.persistentVolumeClaim?.claimName ?? "";
     if (volume.persistentVolumeClaim && ephemeralClaimNames.has(claim))
       out.push(
         invalid(
-          `${at}.persistentVolumeClaim.claimName`,
+          `${itemPath}.persistentVolumeClaim.claimName`,
           claim,
           "must not reference a PVC that gets created for an ephemeral volume",
         ),

@@ -61,19 +61,19 @@ function schedulingWarnings(spec: PodSpec, path: string): string[] {
     if (message) out.push(`${path}.nodeSelector[${key}]: ${message}`);
   }
   const affinity = spec.affinity?.nodeAffinity;
-  const at = `${path}.affinity.nodeAffinity`;
+  const fieldPath = `${path}.affinity.nodeAffinity`;
   for (const [i, term] of (affinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms ?? []).entries())
     out.push(
       ...warningsForNodeSelectorTerm(
         term,
-        `${at}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`,
+        `${fieldPath}.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms[${i}]`,
       ),
     );
   for (const [i, term] of (affinity?.preferredDuringSchedulingIgnoredDuringExecution ?? []).entries())
     out.push(
       ...warningsForNodeSelectorTerm(
         term.preference,
-        `${at}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`,
+        `${fieldPath}.preferredDuringSchedulingIgnoredDuringExecution[${i}].preference`,
         true,
       ),
     );

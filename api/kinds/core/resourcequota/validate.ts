@@ -34,11 +34,11 @@ function scopeCovers(scope: string, name: string): boolean {
 
 function validateList(list: WritableResourceList | undefined, path: string): FieldError[] {
   return sortedAmounts(list).flatMap(([name, quantity]) => {
-    const at = `${path}[${name}]`;
-    const out = validateResourceName(name, at);
+    const itemPath = `${path}[${name}]`;
+    const out = validateResourceName(name, itemPath);
     if (!name.includes("/") && !isQuotaResource(name))
-      out.push(invalid(at, typed(name), "must be a standard resource for quota"));
-    return [...out, ...validateAmount(name, quantity, at)];
+      out.push(invalid(itemPath, typed(name), "must be a standard resource for quota"));
+    return [...out, ...validateAmount(name, quantity, itemPath)];
   });
 }
 

@@ -9,7 +9,7 @@ const INTEGER = 0x02;
 const VERSION = 0xa0;
 
 /** Reads the next element's content. Throws a "malformed" error if its tag is not `lead`. */
-function take(reader: DerReader, lead: number, what: string): Buffer {
+function readElement(reader: DerReader, lead: number, what: string): Buffer {
   try {
     const { full, content } = reader.any();
     if (full[0] === lead) return content;
@@ -21,21 +21,21 @@ function take(reader: DerReader, lead: number, what: string): Buffer {
 
 function check(der: Buffer): void {
   const input = new DerReader(der);
-  const outer = new DerReader(take(input, SEQUENCE, "certificate"));
-  const content = take(outer, SEQUENCE, "tbs certificate");
+  const outer = new DerReader(readElement(input, SEQUENCE, "certificate"));
+  const content = readElement(outer, SEQUENCE, "tbs certificate");
   const tbs = new DerReader(content);
   if (content[0] === VERSION) {
-    const version = take(new DerReader(take(tbs, VERSION, "version")), INTEGER, "version");
+    const version = readElement(new DerReader(readElement(tbs, VERSION, "version")), INTEGER, "version");
     if (version.length !== 1 || version[0] > 2)
       throw new DerError(version[0] > 0x7f ? "x509: malformed version" : "x509: invalid version");
   }
-  const serial = take(tbs, INTEGER, "serial number");
+  const serial = readElement(tbs, INTEGER, "serial number");
   if ((serial[0] ?? 0) > 0x7f) throw new DerError("x509: negative serial number");
-  const inner = take(tbs, SEQUENCE, "signature algorithm identifier");
-  if (!inner.equals(take(outer, SEQUENCE, "algorithm identifier")))
+  const inner = readElement(tbs, SEQUENCE, "signature algorithm identifier");
+  if (!inner.equals(readElement(outer, SEQUENCE, "algorithm identifier")))
     throw new DerError("x509: inner and outer signature algorithm identifiers don't match");
   // upstream also says "issuer" for the subject
-  for (const what of ["issuer", "validity", "issuer", "spki"]) take(tbs, SEQUENCE, what);
+  for (const what of ["issuer", "validity", "issuer", "spki"]) readElement(tbs, SEQUENCE, what);
   if (!input.atEnd) throw new DerError("x509: trailing data");
 }
 

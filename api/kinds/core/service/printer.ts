@@ -40,8 +40,10 @@ function externalIP(object: Service): string {
       return externalIPs.length > 0 ? externalIPs.join(",") : "<none>";
     case "LoadBalancer": {
       const ingress: LoadBalancerIngress[] = object.status?.loadBalancer?.ingress ?? [];
-      const own = [...new Set(ingress.map((i) => i.ip || i.hostname || "").filter((text) => text !== ""))].sort();
-      const all = [...own, ...externalIPs];
+      const ingressAddresses = [
+        ...new Set(ingress.map((i) => i.ip || i.hostname || "").filter((text) => text !== "")),
+      ].sort();
+      const all = [...ingressAddresses, ...externalIPs];
       return all.length > 0 ? all.join(",") : "<pending>";
     }
     case "ExternalName":

@@ -256,17 +256,17 @@ export function validateServiceStatusUpdate(object: Service, old: Service): Fiel
     return [...out, forbidden(path, "may only be used when `spec.type` is 'LoadBalancer'")];
   const existing = (old.status?.loadBalancer?.ingress ?? []).flatMap((i: LoadBalancerIngress) => (i.ip ? [i.ip] : []));
   for (const [i, entry] of ingress.entries()) {
-    const at = `${path}[${i}]`;
-    if (entry.ip) out.push(...isValidIPForLegacyField(`${at}.ip`, entry.ip, true, existing));
+    const itemPath = `${path}[${i}]`;
+    if (entry.ip) out.push(...isValidIPForLegacyField(`${itemPath}.ip`, entry.ip, true, existing));
     if (!isSet(entry.ipMode)) {
-      if (entry.ip) out.push(required(`${at}.ipMode`, "must be specified when `ip` is set"));
-    } else if (!entry.ip) out.push(forbidden(`${at}.ipMode`, "may not be specified when `ip` is not set"));
+      if (entry.ip) out.push(required(`${itemPath}.ipMode`, "must be specified when `ip` is set"));
+    } else if (!entry.ip) out.push(forbidden(`${itemPath}.ipMode`, "may not be specified when `ip` is not set"));
     else if (!["Proxy", "VIP"].includes(entry.ipMode as string))
-      out.push(notSupported(`${at}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
+      out.push(notSupported(`${itemPath}.ipMode`, entry.ipMode, ["Proxy", "VIP"]));
     if (!entry.hostname) continue;
-    out.push(...validateDNS1123Subdomain(entry.hostname, `${at}.hostname`));
+    out.push(...validateDNS1123Subdomain(entry.hostname, `${itemPath}.hostname`));
     if (parseIPSloppy(entry.hostname))
-      out.push(invalid(`${at}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
+      out.push(invalid(`${itemPath}.hostname`, entry.hostname, "must be a DNS name, not an IP address"));
   }
   return out;
 }

@@ -64,10 +64,13 @@ function validateNames(
 ): FieldError[] {
   const seen = new Set<string>();
   return entries.flatMap(({ name = "" }, i) => {
-    const at = `${path}[${i}].name`;
+    const fieldPath = `${path}[${i}].name`;
     const isDuplicate = seen.has(name);
     seen.add(name);
-    return [...(isDuplicate ? [duplicate(at, name)] : []), ...rule(name).map((text) => invalid(at, name, text))];
+    return [
+      ...(isDuplicate ? [duplicate(fieldPath, name)] : []),
+      ...rule(name).map((text) => invalid(fieldPath, name, text)),
+    ];
   });
 }
 

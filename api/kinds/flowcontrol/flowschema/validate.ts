@@ -56,12 +56,13 @@ function validateSubject(subject: Subject, path: string): FieldError[] {
     ? SUBJECT_FIELDS[subject.kind as keyof typeof SUBJECT_FIELDS]
     : undefined;
   if (!expectedField) return [notSupported(`${path}.kind`, subject.kind ?? "", Object.keys(SUBJECT_FIELDS).sort())];
-  const at = `${path}.${expectedField}`;
+  const fieldPath = `${path}.${expectedField}`;
   const value = subject[expectedField];
   const out: FieldError[] = [];
-  if (!value) out.push(required(at, `${expectedField} is required when subject kind is '${subject.kind}'`));
-  else if (expectedField === "serviceAccount") out.push(...validateServiceAccount(value as ServiceAccountSubject, at));
-  else if (!value.name) out.push(required(`${at}.name`));
+  if (!value) out.push(required(fieldPath, `${expectedField} is required when subject kind is '${subject.kind}'`));
+  else if (expectedField === "serviceAccount")
+    out.push(...validateServiceAccount(value as ServiceAccountSubject, fieldPath));
+  else if (!value.name) out.push(required(`${fieldPath}.name`));
   for (const [kind, field] of Object.entries(SUBJECT_FIELDS))
     if (field !== expectedField && subject[field])
       out.push(forbidden(`${path}.${field}`, `${field} is forbidden when subject kind is not '${kind}'`));
@@ -79,16 +80,16 @@ function validateNonResourceURL(url: string): string | undefined {
 }
 
 function validateNonResourceRule(rule: NonResourcePolicyRule, path: string): FieldError[] {
-  const at = `${path}.nonResourceURLs`;
+  const fieldPath = `${path}.nonResourceURLs`;
   const urls = rule.nonResourceURLs ?? [];
   const out = [
     ...validateVerbs(rule.verbs, `${path}.verbs`),
-    ...wildcardList(urls, at, "nonResourceURLs must contain at least one value", "non-resource URLs"),
+    ...wildcardList(urls, fieldPath, "nonResourceURLs must contain at least one value", "non-resource URLs"),
   ];
   if (urls.includes("*")) return out;
   for (const [i, url] of urls.entries()) {
     const error = validateNonResourceURL(url);
-    if (error) out.push(invalid(`${at}[${i}]`, url, error));
+    if (error) out.push(invalid(`${fieldPath}[${i}]`, url, error));
   }
   return out;
 }
@@ -110,16 +111,16 @@ function validateResourceRule(rule: ResourcePolicyRule, path: string): FieldErro
     ),
   ];
   const namespaces = rule.namespaces ?? [];
-  const at = `${path}.namespaces`;
+  const fieldPath = `${path}.namespaces`;
   if (namespaces.length === 0) {
     if (!rule.clusterScope)
-      out.push(required(at, "resource rules that are not cluster scoped must supply at least one namespace"));
-  } else if (namespaces.includes("*")) out.push(...wildcardList(namespaces, at, "", "namespaces"));
+      out.push(required(fieldPath, "resource rules that are not cluster scoped must supply at least one namespace"));
+  } else if (namespaces.includes("*")) out.push(...wildcardList(namespaces, fieldPath, "", "namespaces"));
   else
     for (const [i, namespace] of namespaces.entries())
       for (const text of isDNS1123Label(namespace))
         out.push(
-          invalid(`${at}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
+          invalid(`${fieldPath}[${i}]`, namespace, `each member of this list must be '*' or a DNS-1123 label; ${text}`),
         );
   return out;
 }
@@ -141,12 +142,13 @@ function validateRules(rule: PolicyRulesWithSubjects, path: string): FieldError[
 function validateSpec(object: FlowSchema): FieldError[] {
   const spec = object.spec ?? {};
   const precedence = spec.matchingPrecedence ?? 0;
-  const at = "spec.matchingPrecedence";
+  const fieldPath = "spec.matchingPrecedence";
   const out: FieldError[] = [];
-  if (precedence <= 0) out.push(invalid(at, precedence, "must be a positive value"));
-  if (precedence > MAX_PRECEDENCE) out.push(invalid(at, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
+  if (precedence <= 0) out.push(invalid(fieldPath, precedence, "must be a positive value"));
+  if (precedence > MAX_PRECEDENCE)
+    out.push(invalid(fieldPath, precedence, `must not be greater than ${MAX_PRECEDENCE}`));
   if (precedence === 1 && object.metadata.name !== "exempt")
-    out.push(invalid(at, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
+    out.push(invalid(fieldPath, precedence, "only the schema named 'exempt' may have matchingPrecedence 1"));
   if (spec.distinguisherMethod && !METHODS.includes(spec.distinguisherMethod.type ?? ""))
     out.push(
       notSupported(

@@ -47,12 +47,13 @@ function validateBackend(backend: IngressBackend | undefined, field: string): Fi
   if (service && resource) return [invalid(field, "", "cannot set both resource and service backends")];
   if (resource) return validateReference(resource, `${field}.resource`);
   if (!service) return [invalid(field, "", "resource or service backend is required")];
-  const at = `${field}.service`;
-  const out = validateRequired(service.name, isDNS1123Label, `${at}.name`);
+  const fieldPath = `${field}.service`;
+  const out = validateRequired(service.name, isDNS1123Label, `${fieldPath}.name`);
   const { name, number } = service.port ?? {};
   if (name && number) return [...out, invalid(field, "", "cannot set both port name & port number")];
-  if (name) return [...out, ...toFieldErrors(`${at}.port.name`, name, isValidPortName(name))];
-  if (number) return [...out, ...isValidPortNum(number).map((text) => invalid(`${at}.port.number`, number, text))];
+  if (name) return [...out, ...toFieldErrors(`${fieldPath}.port.name`, name, isValidPortName(name))];
+  if (number)
+    return [...out, ...isValidPortNum(number).map((text) => invalid(`${fieldPath}.port.number`, number, text))];
   return [...out, required(field, "port name or number is required")];
 }
 
@@ -157,12 +158,12 @@ export function validateIngressStatusUpdate(object: Ingress, old: Ingress): Fiel
   return [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...loadBalancerIngress(object).flatMap(({ ip, hostname }, i) => {
-      const at = `status.loadBalancer.ingress[${i}]`;
+      const itemPath = `status.loadBalancer.ingress[${i}]`;
       return [
-        ...(ip ? isValidIPForLegacyField(`${at}.ip`, ip, true, known) : []),
-        ...(hostname ? validateDNS1123Subdomain(hostname, `${at}.hostname`) : []),
+        ...(ip ? isValidIPForLegacyField(`${itemPath}.ip`, ip, true, known) : []),
+        ...(hostname ? validateDNS1123Subdomain(hostname, `${itemPath}.hostname`) : []),
         ...(hostname && parseIPSloppy(hostname)
-          ? [invalid(`${at}.hostname`, hostname, "must be a DNS name, not an IP address")]
+          ? [invalid(`${itemPath}.hostname`, hostname, "must be a DNS name, not an IP address")]
           : []),
       ];
     }),

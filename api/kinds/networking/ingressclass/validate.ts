@@ -16,14 +16,14 @@ const PATH = "spec.parameters";
 function validateScope(parameters: IngressClassParametersReference): FieldError[] {
   const scope = parameters.scope ?? undefined;
   const namespace = parameters.namespace ?? undefined;
-  const at = `${PATH}.namespace`;
+  const fieldPath = `${PATH}.namespace`;
   if (scope === undefined) return [required(`${PATH}.scope`)];
   if (!SCOPES.includes(scope)) return [notSupportedText(`${PATH}.scope`, scope, SCOPES)];
   if (scope === "Cluster")
-    return namespace === undefined ? [] : [forbidden(at, "`parameters.scope` is set to 'Cluster'")];
+    return namespace === undefined ? [] : [forbidden(fieldPath, "`parameters.scope` is set to 'Cluster'")];
   return namespace === undefined
-    ? [required(at, "`parameters.scope` is set to 'Namespace'")]
-    : validateDNS1123Label(namespace, at);
+    ? [required(fieldPath, "`parameters.scope` is set to 'Namespace'")]
+    : validateDNS1123Label(namespace, fieldPath);
 }
 
 function validateParameters(parameters: IngressClassParametersReference | undefined): FieldError[] {

@@ -51,12 +51,12 @@ function validateIPBlock(block: IPBlock, field: string, options: NetworkPolicyVa
   const cidr = parseCIDRSloppy(block.cidr);
   if (!cidr) return out;
   for (const [i, text] of (block.except ?? []).entries()) {
-    const at = `${field}.except[${i}]`;
-    out.push(...isValidCIDRForLegacyField(at, text, true, options.cidrs));
+    const itemPath = `${field}.except[${i}]`;
+    out.push(...isValidCIDRForLegacyField(itemPath, text, true, options.cidrs));
     const except = parseCIDRSloppy(text);
     if (!except) continue;
     const inside = cidr.bits === except.bits && cidrContains(cidr, { ...except.ip, bytes: except.network });
-    if (!inside || cidr.prefix >= except.prefix) out.push(invalid(at, text, "must be a strict subset of `cidr`"));
+    if (!inside || cidr.prefix >= except.prefix) out.push(invalid(itemPath, text, "must be a strict subset of `cidr`"));
   }
   return out;
 }
@@ -134,11 +134,11 @@ export function validateNetworkPolicyUpdate(object: NetworkPolicy, old: NetworkP
 export const networkPolicyWarnings = (object: NetworkPolicy): string[] =>
   rulesOf(object.spec).flatMap(({ peersField, peers }) =>
     peers.flatMap(({ ipBlock }, i) => {
-      const at = `${peersField}[${i}].ipBlock`;
+      const fieldPath = `${peersField}[${i}].ipBlock`;
       if (!ipBlock) return [];
       return [
-        ...warningsForCIDR(`${at}.cidr`, ipBlock.cidr ?? ""),
-        ...(ipBlock.except ?? []).flatMap((text, j) => warningsForCIDR(`${at}.except[${j}]`, text)),
+        ...warningsForCIDR(`${fieldPath}.cidr`, ipBlock.cidr ?? ""),
+        ...(ipBlock.except ?? []).flatMap((text, j) => warningsForCIDR(`${fieldPath}.except[${j}]`, text)),
       ];
     }),
   );

@@ -3,7 +3,7 @@
  * policy/check_host{Namespaces,PathVolumes,Ports,ProbesAndhostLifecycle}.go, check_windowsHostProcess.go.
  */
 import type { Container, LifecycleHandler } from "../../schema/api/core.v1.js";
-import { describeSetters, named, namesOf, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
+import { describeSetters, formatNames, namesOf, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
 
 export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
   const shared = (["hostNetwork", "hostPID", "hostIPC"] as const).filter((field) => spec[field]);
@@ -14,12 +14,12 @@ export const hostNamespaces: PodSecurityCheck = ({ spec }) => {
 
 export const hostPathVolumes: PodSecurityCheck = ({ spec }) => {
   const bad = (spec.volumes ?? []).filter(({ hostPath }) => hostPath).map(({ name }) => name);
-  return bad.length > 0 ? { reason: "hostPath volumes", detail: named("volume", bad) } : undefined;
+  return bad.length > 0 ? { reason: "hostPath volumes", detail: formatNames("volume", bad) } : undefined;
 };
 
 /** The text `container "a" uses WHAT "x"`, for the containers with forbidden values. */
-const uses = (names: readonly string[], what: string, values: readonly string[]): string =>
-  `${named("container", names)} ${names.length === 1 ? "uses" : "use"} ${plural(what, values)}`;
+const describeUsage = (names: readonly string[], what: string, values: readonly string[]): string =>
+  `${formatNames("container", names)} ${names.length === 1 ? "uses" : "use"} ${plural(what, values)}`;
 
 export const hostPorts: PodSecurityCheck = ({ containers }) => {
   const portsOf = ({ ports }: Container): string[] =>
@@ -27,7 +27,7 @@ export const hostPorts: PodSecurityCheck = ({ containers }) => {
   const bad = containers.filter((container) => portsOf(container).length > 0);
   if (bad.length === 0) return undefined;
   const ports = sorted(bad.flatMap(portsOf));
-  return { reason: "hostPort", detail: `${uses(namesOf(bad), "hostPort", ports)} ${ports.join(", ")}` };
+  return { reason: "hostPort", detail: `${describeUsage(namesOf(bad), "hostPort", ports)} ${ports.join(", ")}` };
 };
 
 /** The hosts that probes and lifecycle handlers connect to; without one they connect to the pod. */
@@ -47,7 +47,7 @@ export const probeHosts: PodSecurityCheck = ({ containers }) => {
   if (bad.length === 0) return undefined;
   const hosts = sorted(bad.flatMap(hostsOf));
   const what = "probe or lifecycle host";
-  return { reason: what, detail: `${uses(sorted(namesOf(bad)), what, hosts)} ${quoted(hosts)}` };
+  return { reason: what, detail: `${describeUsage(sorted(namesOf(bad)), what, hosts)} ${quoted(hosts)}` };
 };
 
 export const windowsHostProcess: PodSecurityCheck = ({ setters }) => {

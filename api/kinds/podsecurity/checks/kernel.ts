@@ -1,5 +1,5 @@
 /** Checks for kernel settings. Sources: pod-security-admission policy/check_{sysctls,procMount_baseline}.go. */
-import { named, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
+import { formatNames, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
 
 /** Sysctls that affect only the pod, by the first minor version that allows them. */
 const SAFE_SYSCTLS: readonly (readonly [since: number, names: readonly string[]])[] = [
@@ -43,6 +43,6 @@ export const procMount: PodSecurityCheck = ({ containers }) => {
   const types = sorted(bad.map(({ securityContext }) => securityContext?.procMount ?? ""));
   return {
     reason: "procMount",
-    detail: `${named("container", namesOf(bad))} must not set securityContext.procMount to ${quoted(types)}`,
+    detail: `${formatNames("container", namesOf(bad))} must not set securityContext.procMount to ${quoted(types)}`,
   };
 };

@@ -3,14 +3,14 @@
  * policy/check_{privileged,allowPrivilegeEscalation,capabilities_baseline,capabilities_restricted}.go.
  */
 import type { Container } from "../../schema/api/core.v1.js";
-import { named, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
+import { formatNames, namesOf, type PodSecurityCheck, quoted, sorted } from "../pod.js";
 
 export const privileged: PodSecurityCheck = ({ containers }) => {
   const bad = containers.filter(({ securityContext }) => securityContext?.privileged);
   return bad.length > 0
     ? {
         reason: "privileged",
-        detail: `${named("container", namesOf(bad))} must not set securityContext.privileged=true`,
+        detail: `${formatNames("container", namesOf(bad))} must not set securityContext.privileged=true`,
       }
     : undefined;
 };
@@ -20,7 +20,7 @@ export const privilegeEscalation: PodSecurityCheck = ({ containers }) => {
   if (bad.length === 0) return undefined;
   return {
     reason: "allowPrivilegeEscalation != false",
-    detail: `${named("container", namesOf(bad))} must set securityContext.allowPrivilegeEscalation=false`,
+    detail: `${formatNames("container", namesOf(bad))} must set securityContext.allowPrivilegeEscalation=false`,
   };
 };
 
@@ -49,7 +49,7 @@ function describeForbiddenCapabilities(
     (securityContext?.capabilities?.add ?? []).filter((name) => !allowed.includes(name));
   const bad = containers.filter((container) => forbiddenOf(container).length > 0);
   if (bad.length === 0) return undefined;
-  return `${named("container", namesOf(bad))} must not include ${quoted(sorted(bad.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
+  return `${formatNames("container", namesOf(bad))} must not include ${quoted(sorted(bad.flatMap(forbiddenOf)))} in securityContext.capabilities.add`;
 }
 
 export const nonDefaultCapabilities: PodSecurityCheck = ({ containers }) => {
@@ -63,7 +63,7 @@ export const unrestrictedCapabilities: PodSecurityCheck = ({ containers }) => {
   );
   const details = [
     notDroppingAll.length > 0
-      ? `${named("container", namesOf(notDroppingAll))} must set securityContext.capabilities.drop=["ALL"]`
+      ? `${formatNames("container", namesOf(notDroppingAll))} must set securityContext.capabilities.drop=["ALL"]`
       : [],
     describeForbiddenCapabilities(containers, ["NET_BIND_SERVICE"]) ?? [],
   ].flat();

@@ -5,14 +5,14 @@
 import { quote } from "../../../machinery/field.js";
 import {
   describeSetters,
-  named,
+  formatNames,
   namesOf,
   type PodSecurityCheck,
   type PodSecuritySubject,
   type PodViolation,
   plural,
   quoted,
-  type Setter,
+  type ScopedSecurityContext,
   sorted,
 } from "../pod.js";
 
@@ -47,7 +47,7 @@ export const SELINUX_TYPES = ["container_t", "container_init_t", "container_kvm_
 export const seLinuxOptions =
   (allowed: readonly string[]): PodSecurityCheck =>
   ({ setters }) => {
-    const typeOf = ({ context }: Setter): string => context.seLinuxOptions?.type ?? "";
+    const typeOf = ({ context }: ScopedSecurityContext): string => context.seLinuxOptions?.type ?? "";
     const isBadType = (type: string): boolean => type !== "" && !allowed.includes(type);
     const bad = setters.filter(
       (setter) =>
@@ -56,7 +56,7 @@ export const seLinuxOptions =
     if (bad.length === 0) return undefined;
     const types = sorted(bad.map(typeOf).filter(isBadType));
     const details = [
-      ...(types.length > 0 ? [named("type", types)] : []),
+      ...(types.length > 0 ? [formatNames("type", types)] : []),
       ...(["user", "role"] as const)
         .filter((field) => bad.some(({ context }) => context.seLinuxOptions?.[field]))
         .map((field) => `${field} may not be set`),
@@ -104,6 +104,6 @@ export const requiredSeccompProfile: PodSecurityCheck = (subject) => {
   if (unset.length === 0) return undefined;
   return {
     reason: SECCOMP,
-    detail: `pod or ${named("container", namesOf(unset))} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
+    detail: `pod or ${formatNames("container", namesOf(unset))} must set securityContext.seccompProfile.type to "RuntimeDefault" or "Localhost"`,
   };
 };

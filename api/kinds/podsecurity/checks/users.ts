@@ -1,7 +1,7 @@
 /**
  * Checks for the user that containers run as. Sources: pod-security-admission policy/check_{runAsNonRoot,runAsUser}.go.
  */
-import { describeSetters, named, namesOf, type PodSecurityCheck } from "../pod.js";
+import { describeSetters, formatNames, namesOf, type PodSecurityCheck } from "../pod.js";
 
 export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) => {
   const reason = "runAsNonRoot != true";
@@ -11,7 +11,10 @@ export const runAsNonRoot: PodSecurityCheck = ({ containers, setters, spec }) =>
   if (spec.securityContext?.runAsNonRoot) return undefined;
   const unset = containers.filter(({ securityContext }) => securityContext?.runAsNonRoot === undefined);
   return unset.length > 0
-    ? { reason, detail: `pod or ${named("container", namesOf(unset))} must set securityContext.runAsNonRoot=true` }
+    ? {
+        reason,
+        detail: `pod or ${formatNames("container", namesOf(unset))} must set securityContext.runAsNonRoot=true`,
+      }
     : undefined;
 };
 

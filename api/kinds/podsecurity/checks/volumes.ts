@@ -1,6 +1,6 @@
 /** Source: pod-security-admission policy/check_restrictedVolumes.go. */
 import type { Volume } from "../../schema/api/core.v1.js";
-import { named, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
+import { formatNames, type PodSecurityCheck, plural, quoted, sorted } from "../pod.js";
 
 const ALLOWED = [
   "configMap",
@@ -21,7 +21,7 @@ export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {
   const bad = (spec.volumes ?? []).filter((volume) => !ALLOWED.some((source) => volume[source]));
   if (bad.length === 0) return undefined;
   const types = sorted(bad.map(typeOf));
-  const who = `${named(
+  const who = `${formatNames(
     "volume",
     bad.map(({ name }) => name),
   )} ${bad.length === 1 ? "uses" : "use"}`;

@@ -43,7 +43,7 @@ const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
 ];
 
 /** A stored role with an invalid selector, which older servers accepted, may keep it. */
-const holdsInvalid = (old: ClusterRole): boolean =>
+const hasInvalidSelector = (old: ClusterRole): boolean =>
   (old.aggregationRule?.clusterRoleSelectors ?? []).some((s) => validateLabelSelector(s, {}, "").length > 0);
 
 export const clusterRole: Kind<ClusterRole> = {
@@ -51,6 +51,6 @@ export const clusterRole: Kind<ClusterRole> = {
   ...RBAC_KIND,
   namespaced: false,
   validate: (object) => validate(object),
-  validateUpdate: (object, old) => validateAsUpdate(false, (o) => validate(o, holdsInvalid(old)))(object, old),
+  validateUpdate: (object, old) => validateAsUpdate(false, (o) => validate(o, hasInvalidSelector(old)))(object, old),
   printer: DEFAULT_PRINTER,
 };

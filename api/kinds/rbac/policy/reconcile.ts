@@ -23,8 +23,8 @@ export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Rec
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };
   const parts = expected.roleRef ? binding(existing, expected) : role(existing, expected);
-  const labels = missing(existing.metadata.labels, expected.metadata.labels);
-  const annotations = missing(existing.metadata.annotations, expected.metadata.annotations);
+  const labels = withMissingKeys(existing.metadata.labels, expected.metadata.labels);
+  const annotations = withMissingKeys(existing.metadata.annotations, expected.metadata.annotations);
   if (!parts && !labels && !annotations) return NONE;
   const metadata = { ...existing.metadata, ...(labels ? { labels } : {}), ...(annotations ? { annotations } : {}) };
   return { action: "update", object: { ...existing, ...parts, metadata } };
@@ -33,7 +33,7 @@ export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Rec
 type Texts = Record<string, string> | undefined;
 
 /** Adds the expected keys that `existing` lacks. Returns undefined if none is missing. */
-function missing(existing: Texts = {}, expected: Texts = {}): Texts {
+function withMissingKeys(existing: Texts = {}, expected: Texts = {}): Texts {
   return Object.keys(expected).every((key) => Object.hasOwn(existing, key)) ? undefined : { ...expected, ...existing };
 }
 

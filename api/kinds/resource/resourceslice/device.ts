@@ -83,7 +83,7 @@ const validateConsumption = (consumption: DeviceCounterConsumption, path: string
   validateCounters(consumption.counterSet, `${path}.counterSet`, consumption.counters, `${path}.counters`);
 
 /** Validates a device's node selection, for slices with per-device node selection. */
-function validateOwnNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
+function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path: string): FieldError[] {
   const out: FieldError[] = [];
   const set: string[] = [];
   if (nodeName) {
@@ -136,7 +136,7 @@ export function validateDevice(
       `${path}.consumesCounters`,
     ),
   );
-  if (perDeviceNodes) out.push(...validateOwnNodes(device, path));
+  if (perDeviceNodes) out.push(...validateDeviceNodes(device, path));
   else if ([device.nodeName, device.nodeSelector, device.allNodes].some(isSet))
     out.push(invalid(path, null, NOT_PER_DEVICE));
   return [...out, ...validateBindingConditions(device, path)];

@@ -15,16 +15,16 @@ const ATTACH = "spec.attachedRequired";
 function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] {
   const seen = new Set<string>();
   return requests.flatMap((request, i) => {
-    const at = `spec.tokenRequests[${i}]`;
+    const itemPath = `spec.tokenRequests[${i}]`;
     const audience = request.audience ?? "";
-    if (seen.has(audience)) return [duplicate(`${at}.audience`, audience)];
+    if (seen.has(audience)) return [duplicate(`${itemPath}.audience`, audience)];
     seen.add(audience);
     const seconds = request.expirationSeconds ?? undefined;
     if (seconds === undefined) return [];
     if (seconds < MIN_EXPIRATION)
-      return [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes")];
+      return [invalid(`${itemPath}.expirationSeconds`, seconds, "may not specify a duration less than 10 minutes")];
     return seconds > MAX_EXPIRATION
-      ? [invalid(`${at}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds")]
+      ? [invalid(`${itemPath}.expirationSeconds`, seconds, "may not specify a duration larger than 2^32 seconds")]
       : [];
   });
 }

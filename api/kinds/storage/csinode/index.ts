@@ -34,17 +34,17 @@ function validateKeys(keys: readonly string[], field: string): FieldError[] {
 function validate(object: CSINode): FieldError[] {
   const seen = new Set<string>();
   return driversOf(object).flatMap((driver, i) => {
-    const at = `${PATH}[${i}]`;
+    const itemPath = `${PATH}[${i}]`;
     const name = driver.name ?? "";
     const count = driver.allocatable?.count ?? undefined;
     const isDuplicate = seen.has(name);
     seen.add(name);
     return [
-      ...validateCSIDriverName(name, `${at}.name`),
-      ...validateNodeID(driver.nodeID ?? "", `${at}.nodeID`),
-      ...(count === undefined ? [] : validateNonnegative(count, `${at}.allocatable.count`)),
-      ...(isDuplicate ? [duplicate(`${at}.name`, name)] : []),
-      ...validateKeys(driver.topologyKeys ?? [], at),
+      ...validateCSIDriverName(name, `${itemPath}.name`),
+      ...validateNodeID(driver.nodeID ?? "", `${itemPath}.nodeID`),
+      ...(count === undefined ? [] : validateNonnegative(count, `${itemPath}.allocatable.count`)),
+      ...(isDuplicate ? [duplicate(`${itemPath}.name`, name)] : []),
+      ...validateKeys(driver.topologyKeys ?? [], itemPath),
     ];
   });
 }

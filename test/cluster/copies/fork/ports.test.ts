@@ -15,16 +15,16 @@ describe("the port of a stopped fork", () => {
   it("is not reused for the next fork", async () => {
     const ports = new PortHistory();
     const system = offering(5, 6, 5, 6, 7);
-    const taken = [await ports.take(system.listen), await ports.take(system.listen)];
+    const taken = [await ports.listenOnUnusedPort(system.listen), await ports.listenOnUnusedPort(system.listen)];
     for (const door of taken) door.close();
-    expect((await ports.take(system.listen)).port).toBe(7);
+    expect((await ports.listenOnUnusedPort(system.listen)).port).toBe(7);
     expect([...system.open]).toEqual([7]);
   });
   it("is reused after 4,000 other ports", async () => {
     const ports = new PortHistory();
     const many = Array.from({ length: 4001 }, (_, port) => port);
     const system = offering(...many, 0);
-    for (const _ of many) await ports.take(system.listen);
-    expect((await ports.take(system.listen)).port).toBe(0);
+    for (const _ of many) await ports.listenOnUnusedPort(system.listen);
+    expect((await ports.listenOnUnusedPort(system.listen)).port).toBe(0);
   });
 });

@@ -154,9 +154,9 @@ class SchemaValidator {
   /** Only the first error is reported. */
   private checkText(text: string, path: string, report: SchemaReport): void {
     const { maxLength, minLength, pattern } = this.props;
-    if (maxLength !== undefined && text.length > maxLength && runes(text) > maxLength)
+    if (maxLength !== undefined && text.length > maxLength && countRunes(text) > maxLength)
       report.add(tooLongText(path, maxLength));
-    else if (minLength !== undefined && runes(text) < minLength)
+    else if (minLength !== undefined && countRunes(text) < minLength)
       report.add(constraintError(path, text, `be at least ${minLength} chars long`));
     else if (pattern) {
       const error = validatePattern(pattern, text);
@@ -196,14 +196,14 @@ class SchemaValidator {
     if (this.props.additionalProperties === false)
       for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
     // an object's own apiVersion and kind never count as unchanged
-    const earlier = (key: string): CorrelatedValue | undefined =>
+    const oldValueOf = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key);
     const values = valuesOf(this.props);
     if (values) {
       const validator = validatorOf(values);
       for (const key in object)
         if (has(object, key) && !child(properties, key))
-          validator.run(object[key], `${path}.${key}`, report, earlier(key));
+          validator.run(object[key], `${path}.${key}`, report, oldValueOf(key));
     }
     for (const key of this.properties) {
       if (!has(object, key)) continue;
@@ -211,7 +211,7 @@ class SchemaValidator {
         object[key],
         path ? `${path}.${key}` : key,
         report,
-        earlier(key),
+        oldValueOf(key),
       );
     }
     for (const key of required ?? []) if (!has(object, key)) report.add(missing(`${path}.${key}`));
@@ -232,7 +232,7 @@ function validatePattern(pattern: string, text: string): string | undefined {
 }
 
 /** The number of characters, as Go counts them. */
-function runes(text: string): number {
+function countRunes(text: string): number {
   let count = text.length;
   for (let i = 1; i < text.length; i++)
     if ((text.charCodeAt(i) & 0xfc00) === 0xdc00 && (text.charCodeAt(i - 1) & 0xfc00) === 0xd800) count--;
