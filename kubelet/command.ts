@@ -95,7 +95,7 @@ function shell(args: readonly string[], isBash: boolean): ScriptOutcome {
 export const isShell = ([name = "", ...args]: readonly string[]): boolean =>
   SHELLS.has(base(name)) && args.every((arg) => /^-[il]+$/.test(arg));
 
-/** `words`: the container's command and arguments. */
+/** Predicts the outcome of a container's command and arguments. */
 export function readCommand(words: readonly string[]): ScriptOutcome {
   const { exits: _, ...ending } = predict(words);
   return ending;

@@ -54,7 +54,7 @@ function nodeNumber(ip: string): number | undefined {
   return host >= FIRST_HOST && host <= LAST_HOST ? block * HOSTS + host - FIRST_HOST : undefined;
 }
 
-/** `services`: the addresses of Services, in CIDR form. */
+/** Creates the address allocator. `services` is the Service CIDR. */
 export function createNetwork(services?: string): AddressAllocator {
   const ranges = createSubnets(services);
   const nodeIPs = new Map<string, string>();

@@ -152,7 +152,7 @@ function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, s
  */
 const MAX_SKIPPED_DELAY_SECONDS = 300;
 
-/** Whether the initial delay holds at any pace, and not only at pace `real`. */
+/** Whether the probe's initial delay is long enough to be honoured at every pace, not just `real`. */
 export const isHeldBack = ({ initialDelaySeconds = 0 }: Probe): boolean =>
   initialDelaySeconds > MAX_SKIPPED_DELAY_SECONDS;
 

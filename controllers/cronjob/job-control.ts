@@ -42,7 +42,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     return [withoutActive(status, job.metadata.uid), true];
   };
 
-  /** Updates the status for the Jobs that exist. */
+  /** Syncs the CronJob's status with its existing Jobs. */
   const follow = (children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus => {
     let status = before;
     for (const job of children) {

@@ -82,7 +82,7 @@ interface CronJobDecision {
   readonly tooMany: boolean;
 }
 
-/** `status` is the latest status of the CronJob. Throws if the schedule has no valid date. */
+/** Decides whether to start a Job, given the CronJob's latest `status`. Throws if the schedule has no valid date. */
 export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedule, now: number): CronJobDecision {
   const { at, count } = missedSchedules(cronJob, status, schedule, now, true);
   if (at === undefined) return { action: "none", tooMany: false };

@@ -22,7 +22,7 @@ interface CronJobDeps {
   readonly recorder: EventRecorder;
 }
 
-/** Mon, 02 Jan 2006 15:04:05 +0000 */
+/** Formats a time in RFC 1123 style: `Mon, 02 Jan 2006 15:04:05 +0000`. */
 const rfc1123 = (at: number): string => new Date(at).toUTCString().replace("GMT", "+0000");
 
 export function createReconcile(deps: CronJobDeps): Reconcile {

@@ -7,7 +7,10 @@ import type { CronJob } from "../../client/api.js";
 export const zoneOf = (cronJob: CronJob): TimeZone =>
   cronJob.spec.timeZone === undefined ? UTC : loadLocation(cronJob.spec.timeZone);
 
-/** Throws ScheduleError. An unknown time zone is ignored here, because the controller checks it earlier. */
+/**
+ * Parses a CronJob's schedule, or throws ScheduleError. Ignores an unknown time zone, which the controller checks
+ * earlier.
+ */
 export function scheduleOf(cronJob: CronJob): Schedule {
   let zone = UTC;
   try {

@@ -38,7 +38,7 @@ export const allOf = ({ newSet, oldSets }: Sets): ReplicaSet[] => (newSet ? [...
 const activeOf = (sets: readonly ReplicaSet[]): ReplicaSet[] => sets.filter((set) => sizeOf(set) > 0);
 
 const texts = new WeakMap<object, string>();
-/** A template as text, without the hash label. */
+/** Serializes a pod template without its hash label. */
 function templateText(template: PodTemplateSpec): string {
   let text = texts.get(template);
   if (text === undefined) {

@@ -218,7 +218,7 @@ class Sync {
     }
     const refreshed = refreshNewSet(this.r.replicaSets, this.d, newSet, oldSets);
     if (refreshed) {
-      // The Deployment's own revision follows in the next sync, which this write causes.
+      // This write triggers another sync, which updates the Deployment's revision.
       this.replace(await refreshed);
       return;
     }

@@ -32,7 +32,10 @@ export const totalSize = (sets: readonly ReplicaSet[]): number => sets.reduce((s
 export const totalAvailable = (sets: readonly ReplicaSet[]): number =>
   sets.reduce((sum, set) => sum + (set.status?.availableReplicas ?? 0), 0);
 
-/** How large the new set may be. `total`: the size of all sets, the new one included. */
+/**
+ * Returns the allowed size of the new ReplicaSet. `total` is the replica count of all ReplicaSets, including the new
+ * one.
+ */
 export function newSetSize(d: Deployment, total: number, current: number): number {
   const desired = desiredReplicas(d);
   if (!isRollingUpdate(d)) return desired;

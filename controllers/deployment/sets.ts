@@ -17,7 +17,7 @@ import { desiredReplicas, maxSurge, newSetSize, sizeOf, totalSize } from "./repl
 export const DEPLOYMENT = { apiVersion: "apps/v1", kind: "Deployment" } as const;
 const MAX_NAME = 253;
 
-/** `name-hash`, with the name cut so that the result is a valid name. */
+/** Builds the ReplicaSet name `name-hash`, truncating the Deployment's name to fit the length limit. */
 const setName = (deployment: string, hash: string): string =>
   `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
 

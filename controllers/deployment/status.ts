@@ -138,7 +138,7 @@ function isTimedOut(d: Deployment, conditions: DeploymentConditions, now: number
   return (parseTime(progress.lastUpdateTime) ?? 0) + (d.spec.progressDeadlineSeconds ?? 0) * 1000 < now;
 }
 
-/** As calculateStatus, with the conditions Progressing and ReplicaFailure. */
+/** Computes the status during a rollout, including the Progressing and ReplicaFailure conditions. */
 export function calculateRolloutStatus(
   d: Deployment,
   sets: readonly ReplicaSet[],

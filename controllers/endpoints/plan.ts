@@ -113,7 +113,7 @@ function labelsAreCorrect(
   return own.length === Object.keys(service).length && own.every((k) => labels[k] === service[k]);
 }
 
-/** Subsets as text, for comparisons; a target's resourceVersion is left out. */
+/** Serializes subsets for comparison, ignoring each target's resourceVersion. */
 const serializeSubsets = (subsets: readonly EndpointSubset[]): string => {
   const address = (a: EndpointAddress): unknown => {
     const r = a.targetRef;

@@ -46,7 +46,7 @@ const backendsOf = ({ spec }: Ingress): IngressBackend[] => [
   ...(spec?.rules ?? []).flatMap((rule) => (rule.http?.paths ?? []).map((path) => path.backend)),
 ];
 
-/** `hasService`: whether a service of that name is in its namespace. */
+/** Explains what an Ingress is waiting for. `hasService` checks for a Service in the Ingress's namespace. */
 export function explainIngress(ingress: Ingress, hasService: (name: string) => boolean): DecisionStatement[] {
   if (ingress.metadata.deletionTimestamp) return [];
   const about: NamedObject = {

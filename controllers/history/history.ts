@@ -19,7 +19,7 @@ const HASH_LABEL = "controller.kubernetes.io/hash";
 const revisionHash = (text: string, collisionCount: number | undefined): string =>
   safeEncode(String(fnv1(text + (collisionCount === undefined ? "" : String(collisionCount)))));
 
-/** `web-5d8c9f7b6`, with the parent's name cut so that the result is a valid name. */
+/** Builds a revision name such as `web-5d8c9f7b6`, truncating the parent's name to fit the length limit. */
 const revisionName = (parent: string, hash: string): string => `${parent.slice(0, 223)}-${hash}`;
 
 /** A new revision of a template, not yet written, with the template's labels and the parent's annotations. */

@@ -137,7 +137,7 @@ function stabilizeWithBehavior(
 const replicaChangeInPeriod = (changes: readonly ScaleRecord[], seconds: number, now: number): number =>
   changes.filter(({ at }) => at > now - seconds * 1000).reduce((sum, { replicas }) => sum + replicas, 0);
 
-/** How far the policies of one direction allow the target to scale; `sign` 1: up, -1: down. */
+/** Returns the replica limit that the scaling policies allow. `sign` is 1 for scaling up and -1 for scaling down. */
 function policyLimit(
   { grown, shrunk }: ScaleHistory,
   { current, now }: ScalingRequest,

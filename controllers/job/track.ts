@@ -64,7 +64,7 @@ function canRemoveFinalizer(
   return index === undefined || survey.indexes?.awaited.get(index)?.metadata.uid !== pod.metadata.uid;
 }
 
-/** `finished`: the condition that ends the Job, if there is one. */
+/** Plans the status update and finalizer removals. `finished` is the condition that ends the Job, if any. */
 export function track(
   job: Job,
   before: JobStatus,

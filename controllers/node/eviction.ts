@@ -31,7 +31,7 @@ interface TimedEviction {
 export const taintEvictionController: Controller = {
   name: NAME,
   start(ctx) {
-    // It uses the node controller's role: newTaintEvictionController in kube-controller-manager's core.go.
+    // Uses the node controller's role, like newTaintEvictionController in kube-controller-manager's core.go.
     const client = controllerClient(ctx.client, "node-controller").resource(PODS);
     const recorder = ctx.recorder(NAME);
     const nodes: Informer<Node> = ctx.informers.informer(NODES);

@@ -11,7 +11,7 @@ import { parseTime } from "../../client/helpers/time.js";
 
 /** --node-monitor-grace-period: how long a node may go without a heartbeat. */
 export const GRACE_MS = 50_000;
-/** --node-startup-grace-period: the same for a node that has not reported yet. */
+/** The grace period for a node that has never reported its status (--node-startup-grace-period). */
 export const STARTUP_GRACE_MS = 60_000;
 
 /** The last observed heartbeat of a node. `probe` uses the controller's clock, because the node's may be wrong. */

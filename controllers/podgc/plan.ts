@@ -18,7 +18,7 @@ const isEvicted = (pod: Pod): boolean => pod.status?.phase === "Failed" && pod.s
 /** Whether a pod can be collected although its node exists. */
 export const isTerminatedOrTerminating = (pod: Pod): boolean => isTerminated(pod) || isTerminating(pod);
 
-/** Evicted ones first, then the older ones. Source: byEvictionAndCreationTimestamp. */
+/** Sorts evicted pods first, then the oldest pods. Source: byEvictionAndCreationTimestamp. */
 function byDeletionOrder(a: Pod, b: Pod): number {
   if (isEvicted(a) !== isEvicted(b)) return isEvicted(a) ? -1 : 1;
   const age = (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0);

@@ -25,7 +25,7 @@ export function plan(
     : { hard: { ...hard }, used: { ...used } };
 }
 
-/** Whether the status has a usage forevery limit, so that a new count is not urgent. */
+/** Whether the status reports usage for every limit, in which case a recount is not urgent. */
 export const isComplete = ({ spec, status }: ResourceQuota): boolean =>
   equalLists(spec?.hard, status?.hard) &&
   Object.keys(status?.hard ?? {}).every((name) => status?.used?.[name] !== undefined);

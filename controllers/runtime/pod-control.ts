@@ -15,7 +15,7 @@ interface PodControl {
   delete(parent: ApiObject, name: string): Promise<void>;
 }
 
-/** `gvk`: apiVersion and kind of the parents. */
+/** Creates a pod control for parent objects of the kind `gvk`. */
 export function createPodControl(pods: ResourceClient<Pod>, recorder: EventRecorder, gvk: Gvk): PodControl {
   const record = (parent: ApiObject, type: "Normal" | "Warning", reason: string, message: string): void =>
     recorder.event(withGvk(parent, gvk), type, reason, message);

@@ -13,7 +13,9 @@ export interface ReconcilerDeps {
   readonly notes: DecisionNotes;
 }
 
-/** `name`: the controller's service account, and the source of its Events; `kind`: the objects that it reconciles. */
+/**
+ * Builds the dependencies for a reconciler of `kind`. `name` is used as both its service account and its Event source.
+ */
 export const createReconcilerDeps = (ctx: ControllerContext, name: string, kind: string): ReconcilerDeps => ({
   client: controllerClient(ctx.client, name),
   informers: ctx.informers,

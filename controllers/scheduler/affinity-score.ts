@@ -5,14 +5,14 @@ import type { ClusterInfo, NodeInfo, PodInfo } from "./node-info.js";
 import { affinityTerm, type NamespaceLabels } from "./pod-affinity.js";
 import { preferredTerms } from "./preferences.js";
 
-/** 0 to 100 for each node that fits. */
+/** Scores each feasible node from 0 to 100 by inter-pod affinity. */
 export function scoreAffinity(
   { pod }: PodInfo,
   nodes: readonly NodeInfo[],
   cluster: ClusterInfo,
   namespaceLabels: NamespaceLabels,
 ): number[] {
-  /** By topology key and value. */
+  /** The summed weights, by topology key and value. */
   const sums = new Map<string, Map<string, number>>();
   const add = (node: NodeInfo, key: string, weight: number): void => {
     const value = node.labels[key];

@@ -263,7 +263,7 @@ export function shouldRequeuePod<K extends keyof HintResources>(
   return false;
 }
 
-/** Called forevery change: an object was added (no `old`), changed, or deleted (no `now`). */
+/** Called for every change. `old` is absent for an added object, and `now` is absent for a deleted object. */
 export type Changed = <K extends keyof HintResources>(
   resource: K,
   now: HintResources[K] | undefined,

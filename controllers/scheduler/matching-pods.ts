@@ -28,7 +28,7 @@ export class MatchingPods {
   /** The least recently used comes first. */
   private readonly known = new Map<string, KnownMatcher>();
 
-  /** `nodes`: all nodes with pods. */
+  /** Counts the matching pods on each node. `nodes` must include every node that has pods. */
   countsFor(namespace: string, matcher: PodMatcher, nodes: Iterable<NodeInfo>): PodsByNode {
     const key = `${namespace} ${matcher}`;
     const found = this.known.get(key) ?? this.count({ namespace, matcher, byNode: new Map() }, nodes);

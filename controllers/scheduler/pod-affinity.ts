@@ -53,7 +53,7 @@ const bump = (counts: Map<string, number>, node: NodeInfo, key: string): void =>
   if (value !== undefined) counts.set(pairOf(key, value), (counts.get(pairOf(key, value)) ?? 0) + 1);
 };
 
-/** PreFilter; undefined when no affinity applies. */
+/** Computes the PreFilter state for inter-pod affinity. Returns undefined if no affinity applies. */
 export function affinityState(
   info: PodInfo,
   cluster: ClusterInfo,

@@ -62,7 +62,7 @@ function ineligible(
 }
 
 /**
- * Pods whose budgets allow no more disruptions, and the others; both in the given order. Source:
+ * Splits pods by whether their eviction would violate a disruption budget, preserving their order. Source:
  * filterPodsWithPDBViolation.
  */
 function splitByBudget(
@@ -159,7 +159,9 @@ export function histogram(reasons: ReadonlyMap<string, number>): string {
     .join(", ");
 }
 
-/** `rejected`: why each checked node did not fit; other nodes are not considered. */
+/**
+ * Chooses a node and victims for preemption. Considers only the nodes in `rejected`, which holds their filter failures.
+ */
 export function preempt(
   info: PodInfo,
   total: number,

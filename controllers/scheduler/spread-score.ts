@@ -79,7 +79,10 @@ function podsByDomain(
   return domains;
 }
 
-/** 0 to 100 for each node that fits. `serviceSelector`: joins the selectors of the pod's Services. */
+/**
+ * Scores each feasible node from 0 to 100 by topology spread. `serviceSelector` merges the selectors of the pod's
+ * Services.
+ */
 export function scoreSpread(
   info: PodInfo,
   nodes: readonly NodeInfo[],

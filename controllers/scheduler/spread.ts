@@ -62,7 +62,7 @@ export interface SpreadState {
   readonly domains: readonly ReadonlyMap<string, number>[];
 }
 
-/** PreFilter; undefined when the pod has no such constraint. */
+/** Computes the PreFilter state for topology spread. Returns undefined if no constraint applies. */
 export function spreadState(pod: Pod, cluster: ClusterInfo): SpreadState | undefined {
   const constraints = spreadConstraints(pod, "DoNotSchedule");
   if (constraints.length === 0) return undefined;

@@ -95,8 +95,8 @@ export class SchedulerCache {
   }
 
   /**
-   * Watches everything but pods, nodes first; returns functions that stop this. `onClaimChange` is called forevery change
-   * of a claim or of its volume.
+   * Watches all resources except pods, starting with nodes, and returns unsubscribe functions. Calls `onClaimChange`
+   * whenever a claim or its volume changes.
    */
   watch(changed: Changed, onClaimChange: (key: string) => void): (() => void)[] {
     const classes = changeHandlers("Class", changed);

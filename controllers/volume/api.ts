@@ -67,7 +67,7 @@ export const CLAIM_PROTECTION = "kubernetes.io/pvc-protection";
 export const VOLUME_PROTECTION = "kubernetes.io/pv-protection";
 /** Protects a volume of an in-tree provisioner until its storage is deleted. */
 export const IN_TREE_FINALIZER = "kubernetes.io/pv-controller";
-/** The same for volumes of external provisioners. */
+/** Protects an externally provisioned volume until its storage is deleted. */
 export const EXTERNAL_FINALIZER = "external-provisioner.volume.kubernetes.io/finalizer";
 
 export const annotation = (

@@ -49,7 +49,7 @@ export const waitsForPopulator = (
   unblocks: say`the controller for that kind creates the volume`,
 });
 
-/** `waitingPods`: names of the pods that use the claim and have no node. */
+/** Explains what a claim is waiting for. `waitingPods` names the unscheduled pods that use the claim. */
 export function explainClaim(
   claim: PersistentVolumeClaim,
   action: ClaimAction,
@@ -121,7 +121,7 @@ export function explainClaim(
   }
 }
 
-/** `volume`: as it is after the action. */
+/** Explains what a volume is waiting for, given its state after `action`. */
 export function explainVolume(volume: PersistentVolume, action: VolumeAction): DecisionStatement | undefined {
   const about = volumeRef(volume.metadata.name ?? "");
   const { claimRef: ref, persistentVolumeReclaimPolicy: policy } = volume.spec;

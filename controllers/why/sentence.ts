@@ -21,7 +21,7 @@ export const subject = ({ kind, name }: NamedObject): Phrase =>
     ? verbatim(name)
     : say`${{ english: [SHORT_KIND_NAMES[kind] ?? kind.toLowerCase()], values: [] }} ${name}`;
 
-/** `20 s`, `4 min 10 s`, `2 h 5 min`; rounded up. */
+/** Formats a duration, rounding up: `20 s`, `4 min 10 s`, `2 h 5 min`. */
 function span(ms: number): Phrase {
   const seconds = Math.max(0, Math.ceil(ms / 1000));
   const [minutes, hours] = [Math.floor(seconds / 60), Math.floor(seconds / 3600)];

@@ -9,7 +9,7 @@ export interface CorefileDirective {
   readonly block: readonly CorefileDirective[] | undefined;
 }
 
-/** `zone zone … { directives }`. */
+/** A Corefile server block, written as `zone zone … { directives }`. */
 export interface ServerBlock {
   /** Zones in lower case without the trailing dot ("" is the root), in the order they are written. */
   readonly zones: readonly string[];

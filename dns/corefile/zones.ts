@@ -28,7 +28,7 @@ export function isDomainName(name: string): boolean {
   return labels.every((l) => l.length > 0 && l.length <= MAX_LABEL) && bytes.length + 2 <= MAX_NAME + 1;
 }
 
-/** `ADDRESS/BITS`, read like Go's net.ParseCIDR. */
+/** Parses CIDR notation, like Go's net.ParseCIDR. */
 function parseCidr(text: string): { readonly address: DnsAddress; readonly bits: number } | undefined {
   const [, host, mask] = /^([^/]+)\/(\d{1,3})$/.exec(text) ?? [];
   const address = host === undefined ? undefined : parseAddress(host);

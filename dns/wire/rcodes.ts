@@ -24,8 +24,8 @@ const NAMES: Readonly<Record<number, string>> = {
 
 const NUMBERS = new Map(Object.entries(NAMES).map(([number, name]) => [name, Number(number)]));
 
-/** `NXDOMAIN` for 3; the number itself if it has no name. */
+/** Returns the name of a response code, such as `NXDOMAIN`, or its number if it has no name. */
 export const rcodeName = (rcode: number): string => NAMES[rcode] ?? String(rcode);
 
-/** 3 for `NXDOMAIN` (upper case); undefined for an unknown name. */
+/** Returns the response code for an upper-case name such as `NXDOMAIN`, or undefined if the name is unknown. */
 export const rcodeOf = (name: string): number | undefined => NUMBERS.get(name);

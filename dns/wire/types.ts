@@ -90,13 +90,15 @@ const TYPES: Readonly<Record<number, readonly [name: string, layout?: string]>> 
 
 const NUMBERS = new Map(Object.entries(TYPES).map(([number, [name]]) => [name, Number(number)]));
 
-/** `SRV` for 33; `TYPE4711` for a type without a name (RFC 3597, section 5). */
+/**
+ * Returns the name of a record type, such as `SRV`. An unnamed type is formatted as `TYPE4711` (RFC 3597, section 5).
+ */
 export const typeName = (type: number): string => TYPES[type]?.[0] ?? `TYPE${type}`;
 
 /** The fields in the data of a type. */
 export const layoutOf = (type: number): string => TYPES[type]?.[1] ?? "*";
 
-/** 33 for `SRV` or `TYPE33`, in any case; undefined for an unknown type. */
+/** Parses a record type such as `SRV` or `TYPE33`, ignoring case. Returns undefined for an unknown type. */
 export function typeNumber(name: string): number | undefined {
   const upper = name.toUpperCase();
   const [, number] = /^TYPE(\d{1,5})$/.exec(upper) ?? [];

@@ -41,9 +41,9 @@ const RESIZE_DURATION = { brisk: 300, real: 1500 };
 const [PENDING, IN_PROGRESS] = ["PodResizePending", "PodResizeInProgress"];
 
 interface Resize {
-  /** What the node has allocated. */
+  /** The resources that the node has allocated to the pod. */
   allocated: PodAllocation;
-  /** What the containers have. */
+  /** The resources currently applied to the containers. */
   actual: PodAllocation;
   pending?: PodCondition;
   progress?: PodCondition & { readonly due: number };

@@ -29,7 +29,7 @@ export function endOfStage(view: PodView): number | undefined {
   return stage && stage.name === view.runtime.waitingFor ? endOf(stage, view) : undefined;
 }
 
-/** `repeated`: events that the kubelet records again while their cause lasts. */
+/** Returns the pod's next step. `repeated` provides the Events that recur for as long as their cause lasts. */
 export function nextStep(
   view: PodView,
   interrupt: Interrupt | undefined,

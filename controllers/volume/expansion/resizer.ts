@@ -130,7 +130,7 @@ export class Resizer {
 
   private currentTimestamp = (): string => timestamp(this.ctx.clock.now());
 
-  /** Returns whether it failed. */
+  /** Resizes the claim's volume. Returns true if the resize failed. */
   private async resize(
     key: string,
     planned: PersistentVolumeClaim,

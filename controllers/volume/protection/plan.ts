@@ -34,7 +34,7 @@ export function podHoldsClaim(pod: Pod, claim: PersistentVolumeClaim): boolean {
   );
 }
 
-/** `pods`: those that name the claim. */
+/** Decides whether to add or remove a claim's protection finalizer. `pods` are the pods that refer to the claim. */
 export function planClaimProtection(claim: PersistentVolumeClaim, pods: readonly Pod[]): ProtectionAction {
   const has = claim.metadata.finalizers?.includes(CLAIM_PROTECTION) ?? false;
   if (claim.metadata.deletionTimestamp)

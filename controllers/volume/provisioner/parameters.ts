@@ -106,7 +106,7 @@ function findSecret(
   };
 }
 
-/** Throws the provisioner's error. */
+/** Parses the sidecar's StorageClass parameters. Throws the provisioner's error if they are invalid. */
 export function readSidecarParameters(
   parameters: Parameters,
   volumeName: string,

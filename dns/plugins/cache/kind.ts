@@ -75,7 +75,7 @@ function answersQuestion(
   return end !== undefined && hasRecord(end, (actual) => actual === type);
 }
 
-/** `now` in seconds; `signed`: the client asks for signatures, so their times are checked. */
+/** Classifies a response for caching. If `signed` is set, checks signature validity against `now`, in seconds. */
 export function kindOf(
   answer: DnsAnswer,
   name: string,

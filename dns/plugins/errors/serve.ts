@@ -29,7 +29,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
     if (count > 1 || !showFirst)
       print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
   };
-  /** Whether the error was only counted. */
+  /** Counts an error for a `consolidate` rule. Returns true if its log line is suppressed. */
   const consolidated = (i: number): boolean => {
     counts[i]++;
     if (counts[i] > 1) return true;

@@ -19,7 +19,7 @@ export interface UpstreamAddress {
   readonly port: number;
 }
 
-/** `127.0.0.1:53`, `[::1]:53`. */
+/** Formats a host and port as `127.0.0.1:53` or `[::1]:53`. */
 export const addressOf = ({ host, port }: UpstreamAddress): string => `${isIPv6(host) ? `[${host}]` : host}:${port}`;
 
 const REASONS: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@ import { addressOf, type Channel, openTcp, openUdp, type UpstreamAddress } from 
 export type UpstreamProtocol = "udp" | "tcp";
 
 export interface Upstream {
-  /** `127.0.0.1:53`. */
+  /** The server's host and port, such as `127.0.0.1:53`. */
   readonly address: string;
   /** Sends a message and returns the first reply with its ID. Rejects if the server is unreachable or times out. */
   ask(message: Buffer, protocol: UpstreamProtocol): Promise<DnsReply>;

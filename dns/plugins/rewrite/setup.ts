@@ -26,7 +26,7 @@ const typeRule: RuleReader = (stop, args, line) => {
   return { stop, rewrite: (asked) => (asked.type === from ? { type: to, undo: [] } : undefined) };
 };
 
-/** `30`, `30-`, `-30`, `30-60`. */
+/** Parses a TTL or TTL range: `30`, `30-`, `-30`, `30-60`. */
 function ttlsOf(text: string, line: number): { readonly min: number; readonly max: number } {
   const [, single, lower, upper] = /^(?:(\d+)|(\d*)-(\d*))$/.exec(text) ?? [];
   const min = Number(single ?? (lower || 0));
@@ -73,7 +73,10 @@ const RULES: Readonly<Record<string, RuleReader>> = {
   },
 };
 
-/** One directive. Throws CorefileError. Source: CoreDNS plugin/rewrite/rewrite.go newRule. */
+/**
+ * Parses one `rewrite` directive. Throws CorefileError if it is invalid. Source: CoreDNS plugin/rewrite/rewrite.go
+ * newRule.
+ */
 function ruleOf(directive: CorefileDirective): RewriteRule {
   const { line } = directive;
   const args =
