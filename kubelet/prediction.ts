@@ -53,7 +53,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** runc's error for a container that cannot be created. */
-export const notCreated = (why: string): string =>
+export const createErrorMessage = (why: string): string =>
   `failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init: ${why}`;
 
 /**
@@ -68,7 +68,8 @@ function notExecuted(program: string, code = "ENOENT"): string {
 }
 
 /** The error for a container whose program cannot start, as containerd passes it on. */
-export const notStartable = (program: string, code?: string): string => notCreated(notExecuted(program, code));
+export const startErrorMessage = (program: string, code?: string): string =>
+  createErrorMessage(notExecuted(program, code));
 
 /**
  * containerd's error for a command that cannot start in a container. `id`: 64 hex digits. Source:
@@ -100,7 +101,7 @@ function predictEntrypoint(
 }
 
 function predictCommand(words: readonly string[], isBatch: boolean): ContainerPrediction {
-  if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: notStartable(words[0] ?? "") };
+  if (NO_PROGRAM.test(words[0] ?? "")) return { stopCode: KILLED, fault: startErrorMessage(words[0] ?? "") };
   const { exitCode, seconds, unknown, isServer } = readCommand(words);
   if (isServer) return { run: FOREVER, stopCode: 0 };
   const run = { exitCode, seconds };

@@ -35,14 +35,14 @@ function failureWindowOf(
 }
 
 /** Whether the container's program answers the probe. Annotations come first. */
-const answers = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => {
+const isHandledByProgram = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => {
   const probe = c.spec[PROBES[type]];
   return probe !== undefined && c.role !== "init" && runner?.canProbe(runtime, c, probe) === true;
 };
 
 /** Whether the probe runs in rounds. Other probes always pass. */
 export const isProbed = (view: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean =>
-  failureWindowOf(view, c, type) !== undefined || answers(view, c, type);
+  failureWindowOf(view, c, type) !== undefined || isHandledByProgram(view, c, type);
 
 /**
  * Whether the probe runs now: the startup probe until it has passed, the others after that. Source: prober/worker.go
@@ -90,7 +90,7 @@ function roundOf(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Interru
   const span = failureWindowOf(view, c, type);
   // a readiness probe that passes from now on needs no more rounds
   if (span) return type === "readiness" && c.ready ? undefined : simulatedRound(view, c, type, span);
-  return answers(view, c, type) ? realRound(view, c, type) : undefined;
+  return isHandledByProgram(view, c, type) ? realRound(view, c, type) : undefined;
 }
 
 interface ProbeSchedule {
@@ -153,7 +153,7 @@ function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, s
 const MAX_SKIPPED_DELAY_SECONDS = 300;
 
 /** Whether the probe's initial delay is long enough to be honoured at every pace, not just `real`. */
-export const isHeldBack = ({ initialDelaySeconds = 0 }: Probe): boolean =>
+export const hasLongInitialDelay = ({ initialDelaySeconds = 0 }: Probe): boolean =>
   initialDelaySeconds > MAX_SKIPPED_DELAY_SECONDS;
 
 /** How soon after the start the first probe runs at faster paces. A failure of this early probe does not count. */
@@ -165,7 +165,7 @@ function realRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType): Inter
   const rounds = roundsOf(c, type);
   const { probe, start, first, period } = rounds;
   c.probes ??= {};
-  const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !isHeldBack(probe);
+  const isEarly = type !== "liveness" && pace !== "real" && view.now < first && !hasLongInitialDelay(probe);
   // a container that was not probed since its start is probed at once
   c.probes[type] ??= {
     round: isEarly ? -1 : Math.max(0, Math.floor((view.now - first) / period)),

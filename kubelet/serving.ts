@@ -32,7 +32,7 @@ const NOT_FOUND = 127;
 const NOT_RUN = 126;
 
 /** `isOfHost`: undefined if the pod is gone. Sources: cri-streaming's portforward, containerd's portForward. */
-function notForwarded(uid: string, port: number, isOfHost: boolean | undefined): string {
+function portForwardError(uid: string, port: number, isOfHost: boolean | undefined): string {
   const id = sandboxID(uid);
   if (isOfHost === undefined)
     return `error forwarding port ${port} to pod ${id}, uid : failed to find sandbox "${id}" in store: not found`;
@@ -42,7 +42,7 @@ function notForwarded(uid: string, port: number, isOfHost: boolean | undefined):
 }
 
 /** An exec whose command could not start. */
-const ended = (code: number, refusal: string): Execution & { readonly refusal: string } => ({
+const failedExecution = (code: number, refusal: string): Execution & { readonly refusal: string } => ({
   exited: Promise.resolve(code),
   resize: () => {},
   end: () => {},
@@ -78,7 +78,7 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
         const { code } = error as { readonly code?: string };
         if (code === undefined) throw error;
         const id = execID(`${target.uid}/${target.container}`, command, now());
-        return ended(code === "ENOENT" ? NOT_FOUND : NOT_RUN, notExecutable(id, command[0] ?? "", code));
+        return failedExecution(code === "ENOENT" ? NOT_FOUND : NOT_RUN, notExecutable(id, command[0] ?? "", code));
       }
     },
     attach: async (target: ContainerKey, streams: ProcessStreams): Promise<Execution> =>
@@ -86,11 +86,11 @@ export function createServing({ inside, logs, containers, pod: podOf, now }: Ser
     async forward({ namespace, pod, uid }: Omit<ContainerKey, "container">, port: number): Promise<Duplex> {
       const found = podOf(namespace, pod);
       // another pod can have the same name by now
-      if (found?.metadata.uid !== uid) throw new Error(notForwarded(uid, port, undefined));
+      if (found?.metadata.uid !== uid) throw new Error(portForwardError(uid, port, undefined));
       try {
         return await containers.connect(found.status?.podIP ?? "", port);
       } catch {
-        throw new Error(notForwarded(uid, port, found.spec.hostNetwork === true));
+        throw new Error(portForwardError(uid, port, found.spec.hostNetwork === true));
       }
     },
   };

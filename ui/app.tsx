@@ -4,7 +4,7 @@ import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
 import type { Kit } from "./class/state.js";
 import { hasKit } from "./class/tokens.js";
-import { follow, type HistoryListener, whileVisible } from "./follow.js";
+import { type HistoryListener, subscribe, whileVisible } from "./follow.js";
 import { ClusterHistory } from "./history/history.js";
 import { createPlayer } from "./history/player.js";
 import { appendReasons, recordedAt } from "./history/wait-reasons.js";
@@ -174,7 +174,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       draw();
     },
   };
-  whileVisible((visible) => void follow(server, visible, listener), signal);
+  whileVisible((visible) => void subscribe(server, visible, listener), signal);
   lab
     .begin((course) => {
       preset = presetOf(course);

@@ -31,7 +31,7 @@ export function whileVisible(begin: (visible: AbortSignal) => void, signal: Abor
   restart();
 }
 
-export async function follow(server: PageApi, signal: AbortSignal, listener: HistoryListener): Promise<void> {
+export async function subscribe(server: PageApi, signal: AbortSignal, listener: HistoryListener): Promise<void> {
   while (!signal.aborted) {
     try {
       let history: ClusterHistory | undefined;

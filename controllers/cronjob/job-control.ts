@@ -14,7 +14,7 @@ export type RecordCronJobEvent = (type: "Normal" | "Warning", reason: string, me
 
 interface JobControl {
   remove(job: Job, status: CronJobStatus, recordEvent: RecordCronJobEvent): Promise<[CronJobStatus, boolean]>;
-  follow(children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus;
+  syncActiveJobs(children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus;
   create(
     cronJob: CronJob,
     at: number,
@@ -43,7 +43,11 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
   };
 
   /** Syncs the CronJob's status with its existing Jobs. */
-  const follow = (children: readonly Job[], before: CronJobStatus, recordEvent: RecordCronJobEvent): CronJobStatus => {
+  const syncActiveJobs = (
+    children: readonly Job[],
+    before: CronJobStatus,
+    recordEvent: RecordCronJobEvent,
+  ): CronJobStatus => {
     let status = before;
     for (const job of children) {
       const { name, uid } = job.metadata;
@@ -98,7 +102,7 @@ export function createJobControl(jobClient: ResourceClient<Job>, jobs: Informer<
     }
   };
 
-  return { remove, follow, create };
+  return { remove, syncActiveJobs, create };
 }
 
 /** Removes a Job from `status.active`. An empty list is omitted. */

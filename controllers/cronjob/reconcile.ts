@@ -128,7 +128,7 @@ export function createReconcile(deps: CronJobDeps): Reconcile {
     const children = jobs.list(namespace).filter((job) => controllerOf(job)?.name === name);
     let status: CronJobStatus = cronJob.status ?? {};
     for (const job of findJobsOverLimit(cronJob, children)) [status] = await control.remove(job, status, recordEvent);
-    status = control.follow(children, status, recordEvent);
+    status = control.syncActiveJobs(children, status, recordEvent);
     let result: ReconcileResult;
     let failure: unknown;
     if (!cronJob.metadata.deletionTimestamp) {

@@ -6,7 +6,7 @@ import type { DecisionStatement, NamedObject } from "../../client/component/jour
 import { say, verbatim } from "../../client/component/phrase.js";
 import { explainBlockedDeletion, MAX_NAMES_SHOWN } from "../runtime/explanations.js";
 
-const aboutOf = ({ metadata }: ApiObject): NamedObject => ({
+const definitionRef = ({ metadata }: ApiObject): NamedObject => ({
   kind: "CustomResourceDefinition",
   name: metadata.name ?? "",
 });
@@ -29,7 +29,7 @@ export function explainTerminatingDefinition(
     );
   return [
     explainBlockedDeletion(
-      aboutOf(definition),
+      definitionRef(definition),
       named,
       nameOf,
       [say`still exists`, say`still exist`],
@@ -45,7 +45,7 @@ export function explainUnservedDefinition(definition: CustomResourceDefinition):
   const isServed = conditionOf(definition, "Established")?.status === "True";
   return [
     {
-      about: aboutOf(definition),
+      about: definitionRef(definition),
       state: isServed ? say`is not served under its new names` : say`is not served`,
       because: verbatim(condition.message ?? ""),
       rule: condition.reason,

@@ -9,7 +9,7 @@ import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/expla
 /**
  * Expects the DaemonSet with its latest status, its active pods, and any error from creating or deleting pods.
  */
-export function statementsOf(
+export function explainDaemonSet(
   { metadata, spec, status }: DaemonSet,
   pods: readonly Pod[],
   failure: unknown,

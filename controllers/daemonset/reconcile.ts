@@ -19,7 +19,7 @@ import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { statementsOf } from "./explanations.js";
+import { explainDaemonSet } from "./explanations.js";
 import { Failures } from "./failures.js";
 import { DAEMON_SET, podFor, targetNode } from "./nodes.js";
 import {
@@ -150,7 +150,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const state = await readState(set, hash);
     await updateStatus(state);
     const activePods = [...state.pods.values()].flat().filter((pod) => !isPodTerminal(pod));
-    notes.state(key, statementsOf({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
+    notes.state(key, explainDaemonSet({ ...set, status: calculateStatus(state) }, activePods, failure, state.now));
     if (failure !== undefined) throw failure;
     const minReadySeconds = set.spec.minReadySeconds ?? 0;
     const allPods = [...state.pods.values()].flat();

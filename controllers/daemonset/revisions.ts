@@ -60,7 +60,7 @@ export class DaemonRevisions {
     const number = nextRevision(sortRevisions(old));
     const current = same.at(-1);
     if (!current) return { hash: hashOf(await this.snapshot(set, number)), old };
-    if (same.length > 1) await this.fold(current, same.slice(0, -1), await pods());
+    if (same.length > 1) await this.mergeDuplicates(current, same.slice(0, -1), await pods());
     if (current.revision < number)
       await revisions.modify(namespace, current.metadata.name ?? "", (latest) =>
         latest.revision < number ? { ...latest, revision: number as number } : undefined,
@@ -119,7 +119,7 @@ export class DaemonRevisions {
   }
 
   /** Merges several revisions of one template into one, and relabels the pods of the others. */
-  private async fold(
+  private async mergeDuplicates(
     kept: ControllerRevision,
     others: readonly ControllerRevision[],
     pods: readonly Pod[],

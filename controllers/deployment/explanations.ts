@@ -19,7 +19,7 @@ const refOf = (set: ReplicaSet): NamedObject => ({
   namespace: set.metadata.namespace,
   name: set.metadata.name ?? "",
 });
-const aboutOf = (d: Deployment): NamedObject => ({
+const deploymentRef = (d: Deployment): NamedObject => ({
   kind: "Deployment",
   namespace: d.metadata.namespace,
   name: d.metadata.name ?? "",
@@ -28,16 +28,16 @@ const hasUnavailableReplicas = (set: ReplicaSet): boolean => (set.status?.availa
 
 /** Explains a sync that failed. */
 export const explainFailedSync = (d: Deployment, because: string): DecisionStatement => ({
-  about: aboutOf(d),
+  about: deploymentRef(d),
   state: say`is not rolled out`,
   because: verbatim(because),
   unblocks: adviceForRejectedWrite(because),
 });
 
 /** `sets` are the ReplicaSets after the sync. `hasOldPods` matters only for the Recreate strategy. */
-export function statementsOf(d: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
+export function explainRollout(d: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
   if (d.metadata.deletionTimestamp) return [];
-  const about = aboutOf(d);
+  const about = deploymentRef(d);
   const { newSet, oldSets } = sets;
   const desired = desiredReplicas(d);
   const updated = newSet ? sizeOf(newSet) : 0;
@@ -94,7 +94,7 @@ function explainUnavailable(d: Deployment, sets: Sets, deadline: Phrase | ""): D
     return [];
   return [
     {
-      about: aboutOf(d),
+      about: deploymentRef(d),
       state: say`has ${newSet.status?.availableReplicas ?? 0} of ${desiredReplicas(d)} pods available${deadline}`,
       because: say`not all pods of ${newSet.metadata.name} are available`,
       waitsFor: [refOf(newSet)],

@@ -29,7 +29,7 @@ import { addControllerIndex, claimObjects, orphans, ownedBy } from "../runtime/a
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { annotationsAfterRollback, lastRevision, REVISION, ROLLBACK_TO, revisionOf } from "./annotations.js";
-import { explainFailedSync, statementsOf } from "./explanations.js";
+import { explainFailedSync, explainRollout } from "./explanations.js";
 import {
   allOf,
   HASH_LABEL,
@@ -133,7 +133,7 @@ class Sync {
   /** Explains what the rollout is still waiting for. */
   explain(): DecisionStatement[] {
     const sets = this.sets();
-    return statementsOf(this.d, sets, this.d.spec.strategy?.type === "Recreate" && this.hasOldPods(sets));
+    return explainRollout(this.d, sets, this.d.spec.strategy?.type === "Recreate" && this.hasOldPods(sets));
   }
 
   private sets(): Sets {

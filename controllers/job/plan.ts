@@ -71,7 +71,11 @@ export function deadline(job: Job): number | undefined {
  * The condition that ends the Job early, if any. As upstream, checks existing conditions, then failures, then the
  * success policy.
  */
-export function verdict(job: Job, { pods, failed, indexes }: Survey, now: number): JobCondition | undefined {
+export function earlyFinishCondition(
+  job: Job,
+  { pods, failed, indexes }: Survey,
+  now: number,
+): JobCondition | undefined {
   const failure = (reason: string, message: string): JobCondition =>
     condition("FailureTarget", "True", reason, message, now);
   const met = findCondition(job, "SuccessCriteriaMet");

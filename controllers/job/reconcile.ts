@@ -9,7 +9,7 @@ import { type BackoffRecord, NO_FAILURES } from "./backoff.js";
 import { explainFinishedJob, explainRunningJob } from "./explanations.js";
 import { createJobPods, type ManagedPods } from "./manage-pods.js";
 import { JOB } from "./new-pod.js";
-import { condition, deadline, isComplete, plan, verdict } from "./plan.js";
+import { condition, deadline, earlyFinishCondition, isComplete, plan } from "./plan.js";
 import { survey } from "./survey.js";
 import { track, withCondition } from "./track.js";
 import { createStatusTracker } from "./track-status.js";
@@ -57,7 +57,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     if (!status.startTime && !job.spec.suspend) status.startTime = timestamp(now);
     const started: Job = { ...job, status };
 
-    let finished = verdict(started, observed, now);
+    let finished = earlyFinishCondition(started, observed, now);
     let podCounts: ManagedPods = {
       active: observed.active.length,
       ready: observed.ready,

@@ -50,7 +50,7 @@ const rateOf = (state: ZoneState, size: number): number =>
   state === "part" ? (size > LARGE_ZONE ? SECONDARY_RATE : 0) : RATE;
 
 /** Takes a token and returns 0, or returns the milliseconds until there is one. */
-function take(bucket: Bucket, now: number): number {
+function takeToken(bucket: Bucket, now: number): number {
   if (bucket.rate === 0) return Number.POSITIVE_INFINITY;
   bucket.tokens = Math.min(1, bucket.tokens + ((now - bucket.at) / 1000) * bucket.rate);
   bucket.at = now;
@@ -92,7 +92,7 @@ export class Zones {
     if (isFullyDisrupted && wasFullyDisrupted) return undefined;
     for (const { zone, size, state } of counted) {
       if (isFullyDisrupted || wasFullyDisrupted || zone.state !== state)
-        this.swap(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
+        this.setEvictionRate(zone, isFullyDisrupted ? 0 : rateOf(state, size), now);
       zone.state = state;
     }
     return isFullyDisrupted ? "stop" : wasFullyDisrupted ? "resume" : undefined;
@@ -101,12 +101,12 @@ export class Zones {
   /** Milliseconds until a node of the zone may be evicted; Infinity for never. Returning 0 consumes a token. */
   takeEvictionToken(node: Node, now: number): number {
     const zone = this.zones.get(zoneOf(node));
-    return zone ? take(zone.bucket, now) : Number.POSITIVE_INFINITY;
+    return zone ? takeToken(zone.bucket, now) : Number.POSITIVE_INFINITY;
   }
 
   /** After a change of rate, the bucket starts empty if the old one was. Source: SwapLimiter. */
-  private swap(zone: NodeZone, rate: number, now: number): void {
+  private setEvictionRate(zone: NodeZone, rate: number, now: number): void {
     if (zone.bucket.rate === rate) return;
-    zone.bucket = { rate, tokens: take(zone.bucket, now) === 0 ? 1 : 0, at: now };
+    zone.bucket = { rate, tokens: takeToken(zone.bucket, now) === 0 ? 1 : 0, at: now };
   }
 }

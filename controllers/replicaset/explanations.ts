@@ -7,7 +7,7 @@ import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /** `active` are the active pods, and `failure` is the error from creating or deleting pods. */
-export function statementsOf(
+export function explainReplicaSet(
   kind: string,
   set: ReplicaSet,
   active: readonly Pod[],

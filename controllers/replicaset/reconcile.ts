@@ -10,7 +10,7 @@ import { createPodControl } from "../runtime/pod-control.js";
 import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
-import { statementsOf } from "./explanations.js";
+import { explainReplicaSet } from "./explanations.js";
 import type { Flavour } from "./flavours.js";
 import { plan, type ReplicaSetPlan } from "./plan.js";
 import { calculateStatus, isStatusStale } from "./status.js";
@@ -83,7 +83,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     );
 
     const now = deps.clock.now();
-    deps.notes.state(key, statementsOf(gvk.kind, set, active, failure, now));
+    deps.notes.state(key, explainReplicaSet(gvk.kind, set, active, failure, now));
     const status = calculateStatus(set, active, terminating, failure, now);
     if (isStatusStale(set, status))
       await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status").catch(

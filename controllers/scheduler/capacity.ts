@@ -8,7 +8,7 @@ import type { PersistentVolumeClaim, StorageClass } from "../volume/api.js";
 export type CSIStorageCapacity = storage.CSIStorageCapacity;
 
 /** The known capacity of the storage classes. */
-export interface CapacityFacts {
+export interface CapacityListers {
   driver(name: string): CSIDriver | undefined;
   /** What drivers have reported for a class, on all nodes. */
   capacities(className: string): readonly CSIStorageCapacity[];
@@ -35,7 +35,7 @@ export function hasEnoughCapacity(
   claim: PersistentVolumeClaim,
   storageClass: StorageClass,
   labels: Readonly<Record<string, string>>,
-  facts: CapacityFacts,
+  facts: CapacityListers,
 ): boolean {
   const requested = claim.spec.resources?.requests?.storage;
   if (requested === undefined || !facts.driver(storageClass.provisioner)?.spec.storageCapacity) return true;

@@ -5,9 +5,9 @@
 
 import { CSI_NODES, type CSIDriver, type VolumeAttachment } from "../../client/api.js";
 import { CHANGES_ONLY, type Informers } from "../../client/client.js";
-import type { CapacityFacts, CSIStorageCapacity } from "./capacity.js";
+import type { CapacityListers, CSIStorageCapacity } from "./capacity.js";
 import { type Changed, changeHandlers } from "./hints.js";
-import type { LimitFacts } from "./limits.js";
+import type { VolumeLimitListers } from "./limits.js";
 
 const ref = (resource: string) => ({ group: "storage.k8s.io", version: "v1", resource });
 const CAPACITIES = ref("csistoragecapacities");
@@ -15,7 +15,7 @@ const ATTACHMENTS = ref("volumeattachments");
 const BY_CLASS = "scheduler.class";
 const BY_NODE = "scheduler.node";
 
-export function csiFacts(informers: Informers): CapacityFacts & LimitFacts {
+export function csiListers(informers: Informers): CapacityListers & VolumeLimitListers {
   const drivers = informers.informer<CSIDriver>(ref("csidrivers"));
   const capacities = informers.informer<CSIStorageCapacity>(CAPACITIES);
   const nodes = informers.informer(CSI_NODES);

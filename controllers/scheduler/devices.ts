@@ -7,14 +7,14 @@ import type { AllocationResult } from "../../api/kinds/schema/api/resource.v1.js
 import { nodeSelectorMatches, type SelectableNode } from "../../client/helpers/nodes.js";
 import { isClaimForPod, type ResourceClaim, resolvePodClaim } from "../../client/helpers/resource-claims.js";
 import type { Pod } from "../volume/api.js";
-import { type AllocatorFacts, allocateDevices } from "./allocator/index.js";
+import { allocateDevices, type DeviceAllocatorInput } from "./allocator/index.js";
 import { nameOfClaim } from "./allocator/requests.js";
 import type { SearchBudget } from "./allocator/search.js";
-import { type ExtendedFacts, type ExtendedState, extendedClaim } from "./extended.js";
+import { type ExtendedResourceListers, type ExtendedState, extendedClaim } from "./extended.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { hasFailed } from "./readiness.js";
 
-export interface DeviceFacts extends AllocatorFacts, ExtendedFacts {
+export interface DeviceListers extends DeviceAllocatorInput, ExtendedResourceListers {
   claim(namespace: string, name: string): ResourceClaim | undefined;
   now(): number;
   /** Whether the scheduler is writing an allocation into the claim. */
@@ -43,7 +43,7 @@ export interface DeviceDemand {
 /**
  * The pod's ResourceClaims. Undefined if one is missing, terminating or owned by another pod, which blocks scheduling.
  */
-export function deviceClaims(pod: Pod, facts: Pick<DeviceFacts, "claim">): DeviceClaims | undefined {
+export function deviceClaims(pod: Pod, facts: Pick<DeviceListers, "claim">): DeviceClaims | undefined {
   const claims: ResourceClaim[] = [];
   for (const entry of pod.spec.resourceClaims ?? []) {
     const reference = resolvePodClaim(pod, entry);
@@ -63,7 +63,7 @@ export function deviceClaims(pod: Pod, facts: Pick<DeviceFacts, "claim">): Devic
 /**
  * Why the claims cannot be allocated on any node: the scheduler allocates one for another pod, or a class is missing.
  */
-export function blockedClaims(claims: DeviceClaims, facts: DeviceFacts): string | undefined {
+export function blockedClaims(claims: DeviceClaims, facts: DeviceListers): string | undefined {
   for (const claim of claims) {
     if (claim.status?.allocation) continue;
     if (facts.isPending(claim)) return `resource claim ${nameOfClaim(claim)} is in the process of being allocated`;
@@ -88,7 +88,7 @@ function isUnavailable(claim: ResourceClaim, node: SelectableNode, now: number):
 export function chooseDevices(
   { info, devices, extended, budget }: DeviceDemand,
   node: NodeInfo,
-  facts: DeviceFacts,
+  facts: DeviceListers,
 ): readonly ClaimChoice[] | string {
   if (extended?.stale) return "cannot schedule extended resource claim";
   const newClaim = extended && extendedClaim(info.pod, extended, node);

@@ -12,9 +12,9 @@ import {
   type Pod,
   SELECTED_NODE,
 } from "../volume/api.js";
-import type { SchedulerFacts, SchedulerPlugin } from "./filters.js";
+import type { SchedulerPlugin, SchedulingContext } from "./filters.js";
 import type { PodInfo } from "./node-info.js";
-import { chooseVolumes, podClaims, type VolumeFacts } from "./volumes.js";
+import { chooseVolumes, podClaims, type VolumeListers } from "./volumes.js";
 
 /** The change that may make a plugin accept the pod. */
 const UNBLOCKS: Readonly<Partial<Record<SchedulerPlugin, Phrase>>> = {
@@ -71,7 +71,7 @@ export function explainUnschedulable(
  */
 function explainUnboundClaim(
   claim: PersistentVolumeClaim,
-  { storageClass, capacities }: VolumeFacts,
+  { storageClass, capacities }: VolumeListers,
 ): DecisionStatement {
   const className = claimClass(claim);
   const found = storageClass(className);
@@ -116,7 +116,7 @@ function explainUnboundClaim(
 }
 
 /** Explains the pod's unbound claims for which no node has a volume. */
-export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulerFacts): DecisionStatement[] {
+export function explainWaitingClaims(pod: Pod, { cluster, volumes }: SchedulingContext): DecisionStatement[] {
   const claims = podClaims(pod, volumes);
   if (!("delayed" in claims)) return [];
   const isBindable = (claim: PersistentVolumeClaim): boolean =>
@@ -156,7 +156,7 @@ export function explainVolumeWait(pod: Pod, node: string, claims: readonly strin
 export function explainUnscheduledClaim(
   claim: PersistentVolumeClaim,
   pods: readonly Pod[],
-  { storageClass }: VolumeFacts,
+  { storageClass }: VolumeListers,
 ): DecisionStatement[] {
   const waits =
     !claim.spec.volumeName && !claim.metadata.deletionTimestamp && annotation(claim, SELECTED_NODE) === undefined;

@@ -25,7 +25,7 @@ export const resourcesOfClass = ({ metadata, spec }: DeviceClass): string[] => [
 /** Maps each DRA-backed extended resource of a pod to the name of its DeviceClass. */
 type ExtendedResources = ReadonlyMap<string, string>;
 
-export interface ExtendedFacts {
+export interface ExtendedResourceListers {
   classFor(resource: string): DeviceClass | undefined;
   /** The claim that the scheduler has made for the pod with this UID. */
   extendedClaimOf(pod: string): ResourceClaim | undefined;
@@ -41,7 +41,7 @@ export interface ExtendedState {
 }
 
 /** Undefined for most pods: they request no such resource. */
-export function extendedState({ pod, requests }: PodInfo, facts: ExtendedFacts): ExtendedState | undefined {
+export function extendedState({ pod, requests }: PodInfo, facts: ExtendedResourceListers): ExtendedState | undefined {
   if (requests.scalars.size === 0) return undefined;
   const resources = new Map(
     [...requests.scalars.keys()].flatMap((name) => {

@@ -13,7 +13,7 @@ import {
   type ClaimChoice,
   chooseDevices,
   type DeviceClaims,
-  type DeviceFacts,
+  type DeviceListers,
   deviceClaims,
 } from "./devices.js";
 import { comesFromDevices, type ExtendedState, extendedState } from "./extended.js";
@@ -32,7 +32,7 @@ import {
   type PodClaims,
   podClaims,
   type VolumeChoice,
-  type VolumeFacts,
+  type VolumeListers,
   withCache,
   zonesConflict,
 } from "./volumes.js";
@@ -70,7 +70,7 @@ export interface CycleState {
   readonly named: ReadonlySet<string> | undefined;
   readonly claims: PodClaims | undefined;
   /** What is known about volumes, as of the beginning of the cycle. */
-  readonly volumes: VolumeFacts;
+  readonly volumes: VolumeListers;
   /** The pod has a node selector or node affinity. */
   readonly selectsNodes: boolean;
   /** The pod has volumes that may need to be attached. */
@@ -89,11 +89,11 @@ export interface CycleState {
   readonly features: readonly string[];
 }
 
-export interface SchedulerFacts {
+export interface SchedulingContext {
   readonly cluster: ClusterInfo;
-  readonly volumes: VolumeFacts;
+  readonly volumes: VolumeListers;
   readonly namespaceLabels: NamespaceLabels;
-  readonly devices: DeviceFacts;
+  readonly devices: DeviceListers;
   readonly nominations: Nominations;
   /** Joins the selectors of the Services that select the pod; empty if there are none. */
   serviceSelector(pod: Pod): Selector;
@@ -103,7 +103,7 @@ export interface SchedulerFacts {
 /** PreFilter: the state, or why no node can fit. */
 export function preFilter(
   info: PodInfo,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ): CycleState | { readonly plugin: SchedulerPlugin; readonly reason: string } {
   const { pod } = info;
   const named = namedNodes(pod);
@@ -183,7 +183,7 @@ export interface SchedulingChoice extends VolumeChoice {
 type FilterVerdict = { readonly choice: SchedulingChoice } | Rejection;
 
 /** Runs the filter plugins on a node. Returns the chosen volumes and devices, or the first rejection. */
-function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
+function runFilters(state: CycleState, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
   const { info, claims, volumes } = state;
   const { pod } = info;
   if (node.isUnschedulable && !(pod.spec.tolerations ?? []).some((t) => tolerates(t, UNSCHEDULABLE)))
@@ -253,7 +253,7 @@ function runFilters(state: CycleState, node: NodeInfo, facts: SchedulerFacts): F
  * Filter. The pod must fit both with and without the nominated pods of equal or higher priority, as these may never be
  * scheduled. Source: RunFilterPluginsWithNominatedPods.
  */
-export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
+export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
   const { cluster, nominations } = facts;
   const { info } = state;
   if (nominations.isEmpty) return runFilters(state, node, facts);
@@ -277,7 +277,7 @@ export function filterNode(state: CycleState, node: NodeInfo, facts: SchedulerFa
 }
 
 /** Runs PreFilter and Filter again, after the cluster has changed. */
-export function rerunFilters(info: PodInfo, node: NodeInfo, facts: SchedulerFacts): FilterVerdict {
+export function rerunFilters(info: PodInfo, node: NodeInfo, facts: SchedulingContext): FilterVerdict {
   const state = preFilter(info, facts);
   return "reason" in state ? rejection(state.plugin, state.reason, true) : filterNode(state, node, facts);
 }

@@ -16,7 +16,7 @@ import {
 } from "../../client/helpers/resource-claims.js";
 import { AllocatedDevices } from "./allocator/allocated.js";
 import type { SliceLister } from "./allocator/pools.js";
-import type { ClaimChoice, DeviceFacts } from "./devices.js";
+import type { ClaimChoice, DeviceListers } from "./devices.js";
 import { EXTENDED_CLAIM, resourcesOfClass } from "./extended.js";
 import { type Changed, changeHandlers } from "./hints.js";
 
@@ -26,7 +26,7 @@ const BY_RESOURCE = "deviceclass/resource";
 const BY_POD = "resourceclaim/extended";
 const uidOf = ({ metadata }: ResourceClaim): string => metadata.uid ?? "";
 
-export class DeviceInventory implements DeviceFacts {
+export class DeviceInventory implements DeviceListers {
   readonly claims: Informer<ResourceClaim>;
   readonly allocated = new AllocatedDevices();
   readonly selectors = new SelectorPrograms();

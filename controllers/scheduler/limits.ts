@@ -13,12 +13,12 @@ import {
   type Pod,
 } from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
-import type { VolumeFacts } from "./volumes.js";
+import type { VolumeListers } from "./volumes.js";
 
 export type CSINode = storage.CSINode;
 
 /** The limits that nodes report for their drivers, and the attached volumes. */
-export interface LimitFacts {
+export interface VolumeLimitListers {
   csiNode(node: string): CSINode | undefined;
   attachments(node: string): readonly VolumeAttachment[];
 }
@@ -69,7 +69,7 @@ function countInTree(
 function countClaim(
   claim: PersistentVolumeClaim,
   csiNode: CSINode | undefined,
-  facts: VolumeFacts,
+  facts: VolumeListers,
   into: CountedVolumes,
 ): void {
   const volume = claim.spec.volumeName ? facts.volume(claim.spec.volumeName) : undefined;
@@ -91,7 +91,7 @@ function countClaim(
  * The pod's volumes that attach to nodes. Missing claims, and claims of other pods, are not counted: other plugins
  * reject the pod for them.
  */
-function countPod(pod: Pod, csiNode: CSINode | undefined, facts: VolumeFacts, into: CountedVolumes): void {
+function countPod(pod: Pod, csiNode: CSINode | undefined, facts: VolumeListers, into: CountedVolumes): void {
   for (const volume of pod.spec.volumes ?? []) {
     const name = claimNameOf(pod, volume);
     if (name === undefined) countInTree(volume, csiNode, into);
@@ -111,7 +111,7 @@ export function volumeLimits(csiNode: CSINode | undefined): ReadonlyMap<string, 
 }
 
 /** Whether the pod's volumes, with those already on the node, exceed the limit of a driver. */
-export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeFacts): boolean {
+export function exceedsVolumeLimits(pod: Pod, node: NodeInfo, facts: VolumeListers): boolean {
   if (!pod.spec.volumes?.length) return false;
   const csiNode = facts.csiNode(node.name);
   const limits = volumeLimits(csiNode);

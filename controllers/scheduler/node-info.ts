@@ -34,13 +34,13 @@ export interface PodInfo {
 
 export function hostPorts(pod: Pod): HostPort[] {
   const out: HostPort[] = [];
-  const take = (ports: readonly ContainerPort[] | undefined): void => {
+  const addPorts = (ports: readonly ContainerPort[] | undefined): void => {
     for (const p of ports ?? [])
       if (p.hostPort) out.push({ ip: p.hostIP || "0.0.0.0", protocol: p.protocol || "TCP", port: p.hostPort });
   };
-  for (const container of pod.spec.containers ?? []) take(container.ports);
+  for (const container of pod.spec.containers ?? []) addPorts(container.ports);
   for (const container of pod.spec.initContainers ?? [])
-    if (container.restartPolicy === "Always") take(container.ports);
+    if (container.restartPolicy === "Always") addPorts(container.ports);
   return out;
 }
 

@@ -7,9 +7,9 @@ import {
   filterNode,
   preFilter,
   type Rejection,
-  type SchedulerFacts,
   type SchedulerPlugin,
   type SchedulingChoice,
+  type SchedulingContext,
 } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import { histogram, preempt } from "./preemption.js";
@@ -39,7 +39,7 @@ function postFilter(
   because: string,
   claims: string,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ) {
   const found = preempt(info, facts.cluster.nodes.length, rejected, facts);
   if ("victims" in found) return { message: `${because}.`, nominated: found.node.name, victims: found.victims };
@@ -63,7 +63,7 @@ function numFeasibleNodesToFind(total: number): number {
  * The search begins at node index `start`, which rotates through a large cluster. The result's `next` is the following
  * cycle's `start`.
  */
-export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): SchedulePlan & { readonly next: number } {
+export function planPod(info: PodInfo, facts: SchedulingContext, start = 0): SchedulePlan & { readonly next: number } {
   const all = facts.cluster.nodes;
   const total = all.length;
   const none = "no nodes available to schedule pods";
@@ -117,7 +117,7 @@ export function planPod(info: PodInfo, facts: SchedulerFacts, start = 0): Schedu
 /** The nominated node, if the pod fits there now: then no other node is checked. Source: evaluateNominatedNode. */
 function nominatedNode(
   state: CycleState,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ): { readonly node: NodeInfo; readonly choice: SchedulingChoice } | undefined {
   const name = facts.nominations.nodeOf(state.info.key);
   const node = name === undefined || (state.named && !state.named.has(name)) ? undefined : facts.cluster.node(name);
@@ -125,7 +125,7 @@ function nominatedNode(
   return verdict && "choice" in verdict ? { node, choice: verdict.choice } : undefined;
 }
 
-function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulerFacts, start: number) {
+function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulingContext, start: number) {
   const feasible: NodeInfo[] = [];
   /** Only for nodes on which the pod gets volumes or devices. */
   const choices = new Map<NodeInfo, SchedulingChoice>();

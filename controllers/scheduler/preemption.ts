@@ -7,7 +7,7 @@ import type { PodDisruptionBudget } from "../../client/api.js";
 import { podCondition } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
 import type { Pod } from "../volume/api.js";
-import { type Rejection, rerunFilters, type SchedulerFacts } from "./filters.js";
+import { type Rejection, rerunFilters, type SchedulingContext } from "./filters.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 
 /** The reason in the DisruptionTarget condition of a victim. */
@@ -49,7 +49,7 @@ const isPreempted = (pod: Pod): boolean => {
 function ineligible(
   info: PodInfo,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ): string | undefined {
   if (info.pod.spec.preemptionPolicy === "Never") return "not eligible due to preemptionPolicy=Never.";
   const name = facts.nominations.nodeOf(info.key);
@@ -98,7 +98,7 @@ function splitByBudget(
 function victimsOn(
   info: PodInfo,
   node: NodeInfo,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ): PreemptionCandidate | { readonly reasons: readonly string[] } {
   const { cluster } = facts;
   const potential = lowerPriorityPods(info, node).sort(byImportance);
@@ -166,7 +166,7 @@ export function preempt(
   info: PodInfo,
   total: number,
   rejected: ReadonlyMap<NodeInfo, Rejection>,
-  facts: SchedulerFacts,
+  facts: SchedulingContext,
 ): Preemption {
   const why = ineligible(info, rejected, facts);
   if (why) return { message: `preemption: ${why}`, nomination: "stays" };

@@ -5,7 +5,7 @@
 
 import { untoleratedTaint } from "../../client/helpers/nodes.js";
 import { scoreAffinity } from "./affinity-score.js";
-import type { SchedulerFacts } from "./filters.js";
+import type { SchedulingContext } from "./filters.js";
 import { preferredNodeScore } from "./node-affinity.js";
 import type { NodeInfo, PodInfo } from "./node-info.js";
 import type { SchedulerResources } from "./resources.js";
@@ -15,7 +15,7 @@ interface ScoreInput {
   readonly info: PodInfo;
   /** The nodes that passed the filters. */
   readonly nodes: readonly NodeInfo[];
-  readonly facts: SchedulerFacts;
+  readonly facts: SchedulingContext;
   /** Only for pods that claim devices. */
   readonly deviceScore?: (node: NodeInfo) => number;
 }

@@ -24,8 +24,8 @@ import {
   VOLUMES,
   volumeClass,
 } from "../volume/api.js";
-import { csiFacts, watchCsi } from "./csi.js";
-import type { SchedulerFacts, SchedulingChoice } from "./filters.js";
+import { csiListers, watchCsi } from "./csi.js";
+import type { SchedulingChoice, SchedulingContext } from "./filters.js";
 import { type Changed, changeHandlers, same } from "./hints.js";
 import { DeviceInventory } from "./inventory.js";
 import { ClusterInfo, type PodInfo } from "./node-info.js";
@@ -47,7 +47,7 @@ export class SchedulerCache {
   readonly nominations = new Nominations();
   readonly pods: Informer<Pod>;
   readonly devices: DeviceInventory;
-  readonly facts: SchedulerFacts;
+  readonly facts: SchedulingContext;
   /** The UIDs of assumed pods by key. Their node is chosen, but the binding has not been observed yet. */
   readonly assumed = new Map<string, string>();
   private readonly claims: Informer<PersistentVolumeClaim>;
@@ -89,7 +89,7 @@ export class SchedulerCache {
             .flatMap((use) => this.volumes.byIndex(VOLUMES_BY_USE, use))
             .map((v) => this.assumedVolumes.get(v.metadata.name ?? "") ?? v),
         claimInUse: (key) => this.cluster.claimInUse(key),
-        ...csiFacts(informers),
+        ...csiListers(informers),
       },
     };
   }

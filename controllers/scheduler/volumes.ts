@@ -23,12 +23,12 @@ import {
   type StorageClass,
 } from "../volume/api.js";
 import { findMatchingVolume, requestedStorage, volumeFitsNode } from "../volume/match.js";
-import { type CapacityFacts, hasEnoughCapacity } from "./capacity.js";
-import type { LimitFacts } from "./limits.js";
+import { type CapacityListers, hasEnoughCapacity } from "./capacity.js";
+import type { VolumeLimitListers } from "./limits.js";
 import type { NodeInfo } from "./node-info.js";
 
 /** Claims, volumes and classes as the scheduler sees them, with its own decisions that are not written yet. */
-export interface VolumeFacts extends CapacityFacts, LimitFacts {
+export interface VolumeListers extends CapacityListers, VolumeLimitListers {
   claim(namespace: string, name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   storageClass(name: string): StorageClass | undefined;
@@ -47,7 +47,7 @@ function memoize<Key, Value>(find: (key: Key) => Value): (key: Key) => Value {
 }
 
 /** Caches the lookups for one scheduling cycle, which repeats them for hundreds of nodes. */
-export function withCache(facts: VolumeFacts): VolumeFacts {
+export function withCache(facts: VolumeListers): VolumeListers {
   const claimsIn = memoize((namespace: string) => memoize((name: string) => facts.claim(namespace, name)));
   return {
     ...facts,
@@ -77,7 +77,7 @@ const isFullyBound = (claim: PersistentVolumeClaim): boolean =>
  */
 export function podClaims(
   pod: Pod,
-  facts: VolumeFacts,
+  facts: VolumeListers,
 ): PodClaims | { readonly reason: string; readonly volume?: true } {
   const namespace = pod.metadata.namespace ?? "";
   const volumes = pod.spec.volumes ?? [];
@@ -152,7 +152,7 @@ function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<stri
 export function chooseVolumes(
   claims: PodClaims,
   node: NodeInfo,
-  facts: VolumeFacts,
+  facts: VolumeListers,
 ): VolumeChoice | { readonly reasons: string[] } {
   const reasons: string[] = [];
   for (const claim of claims.bound) {
@@ -209,7 +209,7 @@ export const ZONE_LABELS = [ZONE, REGION, BETA_ZONE, BETA_REGION] as const;
 /**
  * VolumeZone: labels of a bound volume name its zones, joined by `__`. A node without zone labels is in all of them.
  */
-export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeFacts): boolean {
+export function zonesConflict(claims: PodClaims, node: NodeInfo, facts: VolumeListers): boolean {
   if (claims.bound.length === 0 || !ZONE_LABELS.some((key) => node.labels[key] !== undefined)) return false;
   for (const claim of claims.bound) {
     const volume = facts.volume(claim.spec.volumeName ?? "");

@@ -31,7 +31,7 @@ export type Blocker =
   /** No operation is pending, but these pods are unavailable or still terminating. */
   | { readonly blocks: "nothing"; readonly by: readonly Pod[] };
 
-export interface BlockerFacts {
+export interface BlockerInput {
   readonly set: StatefulSet;
   /** Name of the update revision. */
   readonly update: string;
@@ -51,13 +51,13 @@ const indexOf = (set: StatefulSet, replica: StatefulSetReplica): number =>
   (isMissing(replica) ? replica.missing : ordinalOf(replica)) - startOrdinal(set);
 
 /** The pods that are not at the update revision, and not terminating. */
-const outdatedPods = ({ update, replicas }: BlockerFacts): Pod[] =>
+const outdatedPods = ({ update, replicas }: BlockerInput): Pod[] =>
   replicas.filter(
     (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
   );
 
 /** The next pod to update among those with an index less than `below`. */
-function outdatedBelow(facts: BlockerFacts, below = Number.POSITIVE_INFINITY): Pod | undefined {
+function outdatedBelow(facts: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined {
   const { set } = facts;
   if (isOnDelete(set)) return undefined;
   const pod = outdatedPods(facts).findLast((candidate) => indexOf(set, candidate) < below);
@@ -65,7 +65,7 @@ function outdatedBelow(facts: BlockerFacts, below = Number.POSITIVE_INFINITY): P
 }
 
 /** The blockers of an OrderedReady set that waits for replica `by`. `next` is the next condemned pod to delete. */
-export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | undefined): readonly Blocker[] {
+export function blockersForReplica(facts: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
   const { replicas } = facts;
   const blockers: Blocker[] = [];
   const index = indexOf(facts.set, by);
@@ -81,7 +81,7 @@ export function blockersForReplica(facts: BlockerFacts, by: Pod, next: Pod | und
 
 /** The blockers of an OrderedReady scale-down that waits for `by`. `pod` is the next pod to delete, if any. */
 export function blockersForScaleDown(
-  facts: BlockerFacts,
+  facts: BlockerInput,
   by: StatefulSetReplica,
   pod: Pod | undefined,
 ): readonly Blocker[] {
@@ -93,7 +93,7 @@ export function blockersForScaleDown(
 
 /** The blockers that remain after scaling. `by` is the replica that the rolling update waits for, if any. */
 export function remainingBlockers(
-  facts: BlockerFacts,
+  facts: BlockerInput,
   by: StatefulSetReplica | undefined,
   condemned: readonly Pod[],
 ): readonly Blocker[] {

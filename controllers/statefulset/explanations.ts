@@ -197,7 +197,7 @@ function explainFailure(set: StatefulSet, { step, error }: StepFailure): Decisio
 }
 
 /** The statements after a sync with these blockers and failed steps. */
-export const statementsOf = (
+export const explainStatefulSet = (
   set: StatefulSet,
   blockers: readonly Blocker[],
   failures: readonly StepFailure[],

@@ -4,7 +4,7 @@ import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../
 import { parseTime } from "../../client/helpers/time.js";
 import {
   type Blocker,
-  type BlockerFacts,
+  type BlockerInput,
   blockersForReplica,
   blockersForScaleDown,
   isMissing,
@@ -146,7 +146,7 @@ export function plan(input: PlanInput): StatefulSetPlan {
   const isUnavailable = (replica: StatefulSetReplica): boolean =>
     isMissing(replica) || !isAvailable(replica) || isTerminating(replica);
 
-  const facts: BlockerFacts = { set, update: input.update.name, replicas, isUnavailable };
+  const facts: BlockerInput = { set, update: input.update.name, replicas, isUnavailable };
   const finishPlan = (blockers: readonly Blocker[]): StatefulSetPlan => ({
     phases: phases.filter((phase) => phase.work.some((steps) => steps.length > 0)),
     blockers: blockers,

@@ -20,7 +20,7 @@ import type { ReconcilerDeps } from "../runtime/reconciler-deps.js";
 import { slowStartBatch } from "../runtime/slow-start.js";
 import { modifyIfSameUid } from "../runtime/writes.js";
 import { Effects } from "./effects.js";
-import { type StepFailure, statementsOf } from "./explanations.js";
+import { explainStatefulSet, type StepFailure } from "./explanations.js";
 import { isMemberOf, revisionOf, STATEFUL_SET } from "./identity.js";
 import { plan, replaceableAt, type StatefulSetPhase, type StatefulSetStep } from "./plan.js";
 import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
@@ -122,7 +122,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     } catch (error) {
       errors.push(error);
     }
-    deps.notes.state(key, statementsOf(set, blockers, failures, status));
+    deps.notes.state(key, explainStatefulSet(set, blockers, failures, status));
     // Decrement currentReplicas even if the pod was already gone. That error is still reported and retried.
     const updating = last?.work.some((steps) => steps.some((step) => step.do === "delete" && step.why === "update"));
     if (updating && errors.every(isNotFound)) counts = { ...counts, currentReplicas: counts.currentReplicas - 1 };

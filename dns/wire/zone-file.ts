@@ -8,7 +8,7 @@ const MAX_VALUE = { word: 0xffff, long: 0xffffffff } as const;
 const MAX_TEXT = 255;
 
 /** Splits a record into words: quoted words keep their spaces, parentheses join lines, and `;` begins a comment. */
-function wordsOf(text: string): { readonly text: string; readonly quoted: boolean }[] {
+function tokenize(text: string): { readonly text: string; readonly quoted: boolean }[] {
   const words = [];
   let open = 0;
   for (const [whole, quoted] of text.matchAll(/"((?:\\.|[^"\\])*)"|;[^\n]*|[()]|(?:\\.|[^\s";()])+/gs)) {
@@ -79,7 +79,7 @@ function dataOf(type: string, words: readonly string[]): RecordData {
  * Throws an error that says what is wrong. Source: RFC 1035, section 5.1; miekg/dns, NewRR.
  */
 export function parseRecord(text: string): ResourceRecord {
-  const words = wordsOf(text);
+  const words = tokenize(text);
   if (words.length === 0) throw new Error("no record");
   // relative names are below the root
   const name = undotted(words[0].text);

@@ -70,7 +70,7 @@ async function lastLines(folder: string, segments: readonly number[], count: num
 }
 
 /** Finds the end of the first `lines` lines, or of all where there are fewer. */
-function endOf(bytes: Buffer, lines: number): { readonly end: number; readonly count: number } {
+function findEndOfLines(bytes: Buffer, lines: number): { readonly end: number; readonly count: number } {
   let end = 0;
   let count = 0;
   while (count < lines && end < bytes.length) {
@@ -115,7 +115,7 @@ export async function* readLog(folder: string, options: LogReadOptions): AsyncGe
         let end = chunk.lastIndexOf(NEWLINE, bytesRead - 1) + 1;
         if (bytesRead > 0 && end > 0) {
           if (Number.isFinite(lines)) {
-            const taken = endOf(chunk.subarray(0, end), lines);
+            const taken = findEndOfLines(chunk.subarray(0, end), lines);
             end = taken.end;
             lines -= taken.count;
           }

@@ -20,13 +20,13 @@ export function sooner(a: Interrupt | undefined, b: Interrupt | undefined): Inte
   return { ...(b.at < a.at ? b : a), isRoutine: a.isRoutine && b.isRoutine };
 }
 
-const endOf = (stage: PodStage, view: PodView): number =>
+const stageDueTime = (stage: PodStage, view: PodView): number =>
   Math.max(view.runtime.since + atPace(stage.duration(view), view.pace), stage.notBefore?.(view) ?? 0);
 
 /** When the pod's current stage ends; undefined if it is in none. */
 export function endOfStage(view: PodView): number | undefined {
   const stage = stageOf(view);
-  return stage && stage.name === view.runtime.waitingFor ? endOf(stage, view) : undefined;
+  return stage && stage.name === view.runtime.waitingFor ? stageDueTime(stage, view) : undefined;
 }
 
 /** Returns the pod's next step. `repeated` provides the Events that recur for as long as their cause lasts. */
@@ -43,7 +43,7 @@ export function nextStep(
     runtime.waitingFor = stage.name;
     runtime.since = now;
   }
-  const end = stage ? endOf(stage, view) : Number.POSITIVE_INFINITY;
+  const end = stage ? stageDueTime(stage, view) : Number.POSITIVE_INFINITY;
   // at equal times the stage comes before the interrupt
   const interrupting = first && first.at < end ? first : undefined;
   return {

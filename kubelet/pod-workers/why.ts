@@ -8,7 +8,7 @@ import { isStopped } from "../node/status.js";
 import type { ContainerExit, ContainerRuntime, PodRuntime } from "../runtime-manager/runtime.js";
 import type { VolumeFailure } from "../volume-manager/volumes.js";
 
-interface WhyFacts {
+interface PodDiagnostics {
   readonly pod: Pod;
   /** Undefined until the kubelet has seen the pod. */
   readonly runtime: PodRuntime | undefined;
@@ -60,7 +60,7 @@ const remedy = (message: string): Phrase =>
 /** Why a container is not ready; undefined when it is. */
 function explainContainer(
   c: ContainerRuntime,
-  { pod, runtime, due, pullSecrets = [] }: WhyFacts & { runtime: PodRuntime },
+  { pod, runtime, due, pullSecrets = [] }: PodDiagnostics & { runtime: PodRuntime },
 ): FaultRemedy | undefined {
   const name = containerPhrase(c, runtime);
   const soon = due === undefined ? {} : { next: { what: say`done`, at: due } };
@@ -118,7 +118,7 @@ function explainContainer(
   return c.ready ? undefined : probe("readiness", "readinessProbe");
 }
 
-function whyTerminating({ pod, runtime, node }: WhyFacts): DecisionStatement[] {
+function whyTerminating({ pod, runtime, node }: PodDiagnostics): DecisionStatement[] {
   const at = parseTime(pod.metadata.deletionTimestamp);
   if (runtime?.terminated || pod.metadata.deletionGracePeriodSeconds === 0) return [];
   const grace = Number(pod.metadata.deletionGracePeriodSeconds ?? 0);
@@ -175,7 +175,7 @@ function notResized(pod: Pod): DecisionStatement[] {
 }
 
 /** Explains why a scheduled pod is not Ready, or not deleted yet. */
-export function whyPod(facts: WhyFacts): DecisionStatement[] {
+export function whyPod(facts: PodDiagnostics): DecisionStatement[] {
   const { pod, runtime, node, unbound } = facts;
   const about = refOf(pod);
   if (pod.metadata.deletionTimestamp) return whyTerminating(facts);

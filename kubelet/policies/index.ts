@@ -53,7 +53,7 @@ const listed = (names: readonly string[]): Phrase =>
   names.length < 2 ? verbatim(names.join()) : say`${names.slice(0, -1).join(", ")} and ${names.at(-1)}`;
 
 /** Explains a blocked connection for one of its two pods. */
-function statementOf(
+function explainBlockedConnection(
   { direction, pod, policies }: PolicyDenial,
   { from, to }: { from: PolicyPeer; to: PolicyPeer },
   { to: place, protocol, since }: TrackedConnection,
@@ -134,7 +134,7 @@ export function createPolicies({ informers, addresses, journal, now }: PoliciesO
         const isInvolved = [peers.from, peers.to].some(
           ({ pod }) => pod?.name === about.name && pod.namespace === about.namespace,
         );
-        return why && isInvolved ? [statementOf(why, peers, connection, about)] : [];
+        return why && isInvolved ? [explainBlockedConnection(why, peers, connection, about)] : [];
       });
     }),
   ];

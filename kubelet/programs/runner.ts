@@ -8,7 +8,7 @@ import type { PodEvent } from "../events.js";
 import { resolveImage } from "../identity.js";
 import { isOfCommand, type Skip } from "../logs/skipped.js";
 import { portOf } from "../ports.js";
-import { FOREVER, KILLED, notStartable, predictPlaceholder } from "../prediction.js";
+import { FOREVER, KILLED, predictPlaceholder, startErrorMessage } from "../prediction.js";
 import {
   allContainers,
   type ContainerRuntime,
@@ -263,7 +263,7 @@ export function createRunner(options: RunnerOptions): Runner {
         const { code, place, message } = error as { code?: string; place?: string; message: string };
         if (place !== undefined) return helper.notMounted(pod, c, place, message);
         const { command, args } = launchConfig();
-        return notStartable(command?.[0] ?? args?.[0] ?? "", code);
+        return startErrorMessage(command?.[0] ?? args?.[0] ?? "", code);
       }
       if (activity === "acts") c.prediction = { ...c.prediction, run: FOREVER, stopCode: KILLED };
       // Clients attach as soon as they see a running container, so a program that exits immediately must be reported as

@@ -5,7 +5,7 @@ import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
 import { hasFinished, hasInitFailed } from "./restarts.js";
 import { allContainers, inStopOrder } from "./runtime.js";
-import { containersToSignal, endPod, graceOf, stoppedAt } from "./stopping.js";
+import { containersToSignal, endPod, gracePeriodMs, stoppedAt } from "./stopping.js";
 
 /** Whether only sidecars are left to run. */
 const isDone = (view: PodView): boolean => !view.runtime.terminated && (hasFinished(view) || hasInitFailed(view));
@@ -24,7 +24,7 @@ export const ENDING: readonly PodStage[] = [
     duration: () => NO_DELAY,
     apply: (view) => {
       const sidecars = containersToSignal(view);
-      view.runner?.stop(view.runtime, sidecars, graceOf(view.pod));
+      view.runner?.stop(view.runtime, sidecars, gracePeriodMs(view.pod));
       return sidecars.map((c) => killing(c));
     },
     silent: true,

@@ -7,7 +7,7 @@ import { shouldRestartContainer } from "./restart-policy.js";
 import type { ContainerRuntime } from "./runtime.js";
 import { isWaiting } from "./start-order.js";
 import { startPodContainer } from "./starting.js";
-import { endContainer, graceOf, needsStopSignal, stopMs } from "./stopping.js";
+import { endContainer, gracePeriodMs, needsStopSignal, stopMs } from "./stopping.js";
 
 /** Whether the spec has another image than the running container. Source: kuberuntime_manager.go containerChanged. */
 const isChanged = (c: ContainerRuntime): boolean =>
@@ -44,7 +44,7 @@ export const REPLACING: readonly PodStage[] = [
     match: ({ runtime }) => runtime.containers.some(needsStopForNewImage),
     duration: () => NO_DELAY,
     apply: ({ runtime, runner, pod }) => {
-      runner?.stop(runtime, runtime.containers.filter(needsStopForNewImage), graceOf(pod));
+      runner?.stop(runtime, runtime.containers.filter(needsStopForNewImage), gracePeriodMs(pod));
       return [];
     },
     silent: true,
@@ -53,7 +53,7 @@ export const REPLACING: readonly PodStage[] = [
     name: "image changed",
     match: ({ runtime }) => runtime.containers.some(isChanged),
     duration: (view) => {
-      const grace = graceOf(view.pod);
+      const grace = gracePeriodMs(view.pod);
       const changed = view.runtime.containers.filter(isChanged);
       const at = (pace: Pace, ms: number): number =>
         changed.reduce((max, c) => Math.max(max, stopMs(view, c, grace, pace, ms)), 0);

@@ -17,7 +17,7 @@ const MESSAGE = "The container is removed because RestartAllContainers in place"
  * Resets a container to the state that the pod's status shows afterwards. Source: kubelet_pods.go
  * convertToAPIContainerStatuses.
  */
-function remove(c: ContainerRuntime): void {
+function resetContainer(c: ContainerRuntime): void {
   c.last = {
     exitCode: KILLED,
     reason: RESTARTING_ALL,
@@ -48,7 +48,7 @@ export const RESTART_ALL: PodStage = {
     const started = runtime.containers.filter((c) => c.state.kind !== "waiting");
     const running = started.filter((c) => c.state.kind === "running");
     for (const c of running) stopContainer(c, KILLED, timestamp(now));
-    for (const c of started) remove(c);
+    for (const c of started) resetContainer(c);
     return running.map((c) => killing(c, "killing"));
   },
 };

@@ -4,17 +4,17 @@ import { hookFailed, killing } from "../events.js";
 import { longest, NO_DELAY, type PacedDuration } from "../pace.js";
 import type { PodStage } from "../pod-workers/stages.js";
 import type { PodView } from "../pod-workers/view.js";
-import { isHeldBack, isProbed } from "../prober.js";
+import { hasLongInitialDelay, isProbed } from "../prober.js";
 import { allContainers, type ContainerRuntime, stopContainer } from "./runtime.js";
 import { currentInit, earliest } from "./start-order.js";
-import { endContainer, graceOf, stoppedAt } from "./stopping.js";
+import { endContainer, gracePeriodMs, stoppedAt } from "./stopping.js";
 
 /** How long it takes until a probe that always passes has passed. */
 const probeDelay = (c: ContainerRuntime, probe: "startupProbe" | "readinessProbe"): PacedDuration => {
   const p = c.spec[probe];
   if (!p) return NO_DELAY;
   const real = (p.initialDelaySeconds ?? 0) * 1000 + 500;
-  return isHeldBack(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
+  return hasLongInitialDelay(p) ? { instant: real, brisk: real, real } : { brisk: 250, real };
 };
 
 /** Whether the container ends before the probe's first round, which faster paces would otherwise bring forward. */
@@ -36,7 +36,7 @@ const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
   !endsBeforeProbe(view, c, "startupProbe");
 
 /** When a running container ends by itself, in milliseconds. Infinite: never. Undefined if that is not known. */
-function endOf(
+function predictedExit(
   { pod, behaviour }: PodView,
   c: ContainerRuntime,
 ): { at: number; exitCode: number; reason?: string } | undefined {
@@ -64,14 +64,14 @@ function readyAt(view: PodView, c: ContainerRuntime): number {
   const { pod, behaviour } = view;
   return Date.parse(c.state.startedAt) + (behaviour.readyAfter?.(pod, c.spec) ?? 0) * 1000;
 }
-const nextEnd = (view: PodView): number => earliest(allContainers(view.runtime), (c) => endOf(view, c)?.at);
+const nextEnd = (view: PodView): number => earliest(allContainers(view.runtime), (c) => predictedExit(view, c)?.at);
 
 /**
  * Whether a program has already exited. Its exit is then reported without delay, or kubectl would see a running
  * container and try to attach.
  */
 const hasProgramExited = (view: PodView, end: number): boolean =>
-  allContainers(view.runtime).some((c) => c.program?.hasExited && endOf(view, c)?.at === end);
+  allContainers(view.runtime).some((c) => c.program?.hasExited && predictedExit(view, c)?.at === end);
 const nextReady = (view: PodView): number => earliest(view.runtime.containers, (c) => readyAt(view, c));
 
 /** The stages from the start of containers to their end. */
@@ -93,7 +93,7 @@ export const RUNNING: readonly PodStage[] = [
     apply: ({ runtime, runner, pod }) => {
       const failing = runtime.containers.filter((c) => c.postStart === "failed");
       for (const c of failing) delete c.postStart;
-      runner?.stop(runtime, failing, graceOf(pod));
+      runner?.stop(runtime, failing, gracePeriodMs(pod));
       return failing.flatMap((c) => [hookFailed(c, "PostStart"), killing(c, "FailedPostStartHook")]);
     },
   },
@@ -113,7 +113,7 @@ export const RUNNING: readonly PodStage[] = [
     name: "init container done",
     match: (view) => {
       const init = currentInit(view.runtime);
-      return init?.role === "init" && init.state.kind === "running" && !endOf(view, init);
+      return init?.role === "init" && init.state.kind === "running" && !predictedExit(view, init);
     },
     duration: () => ({ brisk: 300, real: 2000 }),
     apply: (view) => {
@@ -152,14 +152,14 @@ export const RUNNING: readonly PodStage[] = [
       return (
         restartsAlways &&
         allContainers(view.runtime).every(
-          (c) => endOf(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.prediction?.run,
+          (c) => predictedExit(view, c)?.at !== next || view.behaviour.run(view.pod, c) === c.prediction?.run,
         )
       );
     },
     apply: (view) => {
       const { runtime } = view;
       for (const c of allContainers(runtime)) {
-        const end = endOf(view, c);
+        const end = predictedExit(view, c);
         if (end && end.at <= view.now) stopContainer(c, end.exitCode, timestamp(view.now), end.reason);
       }
       return [];

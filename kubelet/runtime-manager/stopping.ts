@@ -18,7 +18,7 @@ export const containersToSignal = ({ runtime }: PodView): ContainerRuntime[] =>
   inStopOrder(runtime).filter(needsStopSignal);
 
 /** The time that the containers of a pod have to stop, in milliseconds. */
-export const graceOf = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
+export const gracePeriodMs = ({ spec }: Pod): number => milliseconds(spec.terminationGracePeriodSeconds ?? 30);
 
 /** Ends a running container as SIGTERM does. */
 export const endContainer = (

@@ -97,7 +97,7 @@ export function shareByLeases({
   };
   const renewMember = async (): Promise<void> => {
     const metadata = { labels: { [MEMBER]: "member" } };
-    if (!member.has(memberName)) await member.take(memberName, metadata);
+    if (!member.has(memberName)) await member.acquire(memberName, metadata);
     else if (member.due().length > 0) await member.renew(memberName, metadata);
     // a process that starts later would count a killed one as alive, until it has observed the expiry itself
     const expired = leases.byIndex(BY_KIND, MEMBER).filter((lease) => expiry.isExpired(lease));
@@ -130,12 +130,12 @@ export function shareByLeases({
     const { take, pass } = shareNodes(seen, [...new Set([identity, ...members])], identity);
     await forEachConcurrently(take, async (name) => {
       const node = nodes.get("", name);
-      if (node && !isStopping && (await held.take(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
+      if (node && !isStopping && (await held.acquire(name, ownedBy(node), random() * SPREAD_MS))) await own.add(name);
     });
     await forEachConcurrently(pass, async ({ node, to }) => {
       // Stop its pods here before the other process starts them.
       own.delete(node);
-      await held.pass(node, to);
+      await held.handOver(node, to);
     });
   };
 
@@ -162,7 +162,7 @@ export function shareByLeases({
       for (const name of names) own.delete(name);
       try {
         await client.delete(LEASE_NAMESPACE, memberName).catch(ignoreErrors(isNotFound));
-        await forEachConcurrently(names, (name) => held.pass(name, undefined));
+        await forEachConcurrently(names, (name) => held.handOver(name, undefined));
       } catch (error) {
         // not in an `error` field, which would keep the line out of the log during an outage
         log.warn(

@@ -76,7 +76,7 @@ export class HeldLeases {
   }
 
   /** Acquires a free Lease, or creates one with `metadata`. Returns false if another process was faster. */
-  async take(name: string, metadata: object, inMs?: number): Promise<boolean> {
+  async acquire(name: string, metadata: object, inMs?: number): Promise<boolean> {
     const { identity } = this.options;
     const lease = this.find(name);
     const taken = await (lease ? this.write(lease, identity) : this.create(name, metadata)).catch(
@@ -110,7 +110,7 @@ export class HeldLeases {
   }
 
   /** Hands a Lease to another process, or releases it if `to` is undefined. */
-  async pass(name: string, to: string | undefined): Promise<void> {
+  async handOver(name: string, to: string | undefined): Promise<void> {
     const known = this.held.get(name);
     this.held.delete(name);
     const passed = known && (await this.write(known.lease, to).catch(ignoreErrors(isConflict, isNotFound)));

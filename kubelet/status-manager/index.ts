@@ -65,7 +65,7 @@ export function createStatusManager({
           written = [current.status, after];
           return after;
         });
-        if (written) terminations?.note(runtime.node, ...written);
+        if (written) terminations?.recordStatusChange(runtime.node, ...written);
       } catch (error) {
         runtime.dirty = true;
         throw error;

@@ -20,7 +20,7 @@ export class TerminationCounts {
   private readonly nodes = new Map<string, Map<string, TerminationCount>>();
 
   /** Counts the containers that end between two statuses of a pod. */
-  note(node: string, before: PodStatus | undefined, after: PodStatus): void {
+  recordStatusChange(node: string, before: PodStatus | undefined, after: PodStatus): void {
     for (const [list, type] of Object.entries(LISTS)) {
       const of = (status: PodStatus | undefined): readonly ContainerStatus[] =>
         status?.[list as keyof typeof LISTS] ?? [];

@@ -31,12 +31,19 @@ const EXPANSION_DURATION = { brisk: 300, real: 1500 };
 export function nodeExpansion(claim: PersistentVolumeClaim, volume: PersistentVolume): string | undefined {
   if (claim.status?.phase !== "Bound" || volume.spec.claimRef?.uid !== claim.metadata.uid) return undefined;
   if (!volume.spec.csi && !volume.metadata.annotations?.[MIGRATED_TO]) return undefined;
-  const [claimSize, holds] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
-  if (claimSize === undefined || holds === undefined || compareQuantity(claimSize, holds) >= 0) return undefined;
+  const [claimSize, mustWaitForExpansion] = [claim.status.capacity?.storage, volume.spec.capacity?.storage];
+  if (
+    claimSize === undefined ||
+    mustWaitForExpansion === undefined ||
+    compareQuantity(claimSize, mustWaitForExpansion) >= 0
+  )
+    return undefined;
   const state = resizeState(claim);
   const allocated = claim.status.allocatedResources?.storage;
-  if (!state && allocated === undefined) return holds;
-  return state === "NodeResizePending" || state === "NodeResizeInProgress" ? (allocated ?? holds) : undefined;
+  if (!state && allocated === undefined) return mustWaitForExpansion;
+  return state === "NodeResizePending" || state === "NodeResizeInProgress"
+    ? (allocated ?? mustWaitForExpansion)
+    : undefined;
 }
 
 /** Whether the pod mounts the claim as writable. Volumes that are mounted read-only do not grow. */
@@ -53,7 +60,7 @@ interface ExpansionOptions {
 
 interface NodeExpansion {
   /** Whether the pod must wait for the claim's file system to be expanded. Also starts the expansion. */
-  holds(pod: Pod, name: string): boolean;
+  mustWaitForExpansion(pod: Pod, name: string): boolean;
   stop(): void;
 }
 
@@ -134,7 +141,7 @@ export function runExpansion(ctx: ControllerContext, options: ExpansionOptions):
     delete: (claim) => void startedAt.delete(keyOf(claim)),
   });
   return {
-    holds(pod, name) {
+    mustWaitForExpansion(pod, name) {
       const { namespace = "" } = pod.metadata;
       if (!sizeFor(claims.get(namespace, name)) || !mountsWritable(pod, name)) return false;
       queue.add(`${namespace}/${name}`);

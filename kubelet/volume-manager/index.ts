@@ -153,7 +153,7 @@ export function createVolumeManager(ctx: ControllerContext, options: VolumeManag
     areReady: (pod) =>
       unprocessedOf(pod).length === 0 &&
       attachments.missing(pod).length === 0 &&
-      !claimsOf(pod).some((name) => expansion.holds(pod, name)) &&
+      !claimsOf(pod).some((name) => expansion.mustWaitForExpansion(pod, name)) &&
       options.isPrepared(pod),
     unprocessed: unprocessedOf,
     unattached(pod) {

@@ -9,17 +9,17 @@ interface JoinFormProps {
   readonly texts: BoardTexts;
   /** The error for the last code. */
   readonly problem: string | undefined;
-  readonly enter: (code: string) => void;
+  readonly joinWithCode: (code: string) => void;
 }
 
-const JoinForm = ({ texts, problem, enter }: JoinFormProps) => (
+const JoinForm = ({ texts, problem, joinWithCode }: JoinFormProps) => (
   <main class="alone">
     <h1>mockube</h1>
     <form
       class="door"
       onSubmit={(event) => {
         event.preventDefault();
-        enter((event.currentTarget.elements.namedItem("code") as HTMLInputElement).value);
+        joinWithCode((event.currentTarget.elements.namedItem("code") as HTMLInputElement).value);
       }}
     >
       <label for="code">{texts.code}</label>
@@ -46,14 +46,14 @@ export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: s
   const texts = textsFor(initialLanguage());
   document.documentElement.lang = texts.language;
   const draw = (problem?: string): void =>
-    render(<JoinForm texts={texts} problem={problem} enter={(code) => void enter(code)} />, root);
-  async function enter(code: string): Promise<void> {
+    render(<JoinForm texts={texts} problem={problem} joinWithCode={(code) => void joinWithCode(code)} />, root);
+  async function joinWithCode(code: string): Promise<void> {
     try {
       const { token, waitMs } = await server.ask<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
       if (token) return open(token);
       if (!waitMs) return draw(texts.wrongCode);
       draw(texts.manyCodes);
-      setTimeout(() => void enter(code), waitMs);
+      setTimeout(() => void joinWithCode(code), waitMs);
     } catch {
       draw(texts.lost);
     }

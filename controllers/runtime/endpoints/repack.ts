@@ -17,7 +17,7 @@ const byAddress = (a: EndpointAddress, b: EndpointAddress): number =>
 export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubset[] {
   const known = new Map<string, EndpointAddress>();
   const ports = new Map<string, { port: EndpointPort | undefined; addresses: Map<EndpointAddress, boolean> }>();
-  const take = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
+  const addAddress = (address: EndpointAddress, port: EndpointPort | undefined, ready: boolean): void => {
     const id = `${address.ip}|${address.targetRef?.uid ?? ""}`;
     const canonical = known.get(id) ?? address;
     known.set(id, canonical);
@@ -31,8 +31,8 @@ export function repackSubsets(subsets: readonly EndpointSubset[]): EndpointSubse
   };
   for (const s of subsets) {
     for (const port of s.ports?.length ? s.ports : [undefined]) {
-      for (const a of s.addresses ?? []) take(a, port, true);
-      for (const a of s.notReadyAddresses ?? []) take(a, port, false);
+      for (const a of s.addresses ?? []) addAddress(a, port, true);
+      for (const a of s.notReadyAddresses ?? []) addAddress(a, port, false);
     }
   }
   const groups = new Map<string, SubsetGroup>();

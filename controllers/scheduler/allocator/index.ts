@@ -4,10 +4,10 @@ import type { SelectableNode } from "../../../client/helpers/nodes.js";
 import type { ResourceClaim } from "../../../client/helpers/resource-claims.js";
 import { gatherPools, type SliceLister } from "./pools.js";
 import { allocationOf } from "./result.js";
-import { DeviceSearch, type SearchBudget, type SearchFacts } from "./search.js";
+import { DeviceSearch, type DeviceSearchInput, type SearchBudget } from "./search.js";
 
 /** All that the allocator knows of the cluster. */
-export interface AllocatorFacts extends SearchFacts {
+export interface DeviceAllocatorInput extends DeviceSearchInput {
   readonly slices: SliceLister;
   newId(): string;
 }
@@ -19,7 +19,7 @@ export interface AllocatorFacts extends SearchFacts {
 export function allocateDevices(
   claims: readonly ResourceClaim[],
   node: SelectableNode,
-  facts: AllocatorFacts,
+  facts: DeviceAllocatorInput,
   budget: SearchBudget,
 ): readonly AllocationResult[] | string {
   const pools = gatherPools(node, facts.slices);

@@ -30,7 +30,7 @@ export interface SearchBudget {
 }
 export const createSearchBudget = (): SearchBudget => ({ steps: 300_000 });
 
-export interface SearchFacts {
+export interface DeviceSearchInput {
   readonly allocated: AllocatedDevices;
   readonly selectors: SelectorPrograms;
   readonly classes: ClassLister;
@@ -75,7 +75,7 @@ export class DeviceSearch {
     private readonly node: string,
     private readonly pools: readonly DevicePool[],
     claims: readonly ResourceClaim[],
-    private readonly facts: SearchFacts,
+    private readonly facts: DeviceSearchInput,
     private readonly budget: SearchBudget,
   ) {
     this.candidates = pools.flatMap(({ devices }) => devices);
@@ -150,7 +150,7 @@ export class DeviceSearch {
     for (let i = first; i < end; i++) {
       const candidate = (all ?? this.candidates)[i];
       if (!this.isFree(place, candidate) || !this.selects(claim, option, candidate)) continue;
-      const rollBack = this.take(place, candidate);
+      const rollBack = this.tryAllocate(place, candidate);
       if (!rollBack) continue;
       const outcome = this.nextDevice(place, count + 1, i + 1);
       if (outcome === "found") return outcome;
@@ -200,7 +200,7 @@ export class DeviceSearch {
   }
 
   /** Allocates the device to the request. Returns an undo function, or undefined if the device cannot be used. */
-  private take({ claim: index, option }: SearchPlace, candidate: DeviceCandidate): (() => void) | undefined {
+  private tryAllocate({ claim: index, option }: SearchPlace, candidate: DeviceCandidate): (() => void) | undefined {
     const { id, device, pool } = candidate;
     const { claim, constraints, chosen } = this.claims[index];
     const consumed = this.consumes(option, candidate);

@@ -40,7 +40,7 @@ export function allowsMultiAttach({ spec: { accessModes = [] } }: PersistentVolu
 const isInUse = (node: Node | undefined, { uniqueName }: AttachableVolume): boolean =>
   node?.status?.volumesInUse?.includes(uniqueName) ?? false;
 
-export interface AttachFacts {
+export interface AttachPlanInput {
   readonly volume: PersistentVolume;
   readonly attachable: AttachableVolume;
   /** Pods that need the volume, on nodes whose volumes the controller attaches. */
@@ -77,7 +77,7 @@ function multiAttachMessage(volume: PersistentVolume, pod: Pod, users: readonly 
 }
 
 /** Milliseconds until an unneeded attachment may be deleted: 0 at once, undefined when it has to wait for a change. */
-function detachDelay(attachment: VolumeAttachment, facts: AttachFacts): number | undefined {
+function detachDelay(attachment: VolumeAttachment, facts: AttachPlanInput): number | undefined {
   const node = facts.node(attachment.spec.nodeName);
   if (!isInUse(node, facts.attachable)) return 0;
   if (node?.spec.taints?.some((taint) => taint.key === OUT_OF_SERVICE)) return 0;
@@ -90,7 +90,7 @@ const byAge = (a: Pod, b: Pod): number =>
   keyOf(a).localeCompare(keyOf(b));
 
 /** Detaches come first, so that a volume whose pod has moved is free for its new node. */
-export function planAttachments(facts: AttachFacts): AttachPlan {
+export function planAttachments(facts: AttachPlanInput): AttachPlan {
   const { volume, attachments } = facts;
   const podsByNode = new Map<string, Pod[]>();
   for (const pod of [...facts.pods].sort(byAge)) {

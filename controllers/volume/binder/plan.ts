@@ -34,7 +34,7 @@ interface BinderEvent {
 }
 
 /** The cluster state that `planClaim` reads. */
-export interface ClaimFacts {
+export interface ClaimPlanInput {
   volume(name: string): PersistentVolume | undefined;
   /** Volumes without a claimRef, and those whose claimRef names this claim. */
   candidates(): readonly PersistentVolume[];
@@ -78,7 +78,7 @@ const waitingEvent = (pods: readonly string[]): BinderEvent => {
   };
 };
 
-function planUnbound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction {
+function planUnbound(claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction {
   const wanted = claim.spec.volumeName;
   if (!wanted) {
     const delay = delaysBinding(claim, facts.storageClass);
@@ -137,7 +137,7 @@ const lost = (reason: string, message: string): ClaimAction => ({
   note: { type: "Warning", reason, message },
 });
 
-function planBound(claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction {
+function planBound(claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction {
   if (!claim.spec.volumeName)
     return lost("ClaimLost", "Bound claim has lost reference to PersistentVolume. Data on the volume is lost!");
   const volume = facts.volume(claim.spec.volumeName);
@@ -157,7 +157,7 @@ export function affectsBoundClaim({ spec }: PersistentVolume, { spec: old }: Per
 }
 
 /** Source: syncClaim. */
-export const planClaim = (claim: PersistentVolumeClaim, facts: ClaimFacts): ClaimAction =>
+export const planClaim = (claim: PersistentVolumeClaim, facts: ClaimPlanInput): ClaimAction =>
   hasAnnotation(claim, BIND_COMPLETED) ? planBound(claim, facts) : planUnbound(claim, facts);
 
 export type VolumeAction =

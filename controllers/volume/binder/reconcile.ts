@@ -34,7 +34,7 @@ import type { Directories } from "../provisioner/directory.js";
 import { deleteHostPath, HOST_PATH, hostPathVolume, inTreePlugin } from "../provisioner/hostpath.js";
 import { createWriter, type VolumeWriter } from "../write.js";
 import {
-  type ClaimFacts,
+  type ClaimPlanInput,
   deletionFinalizers,
   isVolumeReleased,
   migrationAnnotations,
@@ -187,7 +187,7 @@ export class Binder {
     await this.write.claimStatus(claim, "Bound", volume);
   }
 
-  private facts(claim: PersistentVolumeClaim): ClaimFacts {
+  private facts(claim: PersistentVolumeClaim): ClaimPlanInput {
     const { volumes, classes, pods } = this.informers;
     const key = keyOf(claim);
     return {

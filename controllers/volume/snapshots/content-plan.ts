@@ -22,7 +22,7 @@ export type ContentAction =
   | { readonly do: "find" | "delete"; readonly snapshotHandle: string }
   | { readonly do: "fail"; readonly error: string };
 
-interface ContentFacts {
+interface ContentPlanInput {
   /** Whether the driver is installed and supports snapshots. */
   readonly hasDriver: boolean;
   /** The class that the content names. */
@@ -31,7 +31,7 @@ interface ContentFacts {
 
 export function planContentStep(
   content: VolumeSnapshotContent,
-  { hasDriver, snapshotClass }: ContentFacts,
+  { hasDriver, snapshotClass }: ContentPlanInput,
 ): ContentAction {
   const { metadata, spec, status } = content;
   const { volumeHandle, snapshotHandle } = spec.source;

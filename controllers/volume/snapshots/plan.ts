@@ -19,7 +19,7 @@ import {
 } from "./api.js";
 
 /** The cluster state that `planSnapshot` reads. Claims are looked up in the snapshot's namespace. */
-export interface SnapshotFacts {
+export interface SnapshotPlanInput {
   claim(name: string): PersistentVolumeClaim | undefined;
   volume(name: string): PersistentVolume | undefined;
   content(name: string): VolumeSnapshotContent | undefined;
@@ -58,7 +58,7 @@ const fail = (reason: string, message: string, isReady = false): SnapshotAction 
   isReady,
 });
 
-export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
+export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
   const { metadata, spec } = snapshot;
   const claim =
     spec.source.persistentVolumeClaimName === undefined
@@ -92,7 +92,7 @@ export function planSnapshot(snapshot: VolumeSnapshot, facts: SnapshotFacts): Sn
 const contentNameOf = ({ metadata }: VolumeSnapshot): string => `snapcontent-${metadata.uid}`;
 
 /** Finds the snapshot's class, or the default one for its driver. Source: checkAndUpdateSnapshotClass. */
-function planClass(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction | undefined {
+function planClass(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction | undefined {
   const { volumeSnapshotClassName: name, source } = snapshot.spec;
   if (name !== undefined) {
     if (facts.classes().some(({ metadata }) => metadata.name === name)) return undefined;
@@ -121,7 +121,7 @@ function planClass(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
 }
 
 /** The volume to take the snapshot of, or why there is none. Source: getVolumeFromVolumeSnapshot. */
-function volumeOf(snapshot: VolumeSnapshot, facts: SnapshotFacts): PersistentVolume | string {
+function volumeOf(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): PersistentVolume | string {
   const name = snapshot.spec.source.persistentVolumeClaimName ?? "";
   const claim = facts.claim(name);
   if (!claim)
@@ -141,7 +141,7 @@ const misbound = (name: string | undefined): SnapshotAction =>
 /** The content that was made for the snapshot. Source: getDynamicallyProvisionedContentFromStore. */
 function findDynamicContent(
   snapshot: VolumeSnapshot,
-  facts: SnapshotFacts,
+  facts: SnapshotPlanInput,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
   const content = facts.content(contentNameOf(snapshot));
   if (!content) return undefined;
@@ -157,7 +157,7 @@ function findDynamicContent(
 /** The snapshot's pre-provisioned content. Source: getPreprovisionedContentFromStore. */
 function findPreprovisionedContent(
   snapshot: VolumeSnapshot,
-  facts: SnapshotFacts,
+  facts: SnapshotPlanInput,
 ): VolumeSnapshotContent | SnapshotAction | undefined {
   const content = facts.content(snapshot.spec.source.volumeSnapshotContentName ?? "");
   if (!content) return undefined;
@@ -178,7 +178,7 @@ function findPreprovisionedContent(
 function planContent(
   snapshot: VolumeSnapshot,
   claim: PersistentVolumeClaim | undefined,
-  facts: SnapshotFacts,
+  facts: SnapshotPlanInput,
 ): SnapshotAction {
   const failed = (why: string): SnapshotAction =>
     fail("SnapshotContentCreationFailed", `Failed to create snapshot content with error ${why}`);
@@ -258,7 +258,7 @@ const timeOf = (nanoseconds: number | bigint): string =>
   `${new Date(Number(BigInt(nanoseconds) / 1_000_000n)).toISOString().slice(0, 19)}Z`;
 
 /** Source: syncReadySnapshot. */
-function planReady(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
+function planReady(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
   const content = facts.content(snapshot.status?.boundVolumeSnapshotContentName ?? "");
   if (!content) return fail("SnapshotContentMissing", "VolumeSnapshotContent is missing");
   return isContentOf(content, snapshot)
@@ -270,7 +270,7 @@ function planReady(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotActi
  * With the policy Delete, the content is deleted before the snapshot. Source:
  * checkandRemoveSnapshotFinalizersAndCheckandDeleteContent.
  */
-function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotFacts): SnapshotAction {
+function planDeletion(snapshot: VolumeSnapshot, facts: SnapshotPlanInput): SnapshotAction {
   const { finalizers = [] } = snapshot.metadata;
   if (!finalizers.some((finalizer) => finalizer === AS_SOURCE_PROTECTION || finalizer === BOUND_PROTECTION))
     return { do: "nothing" };

@@ -26,7 +26,7 @@ import {
   type VolumeSnapshotClass,
   type VolumeSnapshotContent,
 } from "./api.js";
-import { planSnapshot, type SnapshotAction, type SnapshotEvent, type SnapshotFacts } from "./plan.js";
+import { planSnapshot, type SnapshotAction, type SnapshotEvent, type SnapshotPlanInput } from "./plan.js";
 
 export interface SnapshotInformers {
   readonly claims: Informer<PersistentVolumeClaim>;
@@ -72,7 +72,7 @@ export class SnapshotBinder {
     return action.do === "protect-claim" || action.do === "release-claim" ? { requeueAfterMs: 0 } : undefined;
   }
 
-  private facts({ metadata: { namespace, name } }: VolumeSnapshot): SnapshotFacts {
+  private facts({ metadata: { namespace, name } }: VolumeSnapshot): SnapshotPlanInput {
     const { claims, volumes, snapshots, contents, classes } = this.informers;
     return {
       claim: (claim) => claims.get(namespace ?? "", claim),

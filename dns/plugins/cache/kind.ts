@@ -76,7 +76,7 @@ function answersQuestion(
 }
 
 /** Classifies a response for caching. If `signed` is set, checks signature validity against `now`, in seconds. */
-export function kindOf(
+export function classifyResponse(
   answer: DnsAnswer,
   name: string,
   question: DnsQuestion,

@@ -9,7 +9,7 @@ import {
 } from "../../plugin.js";
 import { wantsSignatures } from "../../wire/read.js";
 import { type Aging, type DnsAnswer, emptyAnswer, FLAG, RCODE, type ResourceRecord } from "../../wire/records.js";
-import { isCacheable, kindOf, minimalTtl, type ResponseKind } from "./kind.js";
+import { classifyResponse, isCacheable, minimalTtl, type ResponseKind } from "./kind.js";
 import type { CacheLimits, CacheOptions } from "./options.js";
 import { DnsCache, type DnsCacheItem, recordHit, remainingTtl } from "./store.js";
 
@@ -131,7 +131,7 @@ export function cache(options: CacheOptions, now: () => number, counters: CacheC
       }
       return preventCaching(answer);
     }
-    const kind = kindOf(answer, request.name, request.question, now() / 1000, dnssecOk);
+    const kind = classifyResponse(answer, request.name, request.question, now() / 1000, dnssecOk);
     const ttl = ttlOf(answer, kind);
     const capped = withAnswerTtl(answer, Math.floor(ttl));
     const shouldStore = ttl > 0 && isCacheable(answer, kind, request.name, request.question);

@@ -30,7 +30,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
       print(level, `plugin/errors: ${count} errors like '${written}' occurred in last ${period.text}`);
   };
   /** Counts an error for a `consolidate` rule. Returns true if its log line is suppressed. */
-  const consolidated = (i: number): boolean => {
+  const countAndSuppress = (i: number): boolean => {
     counts[i]++;
     if (counts[i] > 1) return true;
     const { period, showFirst } = consolidations[i];
@@ -46,7 +46,7 @@ export function errors(consolidations: readonly Consolidation[], print: Print, s
         const { error, rcode } = answer;
         if (error === undefined) return answer;
         const i = consolidations.findIndex(({ pattern }) => pattern.test(error));
-        if (i < 0 || !consolidated(i)) {
+        if (i < 0 || !countAndSuppress(i)) {
           print(
             i < 0 ? "error" : consolidations[i].level,
             `plugin/errors: ${rcode} ${request.name}. ${typeName(request.question.type)}: ${error}`,

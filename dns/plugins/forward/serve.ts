@@ -133,7 +133,7 @@ function createForwarder(
     return isTruncated(reply) && options.preferUdp && protocol === "udp" ? queryOver("tcp") : reply;
   };
 
-  const ask = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
+  const forwardQuery = async (request: DnsRequest, next: DnsHandler): Promise<DnsAnswer> => {
     const order = list();
     const deadline = now() + DEADLINE_MS;
     const maxAttempts = options.maxAttempts ?? ATTEMPTS_PER_SERVER * order.length;
@@ -176,7 +176,7 @@ function createForwarder(
       return failure(RCODE.REFUSED, `concurrent queries exceeded maximum ${options.maxConcurrent}`);
     }
     concurrent++;
-    return ask(request, next).finally(() => {
+    return forwardQuery(request, next).finally(() => {
       concurrent--;
     });
   };

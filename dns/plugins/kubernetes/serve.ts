@@ -21,7 +21,7 @@ function unresolvedCnames(request: DnsRequest, { answers }: DnsAnswer): Readonly
 export function kubernetes(options: KubernetesOptions, context: Pick<SetupContext, "cluster" | "resolve">): DnsPlugin {
   const view = viewOf(context.cluster, options);
   /** Resolves CNAME targets through the whole server. The client can look up unresolved ones elsewhere. */
-  const follow = (
+  const resolveCnameTargets = (
     request: DnsRequest,
     found: DnsAnswer,
     targets: ReadonlyMap<number, string>,
@@ -50,7 +50,7 @@ export function kubernetes(options: KubernetesOptions, context: Pick<SetupContex
       }
       const answer: DnsAnswer = { ...found, fixed: true, by: "kubernetes" };
       const targets = unresolvedCnames(request, found);
-      return targets.size === 0 ? answer : follow(request, answer, targets);
+      return targets.size === 0 ? answer : resolveCnameTargets(request, answer, targets);
     },
   };
 }

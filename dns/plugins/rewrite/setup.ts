@@ -27,7 +27,7 @@ const typeRule: RuleReader = (stop, args, line) => {
 };
 
 /** Parses a TTL or TTL range: `30`, `30-`, `-30`, `30-60`. */
-function ttlsOf(text: string, line: number): { readonly min: number; readonly max: number } {
+function parseTtlRange(text: string, line: number): { readonly min: number; readonly max: number } {
   const [, single, lower, upper] = /^(?:(\d+)|(\d*)-(\d*))$/.exec(text) ?? [];
   const min = Number(single ?? (lower || 0));
   const max = Number(single ?? (upper || UNBOUNDED_TTL));
@@ -62,7 +62,7 @@ const rcodeAt = (text: string, what: string, line: number): number => {
 const RULES: Readonly<Record<string, RuleReader>> = {
   name: nameRule,
   type: typeRule,
-  ttl: answerRule("ttl", 1, ([text], line) => ({ kind: "ttl", ...ttlsOf(text, line) })),
+  ttl: answerRule("ttl", 1, ([text], line) => ({ kind: "ttl", ...parseTtlRange(text, line) })),
   rcode: answerRule("rcode", 2, ([from, to], line) => ({
     kind: "rcode",
     from: rcodeAt(from, "matching", line),

@@ -9,7 +9,7 @@ const limitOf = ({ resources }: Pick<Container, "resources">): number =>
   quantityValue(resources?.limits?.memory ?? "0");
 
 /** The memory limit of a pod; undefined if a container has none. Source: pkg/kubelet/cm ResourceConfigForPod. */
-function memoryOf({ spec }: Pod): number | undefined {
+function podMemoryLimit({ spec }: Pod): number | undefined {
   const podLimit = limitOf(spec);
   if (podLimit > 0) return podLimit;
   if ([...(spec.initContainers ?? []), ...spec.containers].some((c) => limitOf(c) === 0)) return undefined;
@@ -24,7 +24,7 @@ export function tmpfsSize(
 ): number | undefined {
   const limits = [
     quantityValue(node?.status?.allocatable?.memory ?? "0"),
-    memoryOf(pod) ?? 0,
+    podMemoryLimit(pod) ?? 0,
     quantityValue(sizeLimit),
   ].filter((limit) => limit > 0);
   return limits.length > 0 ? Math.min(...limits) : undefined;

@@ -7,7 +7,7 @@ import type { Pod } from "../../../client/api.js";
 import type { Containers } from "../../../containers/container.js";
 import { canonicalImage } from "../../identity.js";
 import { TOKEN_MOUNT } from "../../ports.js";
-import { notCreated } from "../../prediction.js";
+import { createErrorMessage } from "../../prediction.js";
 import { claimOf } from "../../volume-manager/volumes.js";
 import type { PodEnvironment } from "../types.js";
 import { normalizePath } from "./folders.js";
@@ -62,7 +62,7 @@ export function notMounted(pod: Pod, container: Container, podEnv: PodEnvironmen
   const index = (container.volumeMounts ?? []).findIndex(({ mountPath = "" }) => normalizePath(mountPath) === place);
   const volume = pod.spec.volumes?.find(({ name }) => name === container.volumeMounts?.[index]?.name);
   const source = volume ? sourceOf(pod, container, index, volume, podEnv) : place;
-  return notCreated(
+  return createErrorMessage(
     `error mounting "${source}" to rootfs at "${place}": create mountpoint for ${place} mount: make mountpoint "${place}": ${why.toLowerCase()}`,
   );
 }
@@ -83,7 +83,7 @@ export function validateMountpoints(
     const kind = volume && kindOf(volume, mount, podEnv);
     if (!kind || kind === kindInImage) continue;
     const source = sourceOf(pod, container, index, volume, podEnv);
-    return notCreated(
+    return createErrorMessage(
       `error mounting "${source}" to rootfs at "${path}": mount src=${source}, dst=${path}, dstFd=/proc/thread-self/fd/11, flags=MS_BIND|MS_REC: not a directory`,
     );
   }

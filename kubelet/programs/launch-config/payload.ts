@@ -70,7 +70,7 @@ function downwardApiFile(
  * The owner of service account tokens; undefined if the pod's containers run as different users. Source:
  * pkg/volume/util FsUserFrom.
  */
-function userOf({ spec }: Pod): number | undefined {
+function tokenOwner({ spec }: Pod): number | undefined {
   const containers = [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])];
   const users = new Set(containers.map((c) => c.securityContext?.runAsUser ?? spec.securityContext?.runAsUser));
   return users.size === 1 ? [...users][0] : undefined;
@@ -94,7 +94,7 @@ export function filesOf(volume: Volume, sources: Sources, read: DependencyReader
     const content = read(() => podEnv.token?.(audience || undefined, expirationSeconds));
     if (content === undefined) return [];
     const pod = podEnv.pod();
-    const uid = userOf(pod);
+    const uid = tokenOwner(pod);
     const isPrivate = uid !== undefined || pod.spec.securityContext?.fsGroup !== undefined;
     return [{ path, content, mode: isPrivate ? 0o600 : mode, ...(uid === undefined ? {} : { uid }) }];
   };

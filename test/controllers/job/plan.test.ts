@@ -3,7 +3,7 @@ import type { Job, Pod } from "../../../client/api.js";
 import { timestamp } from "../../../client/helpers/time.js";
 import { NO_FAILURES, nextRecord, remainingTime } from "../../../controllers/job/backoff.js";
 import { Indexes } from "../../../controllers/job/intervals.js";
-import { isComplete, plan, verdict } from "../../../controllers/job/plan.js";
+import { earlyFinishCondition, isComplete, plan } from "../../../controllers/job/plan.js";
 import { COMPLETION_INDEX, FAILURE_COUNT, FINALIZER } from "../../../controllers/job/pods.js";
 import { matchPodFailurePolicy, matchSuccessPolicy } from "../../../controllers/job/policies.js";
 import { survey } from "../../../controllers/job/survey.js";
@@ -269,7 +269,7 @@ describe("Job completion and failure", () => {
       "Failed R m",
     ],
   ])("%s", (_, of, pods, want) => {
-    const c = verdict(of, see(of, pods), NOW);
+    const c = earlyFinishCondition(of, see(of, pods), NOW);
     expect(c && `${c.type} ${c.reason} ${c.message}`).toBe(want);
   });
   it.each<[string, Job, number, number, boolean]>([

@@ -4,7 +4,7 @@ import { selectorFromSet } from "../../../api/kinds/labels.js";
 import type { CSIDriver, PodDisruptionBudget, VolumeAttachment } from "../../../client/api.js";
 import type { ResourceClaim, ResourceSlice } from "../../../client/helpers/resource-claims.js";
 import type { CSIStorageCapacity } from "../../../controllers/scheduler/capacity.js";
-import type { SchedulerFacts } from "../../../controllers/scheduler/filters.js";
+import type { SchedulingContext } from "../../../controllers/scheduler/filters.js";
 import type { CSINode } from "../../../controllers/scheduler/limits.js";
 import { ClusterInfo, podInfo } from "../../../controllers/scheduler/node-info.js";
 import { Nominations } from "../../../controllers/scheduler/nominations.js";
@@ -48,7 +48,7 @@ export interface World {
 const inDefault = (p: ReturnType<typeof pod>): Pod =>
   ({ ...p, metadata: { ...p.metadata, namespace: "default" } }) as unknown as Pod;
 
-function facts(world: World): SchedulerFacts {
+function facts(world: World): SchedulingContext {
   const cluster = new ClusterInfo();
   for (const n of world.nodes ?? [node("node-0"), node("node-1")]) cluster.setNode(n as unknown as Node);
   const nominations = new Nominations();

@@ -4,7 +4,7 @@ import { nodeSelectorMatches } from "../../../client/helpers/nodes.js";
 import { amount } from "../../../controllers/volume/amount.js";
 import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../../controllers/volume/api.js";
 import {
-  type ClaimFacts,
+  type ClaimPlanInput,
   deletionFinalizers,
   isVolumeReleased,
   migrationAnnotations,
@@ -157,7 +157,9 @@ describe("matching PVs to a PVC", () => {
   ])("parses the quantity '%s' as %d", (text, value) => expect(amount(text)).toBe(value));
 });
 
-const facts = (over: Partial<ClaimFacts> & { all?: PersistentVolume[]; made?: StorageClass[] } = {}): ClaimFacts => ({
+const facts = (
+  over: Partial<ClaimPlanInput> & { all?: PersistentVolume[]; made?: StorageClass[] } = {},
+): ClaimPlanInput => ({
   volume: (name) => over.all?.find((v) => v.metadata.name === name),
   candidates: () => over.all ?? [],
   storageClass: (name) => over.made?.find((c) => c.metadata.name === name),
@@ -168,7 +170,7 @@ const facts = (over: Partial<ClaimFacts> & { all?: PersistentVolume[]; made?: St
 const WAIT = S("manual", { volumeBindingMode: "WaitForFirstConsumer" });
 
 describe("binder planning for a PVC", () => {
-  it.each<[string, PersistentVolumeClaim, ClaimFacts, object]>([
+  it.each<[string, PersistentVolumeClaim, ClaimPlanInput, object]>([
     ["binds a matching PV", C(), facts({ all: [V("a")] }), { do: "bind" }],
     ["provisions when no PV matches", C(), facts({ made: [S("manual")] }), { do: "provision", className: "manual" }],
     ["attempts provisioning even if the class is missing", C(), facts(), { do: "provision", storageClass: undefined }],

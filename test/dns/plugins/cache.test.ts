@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createMetrics } from "../../../dns/metrics.js";
 import type { DnsHandler, DnsRequest } from "../../../dns/plugin.js";
-import { kindOf } from "../../../dns/plugins/cache/kind.js";
+import { classifyResponse } from "../../../dns/plugins/cache/kind.js";
 import { type DnsAnswer, OPAQUE, RCODE, type ResourceRecord, TYPE } from "../../../dns/wire/records.js";
 import { addressRecord, answerOf, faultOf, pluginOf, request, shown } from "../corefile/support.js";
 import { question } from "../support.js";
@@ -219,7 +219,7 @@ describe("DNS cache plugin", () => {
       answers: [...found(60).answers, { name: "a.example.org", ttl: 60, data: { type: OPAQUE, of: 46, bytes } }],
     });
     const kind = (now: number, wanted: boolean): string =>
-      kindOf(signed, "a.example.org", question("a.example.org A"), now, wanted);
+      classifyResponse(signed, "a.example.org", question("a.example.org A"), now, wanted);
     expect([kind(1500, true), kind(2001, true), kind(999, true), kind(2001, false)]).toEqual([
       "success",
       "other",

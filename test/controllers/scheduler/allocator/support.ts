@@ -11,7 +11,7 @@ import type {
 } from "../../../../api/kinds/schema/api/resource.v1.js";
 import type { DeviceClass, ResourceClaim, ResourceSlice } from "../../../../client/helpers/resource-claims.js";
 import { AllocatedDevices } from "../../../../controllers/scheduler/allocator/allocated.js";
-import { type AllocatorFacts, allocateDevices } from "../../../../controllers/scheduler/allocator/index.js";
+import { allocateDevices, type DeviceAllocatorInput } from "../../../../controllers/scheduler/allocator/index.js";
 import { createSearchBudget } from "../../../../controllers/scheduler/allocator/search.js";
 
 export const DRIVER = "gpu.example.com";
@@ -102,7 +102,7 @@ export function deviceFacts(
   slices: readonly ResourceSlice[],
   classes: readonly DeviceClass[],
   held: readonly AllocationResult[] = [],
-): AllocatorFacts {
+): DeviceAllocatorInput {
   const allocated = new AllocatedDevices();
   for (const [i, allocation] of held.entries()) allocated.set(`held-${i}`, allocation);
   return {

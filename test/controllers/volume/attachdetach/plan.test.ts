@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { translateToCsi } from "../../../../client/helpers/attachable-volumes.js";
 import { attacherFinalizer } from "../../../../controllers/volume/attachdetach/attacher.js";
 import {
-  type AttachFacts,
   type AttachPlan,
+  type AttachPlanInput,
   allowsMultiAttach,
   attachmentName,
   attemptDeadline,
@@ -35,7 +35,7 @@ const node = (inUse: boolean, ready = "True", taints: Part[] = []): Part => ({
   spec: { taints },
   status: { conditions: [{ type: "Ready", status: ready }], ...(inUse && { volumesInUse: [attachable.uniqueName] }) },
 });
-const plan = (facts: Partial<AttachFacts>): AttachPlan =>
+const plan = (facts: Partial<AttachPlanInput>): AttachPlan =>
   planAttachments({
     volume: volume("ReadWriteOnce"),
     attachable,

@@ -7,7 +7,7 @@ import type {
   VolumeSnapshotContent,
 } from "../../../../controllers/volume/snapshots/api.js";
 import { planContentStep } from "../../../../controllers/volume/snapshots/content-plan.js";
-import { planSnapshot, type SnapshotFacts } from "../../../../controllers/volume/snapshots/plan.js";
+import { planSnapshot, type SnapshotPlanInput } from "../../../../controllers/volume/snapshots/plan.js";
 
 const DRIVER = "ebs.csi.aws.com";
 const [AS_SOURCE, BOUND, CONTENT, BEING_DELETED] = [
@@ -60,7 +60,7 @@ interface World {
   readonly classes?: readonly VolumeSnapshotClass[];
   readonly isBeingRestored?: boolean;
 }
-const factsOf = (world: World): SnapshotFacts => ({
+const factsOf = (world: World): SnapshotPlanInput => ({
   claim: () => ("claim" in world ? world.claim : claim()),
   volume: () => ("volume" in world ? world.volume : volume()),
   content: (name) => world.contents?.find(({ metadata }) => metadata.name === name),
