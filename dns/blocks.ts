@@ -57,7 +57,7 @@ export class Blocks {
     }
   }
 
-  /** `name` is in lower case, without the trailing dot. */
+  /** Selects the server block for a query. `name` must be lower case, without the trailing dot. */
   route(name: string, type: number): DnsRoute {
     let ds: DnsRoute | undefined;
     for (let rest = name; ; ) {

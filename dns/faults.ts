@@ -9,7 +9,7 @@ export type NameFault = (typeof NAME_FAULTS)[number];
 /** Decides which queries get an injected fault. */
 export interface NameFaults {
   readonly isEmpty: boolean;
-  /** `name`: in lower case, without the trailing dot. */
+  /** Returns the fault to inject, if any. `name` must be lower case, without the trailing dot. */
   choose(name: string): NameFault | undefined;
 }
 

@@ -22,7 +22,7 @@ function isRejected(bytes: Buffer): boolean {
   return rcode === RCODE.FORMERR || rcode === RCODE.NOTIMP;
 }
 
-/** `coredns.dns.DnsService/Query`. Source: CoreDNS core/dnsserver/server_grpc.go. */
+/** Handles the `coredns.dns.DnsService/Query` RPC. Source: CoreDNS core/dnsserver/server_grpc.go. */
 const query =
   (exchange: DnsExchange): GrpcHandler<typeof DnsService.method.query> =>
   async (call, callback) => {
@@ -36,9 +36,9 @@ const query =
 
 interface GrpcDnsOptions {
   readonly host: string;
-  /** 0: any free port. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
-  /** Undefined: without TLS. */
+  /** The TLS settings, or undefined for plaintext. */
   readonly tls: GrpcTls | undefined;
   readonly exchange: DnsExchange;
   /** Whether answers are complete yet. */

@@ -26,9 +26,9 @@ export interface DnsResponder {
   readonly grpcPort: number | undefined;
   /** The names of the cluster. */
   readonly zone: ClusterZone;
-  /** Answers a question as for a client. */
+  /** Resolves a query as if a client had sent it. */
   readonly ask: DnsHandler;
-  /** Answers whole messages that do not come through the sockets. */
+  /** Handles wire-format messages directly, bypassing the sockets. */
   readonly exchange: DnsExchange;
   readonly metrics: { text(): string };
   /** Creates a server for a pod that runs CoreDNS with a Corefile of its own. Throws CorefileError. */

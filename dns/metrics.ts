@@ -40,13 +40,13 @@ export interface Metrics {
    * labels.
    */
   counter(name: string, help: string, labels: MetricLabels): Counter;
-  /** Like `counter`, for a gauge. */
+  /** Returns a plugin's gauge for the given name and labels. */
   gauge(name: string, help: string, labels: MetricLabels): Counter;
   /** Removes all series of a metric. */
   forget(name: string): void;
-  /** Like `counter`, for a histogram of durations in seconds. */
+  /** Returns a plugin's histogram of durations in seconds, for the given name and labels. */
   times(name: string, help: string, labels: MetricLabels): { observe(seconds: number): void };
-  /** Prometheus' text format, version 0.0.4. */
+  /** Renders the metrics in the Prometheus text format, version 0.0.4. */
   text(): string;
 }
 

@@ -32,13 +32,13 @@ export type DnsHandler = (request: DnsRequest) => DnsAnswer | Promise<DnsAnswer>
 
 /** One plugin of a server block. `next` is the rest of the chain, which ends with SERVFAIL. */
 export interface DnsPlugin {
-  /** Its name in the Corefile. */
+  /** The plugin's directive name in the Corefile. */
   readonly name: string;
   serve(request: DnsRequest, next: DnsHandler): DnsAnswer | Promise<DnsAnswer>;
   /** Opens ports or sockets. After an error the new configuration is not used. */
   start?(): Promise<void>;
   stop?(): Promise<void>;
-  /** It holds a port, so the old plugin must stop before the new one starts. */
+  /** Whether the plugin binds a port, so that a reload must stop the old instance before starting its replacement. */
   readonly exclusive?: boolean;
 }
 

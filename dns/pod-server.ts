@@ -72,7 +72,7 @@ const forwarding =
     };
   };
 
-/** Throws CorefileError. */
+/** Creates the DNS server for a CoreDNS pod. Throws CorefileError if its Corefile is invalid. */
 export async function createPodServer(options: PodDnsOptions, context: PodDnsContext): Promise<PodDnsServer> {
   const blocks = parseCorefile(options.corefile, { env: options.env });
   const metrics = createMetrics();

@@ -6,7 +6,7 @@ import type { Informers } from "../client/client.js";
 import { isPodTerminal } from "../client/helpers/pod-util.js";
 
 export interface Addresses {
-  /** A pod with an address of its own. Pods with `hostNetwork` have none. */
+  /** Finds the pod with this IP address, ignoring `hostNetwork` pods. */
   pod(address: string): Pod | undefined;
   node(address: string): Node | undefined;
   /** The node that has the address, or whose pod has it. */

@@ -23,7 +23,7 @@ const ANNOTATION = "simulate.mockube.dev/";
 /** Image names or tags that say that the image does not exist. */
 const MISSING = /does-?not-?exist|non-?existent|no-such|not-?found/;
 
-/** The annotation for this container comes before that for all containers. */
+/** Reads a simulation annotation, preferring the container-specific key to the pod-wide key. */
 export const readContainerAnnotation = (
   { metadata: { annotations } }: Pick<Pod, "metadata">,
   { name }: ContainerSpec,
@@ -43,11 +43,11 @@ const readSpecificAnnotation = (
   what: string,
 ): string | undefined => annotations?.[`${ANNOTATION}${what}.${name}`];
 
-/** Seconds of a duration; `never` is infinite. */
+/** Parses a duration into seconds, treating `never` as Infinity. */
 const untilOf = (text: string | undefined): number | undefined =>
   text?.trim() === "never" ? Number.POSITIVE_INFINITY : secondsOf(text);
 
-/** Seconds of `90`, `90s`, `5m` or `1h`; undefined if the text is invalid. */
+/** Parses `90`, `90s`, `5m` or `1h` into seconds. Returns undefined for invalid input. */
 function secondsOf(text = ""): number | undefined {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)([smh]?)$/.exec(text.trim()) ?? [];
   return number === undefined ? undefined : Number(number) * UNITS[unit];

@@ -32,7 +32,7 @@ export type ImageChoice = "known" | "any";
 
 /** Predicts the behaviour of containers that run no program. annotations.ts adds the effects of annotations. */
 export interface Behaviour {
-  /** `isPresent` is true if the node already has the image. */
+  /** Predicts the result of an image pull. `isPresent` is true if the node already has the image. */
   pull(pod: Pod, container: ContainerSpec, isPresent: boolean): Pull;
   /** Predicts how the container will run. Called once, when it starts. */
   predict(pod: Pod, container: ContainerSpec, role: ContainerRuntime["role"]): ContainerPrediction;

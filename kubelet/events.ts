@@ -115,7 +115,10 @@ export const created = (c: ContainerRuntime): PodEvent[] => [
   normal(c, "Started", "Container started"),
 ];
 
-/** The runtime has created the container, but could not start it. Source: kuberuntime_container.go startContainer. */
+/**
+ * Builds the Event for a container that was created but failed to start. Source: kuberuntime_container.go
+ * startContainer.
+ */
 export const notStarted = (c: ContainerRuntime, message: string): PodEvent[] => [
   normal(c, "Created", "Container created"),
   warning(c, "Failed", `Error: ${message}`),
@@ -125,22 +128,25 @@ export const notStarted = (c: ContainerRuntime, message: string): PodEvent[] => 
 export const killing = (c: ContainerRuntime, message = `Stopping container ${c.spec.name}`): PodEvent =>
   normal(c, "Killing", message);
 
-/** A probe has failed. Source: prober.go probe. */
+/** Builds the Event for a failed probe. Source: prober.go probe. */
 export const unhealthy = (c: ContainerRuntime, what: string, output: string): PodEvent =>
   warning(c, "Unhealthy", `${what}: ${output}`);
 
-/** A probe has passed with a warning. Source: prober.go probe. */
+/** Builds the Event for a probe that passed with a warning. Source: prober.go probe. */
 export const createProbeWarningEvent = (c: ContainerRuntime, probe: string, output: string): PodEvent =>
   warning(c, "ProbeWarning", `${probe} probe warning: ${output}`);
 
 /**
- * A lifecycle hook has failed. Its output is left out, as it can hold a secret. Source: kuberuntime_container.go
- * startContainer, executePreStopHook.
+ * Builds the Event for a failed lifecycle hook. Omits the hook's output, which may contain secrets. Source:
+ * kuberuntime_container.go startContainer, executePreStopHook.
  */
 export const hookFailed = (c: ContainerRuntime, hook: "PostStart" | "PreStop"): PodEvent =>
   warning(c, `Failed${hook}Hook`, `${hook}Hook failed`);
 
-/** `host`: address and port. Source: lifecycle/handlers.go runHTTPHandler. */
+/**
+ * Builds the Event for a fallback from HTTPS to HTTP. `host` includes the port. Source: lifecycle/handlers.go
+ * runHTTPHandler.
+ */
 export const withoutTls = (host: string): PodEvent => ({
   type: "Warning",
   reason: "LifecycleHTTPFallback",

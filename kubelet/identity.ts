@@ -23,7 +23,7 @@ export interface ResolvedImage {
   readonly id: string;
 }
 
-// the last one is cached, as the pods of one workload have the same image
+// Cache the last resolved image, because the pods of a workload share their image.
 let lastResolved: ResolvedImage | undefined;
 
 export function resolveImage(name: string): ResolvedImage {

@@ -49,7 +49,7 @@ export interface ImageManager {
 const SYNC_MS = 10_000;
 const MAX_BACKOFF_MS = 300_000;
 
-/** 10 s after the first failure, doubled after each further one. */
+/** Returns the image pull backoff, which starts at 10 s and doubles with each failure. */
 const backOffMs = (failures: number): number => Math.min(10_000 * 2 ** (failures - 1), MAX_BACKOFF_MS);
 
 export function createImageManager({ areAllPresent, isLoaded, lookup }: ImageManagerOptions): ImageManager {

@@ -36,7 +36,7 @@ class FreeNumbers {
     this.taken.add(this.next);
     return this.next++;
   }
-  /** False if the number is taken. */
+  /** Reserves a number. Returns false if it is already in use. */
   claim(number: number): boolean {
     if (this.taken.has(number)) return false;
     this.taken.add(number);
@@ -59,7 +59,7 @@ export function createNetwork(services?: string): AddressAllocator {
   const ranges = createSubnets(services);
   const nodeIPs = new Map<string, string>();
   const freeNodes = new FreeNumbers();
-  /** By node, such as `10.244.7`. */
+  /** Each node's subnet prefixes, such as `10.244.7`. */
   const subnets = new Map<string, string[]>();
   const freeSubnets = new FreeNumbers();
   const byPod = new Map<string, string>();

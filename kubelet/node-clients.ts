@@ -16,7 +16,7 @@ interface NodeClient {
   readonly recorder: EventRecorder;
 }
 
-/** Each kubelet is a user of its own, for node authorization and managedFields. */
+/** Returns a client with the node's kubelet identity, which node authorization and managedFields depend on. */
 export const clientAs = (client: Client, node: string): Client => client.as(`system:node:${node}`, "kubelet");
 
 export const createNodeClients = (ctx: Pick<ControllerContext, "client" | "recorder">): PerNode<NodeClient> =>

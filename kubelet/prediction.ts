@@ -22,13 +22,13 @@ export interface ContainerPrediction {
   readonly run?: ContainerEnding;
   /** Exit code after SIGTERM. */
   readonly stopCode: number;
-  /** It ignores SIGTERM, and is killed after its grace period. */
+  /** The container ignores SIGTERM, and is killed after its grace period. */
   readonly ignoresSigterm?: true;
-  /** The user that its image sets. */
+  /** The user configured in the container's image. */
   readonly user?: number | string;
-  /** The only ports on which it listens. */
+  /** The complete list of ports that the container listens on. */
   readonly ports?: readonly number[];
-  /** Why the runtime cannot start it. */
+  /** Why the runtime cannot start the container. */
   readonly fault?: string;
   /** The container keeps running after its program has ended. */
   readonly outlivesProgram?: true;

@@ -34,7 +34,7 @@ function failureWindowOf(
   return c.spec[PROBES[type]] && c.role !== "init" ? behaviour.failing(pod, c, type) : undefined;
 }
 
-/** Whether the container's program answers the probe. Annotations come first. */
+/** Whether the container's program handles the probe. Simulation annotations take precedence. */
 const isHandledByProgram = ({ runtime, runner }: ProbedPod, c: ContainerRuntime, type: ProbeType): boolean => {
   const probe = c.spec[PROBES[type]];
   return probe !== undefined && c.role !== "init" && runner?.canProbe(runtime, c, probe) === true;
@@ -133,7 +133,7 @@ function simulatedRound(view: ProbedPod, c: ContainerRuntime, type: ProbeType, s
   const fails = at >= start + span.from * 1000 && at < start + span.until * 1000;
   return {
     at,
-    // nothing comes of it but an Event
+    // A probe error only records an Event.
     ...(span.error && probeState.round > 0 ? { isRoutine: true } : {}),
     apply() {
       probeState.round++;

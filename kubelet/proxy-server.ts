@@ -1,5 +1,5 @@
 /**
- * What the kube-proxy of each node answers over HTTP. Sources: pkg/proxy/healthcheck, cmd/kube-proxy/app/server.go
+ * The HTTP endpoints of each node's kube-proxy. Sources: pkg/proxy/healthcheck, cmd/kube-proxy/app/server.go
  * serveMetrics.
  */
 
@@ -18,7 +18,7 @@ interface ProxyResponse {
 /** Answers a request for a path. */
 export type ProxyAnswerer = (path: string) => ProxyResponse;
 
-/** Which server listens at an address of a node; undefined: none of kube-proxy's. `from`: the client's address. */
+/** Finds the kube-proxy server, if any, at a node's address and port. `from` is the client's address. */
 export type ProxyPorts = (address: string, port: number, from: string) => ProxyAnswerer | undefined;
 
 interface ProxyServerOptions {
@@ -28,14 +28,12 @@ interface ProxyServerOptions {
 }
 
 const [HEALTH_PORT, STATUS_PORT] = [10_256, 10_249];
-/**
- * Whether kube-proxy can listen there: its own ports, and the range of node ports, which has those of health checks.
- */
+/** Whether kube-proxy may listen on a port: either a fixed port, or a node port, which health checks use. */
 export const isProxyPort = (port: number): boolean =>
   port === HEALTH_PORT || port === STATUS_PORT || (port >= 30_000 && port <= 32_767);
 const BY_HEALTH_PORT = "proxy/health";
 const LOOPBACK = "127.0.0.1";
-/** The cluster autoscaler taints a node with it before the node goes. */
+/** The taint that the cluster autoscaler adds before it removes a node. */
 const TO_BE_DELETED = "ToBeDeletedByClusterAutoscaler";
 
 const NO_SNIFFING = { "x-content-type-options": "nosniff" };
@@ -66,7 +64,7 @@ function proxyStatus(path: string): ProxyResponse {
   return path === "/metrics" ? text("mockube has no metrics of kube-proxy\n", 501) : NOT_FOUND;
 }
 
-/** A load balancer asks this to learn which nodes have endpoints of the service. */
+/** Serves the health check that tells a load balancer whether a node has endpoints for the Service. */
 function serviceHealth({ metadata: { namespace, name } }: StoredService, localEndpoints: number): ProxyResponse {
   const headers = { ...JSON_TYPE, "x-load-balancing-endpoint-weight": `${localEndpoints}` };
   const body = JSON.stringify({ service: { namespace, name }, localEndpoints, serviceProxyHealthy: true }, null, "\t");

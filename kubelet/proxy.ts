@@ -24,8 +24,8 @@ interface ProxyOptions {
 }
 
 /**
- * `lost`: the packets are dropped, or leave the node for an address that does not exist. Undefined if the address
- * belongs to no service.
+ * Routes a connection to a Service, or returns undefined if no Service has the address. `lost` means that the packets
+ * are dropped or sent to a nonexistent address.
  */
 export type ServiceProxy = (to: Place, from: string, protocol: Protocol) => Route | "lost" | undefined;
 

@@ -7,13 +7,13 @@ import { type CommandList, type Pipeline, parseScript, type ShellCommand } from 
 /** How a command or script ends. */
 export interface ScriptOutcome {
   readonly exitCode: number;
-  /** How long it takes; infinite if it never ends by itself. */
+  /** The running time, or Infinity if the command never exits. */
   readonly seconds: number;
-  /** Some of it could not be read. That part counts as an immediate success. */
+  /** Part of the script could not be analysed, and is assumed to succeed immediately. */
   readonly unknown?: boolean;
-  /** It ends the script. */
+  /** The command exits the script. */
   readonly exits?: boolean;
-  /** It runs until it gets SIGTERM, and then succeeds. */
+  /** The command runs until SIGTERM, then exits successfully. */
   readonly isServer?: true;
 }
 
@@ -96,7 +96,7 @@ function listOutcome(list: CommandList, read: ReadWords, hasErrexit = false): Sc
   return total;
 }
 
-/** With `hasErrexit` (`sh -e`) the first failure ends the script. */
+/** Predicts a script's outcome. With `hasErrexit` (`sh -e`), the first failure ends the script. */
 export function scriptOutcome(text: string, isBash: boolean, read: ReadWords, hasErrexit: boolean): ScriptOutcome {
   const script = parseScript(text, isBash);
   return script ? listOutcome(script, read, hasErrexit) : UNKNOWN;

@@ -31,7 +31,10 @@ export interface ServingOptions {
 const NOT_FOUND = 127;
 const NOT_RUN = 126;
 
-/** `isOfHost`: undefined if the pod is gone. Sources: cri-streaming's portforward, containerd's portForward. */
+/**
+ * Builds the message for a failed port-forward. `isOfHost` is undefined if the pod no longer exists. Sources:
+ * cri-streaming's portforward, containerd's portForward.
+ */
 function portForwardError(uid: string, port: number, isOfHost: boolean | undefined): string {
   const id = sandboxID(uid);
   if (isOfHost === undefined)

@@ -6,9 +6,9 @@ import { cidrContains, type ParsedCIDR, parseCIDRSloppy } from "../api/machinery
 
 export interface Subnets {
   readonly count: number;
-  /** `10.244.7` */
+  /** Returns a subnet's prefix, such as `10.244.7`. */
   prefixOf(number: number): string;
-  /** Undefined if nodes get no such network. */
+  /** Returns a prefix's subnet number, or undefined if the prefix is never assigned to nodes. */
   numberOf(prefix: string): number | undefined;
 }
 
@@ -16,7 +16,7 @@ const DEFAULT_SECOND_OCTET = 244;
 
 const overlaps = (a: ParsedCIDR, b: ParsedCIDR): boolean => cidrContains(a, b.ip) || cidrContains(b, a.ip);
 
-/** `services`: the addresses of Services, in CIDR form. */
+/** Creates the subnet numbering. `services` is the Service CIDR. */
 export function createSubnets(services = "10.96.0.0/16"): Subnets {
   const used = parseCIDRSloppy(services);
   const isFree = (second: number): boolean =>

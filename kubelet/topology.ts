@@ -38,7 +38,10 @@ function filterByHints(ready: readonly ServiceEndpoint[], { node, zone }: Traffi
   return ready;
 }
 
-/** `elsewhere`: the service has endpoints, but the traffic policy allows none of them here. */
+/**
+ * Selects the endpoints for a connection. `elsewhere` means that endpoints exist, but the traffic policy excludes all
+ * of them.
+ */
 export function selectEndpoints(
   all: readonly ServiceEndpoint[],
   origin: TrafficOrigin,

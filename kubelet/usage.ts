@@ -11,7 +11,7 @@ import { type ContainerSpec, statusesOf } from "./runtime-manager/runtime.js";
 export interface ComputeUsage {
   /** Nanocores: one cpu is 1,000,000,000. */
   readonly cpu: number;
-  /** Bytes. */
+  /** Memory usage in bytes. */
   readonly memory: number;
 }
 
@@ -36,7 +36,7 @@ function annotatedAmount(
   return text && isQuantity(text) && !text.startsWith("-") ? inUnitsOf(what, text) : undefined;
 }
 
-/** `load`: the pod's share of the load of its Services, if that is known. */
+/** Returns a container's simulated usage of one resource. `load` is the pod's share of its Services' load, if known. */
 function amountOf(pod: Pod, container: ContainerSpec, what: keyof ComputeUsage, load?: number): number {
   const idle = inUnitsOf(what, IDLE[what]);
   const requested = container.resources?.requests?.[what];
@@ -81,7 +81,7 @@ export interface Usages {
   readonly every: number;
   /** Usage of the running containers by name. */
   containers(pod: Pod): ReadonlyMap<string, ComputeUsage>;
-  /** `pods`: the usage of the pods on the node. */
+  /** Returns a node's usage, given the total usage of its pods. */
   node(node: Node, pods: ComputeUsage): ComputeUsage;
 }
 

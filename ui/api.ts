@@ -2,10 +2,10 @@
 import { SOCKET_PROTOCOL } from "./terminal/protocol.js";
 
 export interface PageApi {
-  /** The answer to a request. Throws an Error with the server's message if it is refused. */
+  /** Sends a request and returns the response. Throws an Error with the server's message if the request is rejected. */
   ask<T>(path: string, body?: object): Promise<T>;
   text(path: string, type: string): Promise<string>;
-  /** The lines of an answer as they arrive, until its end or until the signal is aborted. */
+  /** Streams a response line by line, until it ends or the signal is aborted. */
   lines(path: string, signal?: AbortSignal): AsyncIterable<string>;
   socket(path: string): WebSocket;
 }
@@ -29,7 +29,7 @@ export function createPageApi(token: string, base: string): PageApi {
     try {
       message = (JSON.parse(text) as { message?: string }).message ?? text;
     } catch {
-      // the answer is not JSON, so its text is the message
+      // The response is not JSON, so use its body as the error message.
     }
     throw new PageRequestError(message, response.status);
   }

@@ -44,7 +44,7 @@ function initialState(token: string): PageState {
   };
 }
 
-/** Runs until the signal is aborted. `token` is that of the page's link. */
+/** Runs the web UI until the signal is aborted. `token` comes from the page's URL. */
 export function startApp(root: HTMLElement, server: PageApi, signal = new AbortController().signal, token = ""): void {
   let state = initialState(token);
   /** The language that was set with `--language`. */
@@ -89,7 +89,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     if (state.moment === undefined) waits(state.history.now, namespaceFilter(state), state.texts);
   };
   async function inspect(key: string): Promise<void> {
-    // without an answer, the old details stay
+    // If the request fails, keep the previous details.
     const details = await detailsOf(server, key, state.texts).catch(() => undefined);
     if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
       set({ details });
@@ -99,7 +99,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     refreshReasons();
     if (state.details && state.moment === undefined) inspectAgain(state.details.key);
   }
-  // reasons contain remaining times, which change
+  // Refresh periodically, because explanations contain countdowns.
   const timer = setInterval(() => {
     if (!document.hidden && (recordedAt(state.reasonLog).size > 0 || state.details)) refresh();
   }, REFRESH_MS);
@@ -126,7 +126,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       }
       if (!state.details) previousFocus = document.activeElement;
       set({ details: { key } });
-      // only after the details have been drawn
+      // Wait until the details panel has rendered.
       requestAnimationFrame(() => document.getElementById("details")?.focus());
       void inspect(key);
     },

@@ -8,7 +8,7 @@ export interface HistoryListener {
   begin(history: ClusterHistory): void;
   changed(): void;
   lost(): void;
-  /** The token is invalid. */
+  /** Called when the server rejects the token. */
   refused(message: string): void;
 }
 

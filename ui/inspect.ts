@@ -9,7 +9,7 @@ import type { Texts } from "./texts/index.js";
 /** Managed fields, which `kubectl get --output yaml` leaves out, too. */
 const MANAGED_FIELDS = /^ {2}managedFields:\n(?: {2}[- ].*\n)+/m;
 
-/** Undefined if the server refuses the request. */
+/** Resolves to the response, or to undefined if the server rejects the request. */
 const unlessRejected = <T>(answer: Promise<T>): Promise<T | undefined> =>
   answer.catch((error) => {
     if (error instanceof PageRequestError) return undefined;

@@ -20,8 +20,8 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
 export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
 
 /**
- * In this order: the user's choice, `--language`, the browser's languages, the language of the server's system. A
- * `--language` that the user has not overridden yet comes first, or the flag would have no effect ever again.
+ * Picks the language from the user's choice, then `--language`, then the browser, then the server's system. A
+ * `--language` that the user has not overridden yet wins, or a saved choice would disable the flag permanently.
  */
 export function pickLanguage(choice: LanguageChoice, browser: readonly string[], lab?: LabLanguages): string {
   const preset = presetOf(lab);

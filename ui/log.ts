@@ -18,7 +18,7 @@ export interface LogRequest {
   onLines(lines: readonly string[]): void;
 }
 
-/** Returns a function that stops it. A log ends with its container. */
+/** Streams a container's log until the container exits. Returns a function that cancels the stream. */
 export function followLog(server: PageApi, { pod, container, onLines }: LogRequest): () => void {
   const end = new AbortController();
   const query = new URLSearchParams({

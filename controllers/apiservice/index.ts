@@ -24,7 +24,7 @@ export interface AggregatedServers {
   check(spec: APIServiceSpec): Promise<string | undefined>;
 }
 
-/** How often a Service is rechecked, which is also the maximum retry backoff. */
+/** Explains to `mockube why` what a CertificateSigningRequest is waiting for. */
 const RESYNC_MS = 30_000;
 const INITIAL_BACKOFF_MS = 100;
 

@@ -1,9 +1,12 @@
-/** What a CronJob waits for, for `mockube why`. */
+/** Explains to `mockube why` what a CronJob is waiting for. */
 import type { CronJob } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 
-/** `next` is the next start time in milliseconds, undefined if there is none, or the error of an invalid schedule. */
+/**
+ * Explains a CronJob's state. `next` is its next start time in milliseconds, if any, or the error of an invalid
+ * schedule.
+ */
 export function explainCronJob(
   { metadata, spec, status }: CronJob,
   next: number | undefined | Error,

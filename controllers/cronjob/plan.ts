@@ -102,7 +102,7 @@ export function decide(cronJob: CronJob, status: CronJobStatus, schedule: Schedu
 /** The name depends on the scheduled time, so a Job is never created twice. */
 export const jobName = (cronJob: CronJob, at: number): string => `${cronJob.metadata.name}-${Math.floor(at / 60_000)}`;
 
-/** RFC 3339 in the local time of the zone. */
+/** Formats a time as RFC 3339 in the given time zone. */
 function localTime(at: number, zone: TimeZone): string {
   const offset = Math.round(zone.offset(at) / 60_000);
   const local = new Date(at + offset * 60_000).toISOString().slice(0, 19);

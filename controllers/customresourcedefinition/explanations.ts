@@ -1,4 +1,4 @@
-/** What a CRD waits for, for `mockube why`. */
+/** Explains to `mockube why` what a CRD is waiting for. */
 import { conditionOf } from "../../api/kinds/apiextensions/definition/conditions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { CustomResourceDefinition } from "../../api/kinds/schema/api/apiextensions.v1.js";

@@ -1,4 +1,4 @@
-/** What a DaemonSet waits for, for `mockube why`. */
+/** Explains to `mockube why` what a DaemonSet is waiting for. */
 import type { DaemonSet, Pod } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";
@@ -7,7 +7,8 @@ import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
 /**
- * Expects the DaemonSet with its latest status, its active pods, and any error from creating or deleting pods.
+ * Explains a DaemonSet's progress from its latest status, its active pods, and any error from creating or deleting
+ * pods.
  */
 export function explainDaemonSet(
   { metadata, spec, status }: DaemonSet,

@@ -36,7 +36,7 @@ export interface DaemonSetUpkeep extends DaemonSetPlan {
 
 const nameOf = (object: Node | Pod): string => object.metadata.name ?? "";
 
-/** Pods with a node before those without, older before younger. */
+/** Sorts scheduled pods first, then the oldest pods. */
 export const byNodeAndAge = (a: Pod, b: Pod): number =>
   Number(!a.spec.nodeName) - Number(!b.spec.nodeName) ||
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||

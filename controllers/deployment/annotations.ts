@@ -35,7 +35,7 @@ export function revisionOf(object: ApiObject): Int64 | undefined {
 const revisionsOf = (sets: readonly ReplicaSet[]): Int64[] =>
   sets.flatMap((set) => revisionOf(set) ?? []).sort((a, b) => compareInt64(b, a));
 
-/** The revision of a new set: one above all old ones. */
+/** Returns the revision for a new ReplicaSet: the highest old revision plus one. */
 export function nextRevision(oldSets: readonly ReplicaSet[]): Int64 {
   const [highest = 0] = revisionsOf(oldSets);
   return highest > 0 ? successor(highest) : 1;
@@ -64,8 +64,8 @@ export function withReplicas(
 }
 
 /**
- * The annotations of the Deployment's new set: the Deployment's own, and a revision above all old ones. Undefined when
- * they are already up to date.
+ * Builds the new ReplicaSet's annotations from the Deployment's annotations and the next revision. Returns undefined if
+ * they are up to date.
  */
 export function newSetAnnotations(
   d: Deployment,

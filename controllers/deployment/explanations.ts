@@ -34,7 +34,10 @@ export const explainFailedSync = (d: Deployment, because: string): DecisionState
   unblocks: adviceForRejectedWrite(because),
 });
 
-/** `sets` are the ReplicaSets after the sync. `hasOldPods` matters only for the Recreate strategy. */
+/**
+ * Explains a rollout's progress, given the ReplicaSets after the sync. `hasOldPods` matters only for the Recreate
+ * strategy.
+ */
 export function explainRollout(d: Deployment, sets: Sets, hasOldPods: boolean): DecisionStatement[] {
   if (d.metadata.deletionTimestamp) return [];
   const about = deploymentRef(d);
@@ -87,7 +90,7 @@ export function explainRollout(d: Deployment, sets: Sets, hasOldPods: boolean): 
   ];
 }
 
-/** All pods have the new template, but some are not available. */
+/** Explains a rollout in which all pods are updated, but some are unavailable. */
 function explainUnavailable(d: Deployment, sets: Sets, deadline: Phrase | ""): DecisionStatement[] {
   const { newSet } = sets;
   if (!newSet || (isComplete(d, d.status) && !hasUnavailableReplicas(newSet)) || !hasUnavailableReplicas(newSet))

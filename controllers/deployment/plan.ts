@@ -52,7 +52,7 @@ function templateText(template: PodTemplateSpec): string {
 export const sameTemplate = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
   templateText(a ?? {}) === templateText(b ?? {});
 
-/** When several sets have the Deployment's template, the oldest is the new set. */
+/** Splits ReplicaSets into new and old. If several match the Deployment's template, the oldest counts as new. */
 export function sortSets(d: Deployment, sets: readonly ReplicaSet[]): Sets {
   const sorted = [...sets].sort(byAge);
   const newSet = sorted.find((set) => sameTemplate(set.spec.template, d.spec.template));

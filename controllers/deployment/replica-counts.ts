@@ -43,7 +43,7 @@ export function newSetSize(d: Deployment, total: number, current: number): numbe
   return room <= 0 ? current : current + Math.min(room, desired - current);
 }
 
-/** Oldest first; sets of the same age by name. */
+/** Sorts ReplicaSets oldest first, breaking ties by name. */
 export const byAge = (a: ReplicaSet, b: ReplicaSet): number =>
   (parseTime(a.metadata.creationTimestamp) ?? 0) - (parseTime(b.metadata.creationTimestamp) ?? 0) ||
   ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : a.metadata.name === b.metadata.name ? 0 : 1);

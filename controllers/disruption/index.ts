@@ -100,7 +100,7 @@ export const disruptionController = (served: ServedResources): Controller => ({
       const now = clock.now();
       const disruptions = findDisruptedPods(budget, selectedPods, now);
       const { namespace } = budget.metadata;
-      // upstream's text has the namespace twice
+      // Upstream's message also repeats the namespace.
       for (const pod of disruptions.overdue)
         recorder.event(
           withGvk(pod, POD),

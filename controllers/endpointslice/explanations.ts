@@ -8,7 +8,10 @@ import { isReady, shouldPodBeInEndpoints } from "../runtime/endpoints/pods.js";
 /** The maximum number of pods named in a message. */
 const MAX_PODS_SHOWN = 3;
 
-/** `selected` are the pods that match the selector. `hasManualEndpoints` is true if a client has created endpoints. */
+/**
+ * Explains why a Service has no endpoints. `selected` are the pods that match its selector. `hasManualEndpoints` is
+ * true if a client has created endpoints.
+ */
 export function explainService(
   service: Service,
   selected: readonly Pod[],

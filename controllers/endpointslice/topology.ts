@@ -68,7 +68,8 @@ export class HintState {
 }
 
 /**
- * Undefined if a node has no zone label or no allocatable CPU, or if there are fewer than two zones. Source: SetNodes.
+ * Computes each zone's share of the CPUs. Returns undefined if a node lacks a zone label or allocatable CPU, or if
+ * there are fewer than two zones. Source: SetNodes.
  */
 export function zoneShares(nodes: readonly Node[]): ZoneShares | undefined {
   const perZone: PerZone = new Map();

@@ -19,7 +19,9 @@ const serviceRef = ({ metadata }: Service): NamedObject => ({
   name: metadata.name ?? "",
 });
 
-/** `isCloud` is true if the simulated environment provisions load balancers. */
+/**
+ * Explains why a LoadBalancer Service has no address. `isCloud` is true if the environment provisions load balancers.
+ */
 export function explainLoadBalancer(service: Service, isCloud: boolean): DecisionStatement[] {
   if (service.spec?.type !== "LoadBalancer" || hasAddress(service) || service.metadata.deletionTimestamp) return [];
   const about = serviceRef(service);

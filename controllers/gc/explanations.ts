@@ -16,7 +16,7 @@ const MAX_DEPENDENTS_SHOWN = 3;
 const removal = ({ kind, namespace, name }: NamedObject): string =>
   `kubectl patch ${kind.toLowerCase()} ${name}${namespace ? ` -n ${namespace}` : ""} --type=merge -p '{"metadata":{"finalizers":null}}'`;
 
-/** `dependents` are those that block the deletion of their owner. */
+/** Explains why a deleted object still exists. `dependents` are the objects that block its deletion. */
 export function explainDeletion(
   about: NamedObject,
   object: ApiObject,

@@ -48,7 +48,7 @@ export function newRevision(
   };
 }
 
-/** Oldest first: by number, then age, then name. */
+/** Sorts revisions oldest first: by number, then creation time, then name. */
 export const sortRevisions = (revisions: readonly ControllerRevision[]): ControllerRevision[] =>
   [...revisions].sort(
     (a, b) =>
@@ -57,7 +57,7 @@ export const sortRevisions = (revisions: readonly ControllerRevision[]): Control
       ((a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1),
   );
 
-/** The number for the revision after these. */
+/** Returns the next revision number. */
 export const nextRevision = (sorted: readonly ControllerRevision[]): Int64 => successor(sorted.at(-1)?.revision ?? 0);
 
 export const equalRevisions = (a: ControllerRevision, b: ControllerRevision): boolean => dataText(a) === dataText(b);

@@ -39,7 +39,10 @@ function normalize(value: unknown, type: TypeRef): unknown {
   }
 }
 
-/** Undefined if the value is not a pod template: the API server accepts any object as a revision's data. */
+/**
+ * Serializes a normalized pod template. Returns undefined for other values, because a revision's data can be any
+ * object.
+ */
 function semanticText(template: unknown): string | undefined {
   try {
     const copy = normalize(template, TEMPLATE) as Parameters<typeof defaultPodTemplate>[0];

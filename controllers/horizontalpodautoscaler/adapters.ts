@@ -32,7 +32,7 @@ export type AskServer = (question: AggregatedApiRequest) => Promise<string>;
 interface MetricValue {
   readonly describedObject?: { readonly name?: string };
   readonly timestamp?: string;
-  /** The older versions call it `window`. */
+  /** The metric's window, named `window` in older API versions. */
   readonly windowSeconds?: number;
   readonly window?: number;
   readonly value: string;

@@ -35,9 +35,9 @@ interface ScalingReason {
 export interface NormalizedReplicas {
   readonly replicas: number;
   readonly history: ScaleHistory;
-  /** For the condition AbleToScale. */
+  /** The reason for the AbleToScale condition. */
   readonly able: ScalingReason;
-  /** For the condition ScalingLimited. */
+  /** The reason for the ScalingLimited condition. */
   readonly limit: ScalingReason & { readonly isLimited: boolean };
   /** Whether the limit relaxes over time. */
   readonly waits: boolean;

@@ -36,7 +36,7 @@ export interface MetricsContext {
   /** `status.replicas`, which differs from `replicas` during scaling. Defaults to `replicas`. */
   readonly running?: number;
   readonly pods: readonly Pod[];
-  /** A string is client-go's error message. */
+  /** The pods' metrics, or client-go's error message. */
   readonly metrics: readonly PodMetrics[] | string;
   /** The responses of the custom and external metrics APIs. */
   readonly answers?: AdapterResponses;
@@ -62,7 +62,10 @@ function calculatorInput(
 const amount = (resource: string, milli: number): string =>
   formatQuantity({ unscaled: BigInt(milli), scale: -3, format: resource === "memory" ? "BinarySI" : "DecimalSI" });
 
-/** An empty `container` means the whole pod. Throws if the metric is unavailable. */
+/**
+ * Proposes replicas from a container's resource usage, or the pod's if `container` is empty. Throws if the metric is
+ * unavailable.
+ */
 function resourceProposal(
   { name, target }: ResourceMetricSource,
   container: string,

@@ -64,7 +64,7 @@ export function createReconcile(deps: AutoscalerDeps): AutoscalerReconciler {
   const { client, adapters, autoscalers, pods, served, clock, recorder } = deps;
   /** The last seen selectors of targets, to find two autoscalers for the same pods. */
   const selectors = new Map<string, Selector>();
-  /** As upstream, these are kept in memory only: a restart begins with the current size. */
+  /** As upstream, scaling history is kept only in memory, so a restart begins from the current replica count. */
   const histories = new Map<string, ScaleHistory>();
 
   async function scaleOf(hpa: Autoscaler): Promise<ResourceScale> {

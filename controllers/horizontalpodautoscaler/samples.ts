@@ -15,7 +15,7 @@ export type PodAmounts = ReadonlyMap<string, number>;
 
 export interface AutoscalerSample {
   readonly value: number;
-  /** When it was taken, in milliseconds since the epoch. */
+  /** When the sample was taken, in milliseconds since the epoch. */
   readonly at: number;
   /** The length of the measured period, in milliseconds. */
   readonly window: number;
@@ -23,7 +23,10 @@ export interface AutoscalerSample {
 
 export type Samples = ReadonlyMap<string, AutoscalerSample>;
 
-/** An empty `container` means the whole pod. A pod is skipped if one of its containers lacks the metric. */
+/**
+ * Extracts a container's usage samples, or the pod's if `container` is empty. Skips pods in which a container lacks the
+ * metric.
+ */
 export function samplesOf(metrics: readonly PodMetrics[], resource: string, container: string): Samples {
   const samples = new Map<string, AutoscalerSample>();
   for (const { metadata, timestamp, window, containers = [] } of metrics) {
@@ -61,6 +64,6 @@ function requestOf(pod: Pod, resource: string, container: string): number {
   }, 0);
 }
 
-/** Throws if a pod has no request, as there is no utilization then. */
+/** Returns each pod's resource request. Throws if a request is missing, because utilization is then undefined. */
 export const requestsOf = (pods: readonly Pod[], resource: string, container: string): PodAmounts =>
   new Map(pods.map((pod) => [pod.metadata.name ?? "", requestOf(pod, resource, container)]));

@@ -1,4 +1,4 @@
-/** What a Job waits for, for `mockube why`. */
+/** Explains to `mockube why` what a Job is waiting for. */
 import type { Job } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";

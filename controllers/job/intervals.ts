@@ -9,7 +9,7 @@ export class Indexes {
 
   static readonly NONE = new Indexes([]);
 
-  /** Single indexes, in any order. */
+  /** Builds a set from individual indexes, in any order. */
   static of(indexes: Iterable<number>): Indexes {
     return new Indexes([...new Set(indexes)].sort((a, b) => a - b).map((index): IndexInterval => [index, index]));
   }

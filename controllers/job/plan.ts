@@ -104,8 +104,8 @@ export function earlyFinishCondition(
 }
 
 /**
- * A Job with `completions` needs that many successes; one without ends with its first success, once its other pods have
- * ended.
+ * Whether a Job has reached its `completions`. Without that field, one success is enough once all other pods have
+ * terminated.
  */
 export function isComplete(job: Job, succeeded: number, active: number): boolean {
   const { completions } = job.spec;

@@ -12,7 +12,7 @@ const RATE = 0.1;
 const SECONDARY_RATE = 0.01;
 /** Zones with up to this many nodes have no secondary rate: --large-cluster-size-threshold. */
 const LARGE_ZONE = 50;
-/** --unhealthy-zone-threshold */
+/** The fraction of unready nodes at which a zone is unhealthy (--unhealthy-zone-threshold). */
 const UNHEALTHY = 0.55;
 
 /** Source: component-helpers node/topology GetZoneKey. */
@@ -104,7 +104,9 @@ export class Zones {
     return zone ? takeToken(zone.bucket, now) : Number.POSITIVE_INFINITY;
   }
 
-  /** After a change of rate, the bucket starts empty if the old one was. Source: SwapLimiter. */
+  /**
+   * Changes a zone's eviction rate. The new token bucket starts empty if the old bucket was empty. Source: SwapLimiter.
+   */
   private setEvictionRate(zone: NodeZone, rate: number, now: number): void {
     if (zone.bucket.rate === rate) return;
     zone.bucket = { rate, tokens: takeToken(zone.bucket, now) === 0 ? 1 : 0, at: now };

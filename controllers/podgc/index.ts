@@ -81,7 +81,7 @@ export const podGCController: Controller = {
         if (!isPodTerminal(pod)) await modifyIfSameUid(client, pod, failed, "status");
         await client.delete(namespace, name, { gracePeriodSeconds: 0, preconditions: { uid } });
       } catch (error) {
-        // the pod is gone, or another one has its name
+        // The pod may have been deleted, or replaced by a pod with the same name.
         if (!isNotFound(error) && !isConflict(error))
           ctx.log.warn({ pod: `${namespace}/${name}`, error: describeError(error) }, "a pod could not be collected");
       }

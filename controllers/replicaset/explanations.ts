@@ -6,7 +6,7 @@ import { errorMessage } from "../../client/errors.js";
 import { isPodAvailable } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods } from "../runtime/explanations.js";
 
-/** `active` are the active pods, and `failure` is the error from creating or deleting pods. */
+/** Explains a ReplicaSet's progress from its active pods and any error from creating or deleting pods. */
 export function explainReplicaSet(
   kind: string,
   set: ReplicaSet,

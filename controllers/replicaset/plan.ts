@@ -11,8 +11,8 @@ export interface ReplicaSetPlan {
 }
 
 /**
- * `active` excludes finished and terminating pods. `related` lists the pods of sibling ReplicaSets, and is called only
- * to scale down.
+ * Plans which pods to create or delete. `active` excludes finished and terminating pods. `related` lists the pods of
+ * sibling ReplicaSets, and is called only to scale down.
  */
 export function plan(
   set: ReplicaSet,

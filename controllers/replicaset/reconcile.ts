@@ -44,7 +44,7 @@ export function createReconcile(deps: ReplicaSetDeps): Reconcile {
     return [...related.values()];
   };
 
-  /** Returns the first error. */
+  /** Creates and deletes the planned pods. Returns the first error. */
   const applyPlan = async (set: ReplicaSet, { create, delete: podsToDelete }: ReplicaSetPlan): Promise<unknown> => {
     if (create > 0)
       return (

@@ -18,7 +18,7 @@ export const POD_CLAIM_ANNOTATION = "resource.kubernetes.io/pod-claim-name";
 const MAX_BASE = 57;
 const MAX_CONSUMERS = 256;
 
-/** The pod will not run, or has ended. */
+/** Whether the pod has terminated or will never run. */
 export const isDone = (pod: Pod): boolean =>
   isPodTerminal(pod) || (pod.metadata.deletionTimestamp !== undefined && !pod.spec.nodeName);
 

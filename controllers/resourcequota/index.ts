@@ -43,7 +43,7 @@ const FULL_RESYNC_MS = 5 * 60_000;
 /** Changes within this period are batched into one recount. */
 const BATCH_DELAY_MS = 50;
 
-/** `served`: the resources that can be counted. */
+/** Creates the ResourceQuota controller, which can count the resources in `served`. */
 export function createResourceQuotaController(served: ServedResources): Controller {
   return { name: "resourcequota-controller", start: (ctx) => new Quotas(ctx, served) };
 }
@@ -94,7 +94,7 @@ class Quotas implements RunningController {
           this.queue.add(keyOf(quota));
           this.armResync();
         },
-        // The controller's own writes, and those of admission, cause no new count.
+        // Status writes by this controller or by admission do not trigger a recount.
         update: (quota, old) => {
           if (!equalLists(quota.spec?.hard, old.spec?.hard)) this.queue.add(keyOf(quota));
           this.recountIfFull(quota);

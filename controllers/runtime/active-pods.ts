@@ -6,7 +6,7 @@ import { parseTime } from "../../client/helpers/time.js";
 const PHASES: Readonly<Record<string, number>> = { Pending: 0, Unknown: 1, Running: 2 };
 const phaseRank = (pod: Pod): number => PHASES[pod.status?.phase ?? ""] ?? 0;
 
-/** Later first; an unknown time is later than any. */
+/** Sorts later times first, treating an unknown time as the latest. */
 const laterFirst = (a: number | undefined, b: number | undefined): number =>
   (b ?? Number.POSITIVE_INFINITY) - (a ?? Number.POSITIVE_INFINITY) || 0;
 

@@ -83,7 +83,7 @@ function dumpSpecialType(name: string, value: unknown): string {
       return `{Time:(time.Time){wall:(uint64)0 ext:(int64)${seconds} loc:(*time.Location)${NIL}}}`;
     }
     default:
-      // Real templates have no other types. The text need not be Go's, but must be the same for the same value.
+      // Real templates contain no other types. This fallback must be deterministic, but need not match Go's output.
       return value === undefined ? NIL : JSON.stringify(value);
   }
 }

@@ -1,6 +1,6 @@
 /** No vowels and few similar characters, so that no words form: apimachinery pkg/util/rand. */
 const ALPHABET = "bcdfghjklmnpqrstvwxz2456789";
 
-/** Encodes a text, usually a hash, in the alphabet of suffixes. */
+/** Encodes a string, usually a hash, with the characters allowed in generated name suffixes. */
 export const safeEncode = (text: string): string =>
   Array.from(text, (c) => ALPHABET[c.charCodeAt(0) % ALPHABET.length]).join("");

@@ -124,7 +124,7 @@ export function claimToFree(
 
 const MAX_SUBREQUESTS = 8;
 
-/** Earlier alternatives of `firstAvailable` count more. Source: computeScore. */
+/** Scores device choices, favouring earlier `firstAvailable` alternatives. Source: computeScore. */
 export function scoreDevices(choices: readonly ClaimChoice[]): number {
   let score = 0;
   for (const { claim, allocation = claim.status?.allocation } of choices) {

@@ -40,7 +40,7 @@ export interface ExtendedState {
   readonly stale?: ResourceClaim;
 }
 
-/** Undefined for most pods: they request no such resource. */
+/** Computes the state for a pod's DRA-backed extended resources. Returns undefined if the pod requests none. */
 export function extendedState({ pod, requests }: PodInfo, facts: ExtendedResourceListers): ExtendedState | undefined {
   if (requests.scalars.size === 0) return undefined;
   const resources = new Map(

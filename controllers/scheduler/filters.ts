@@ -100,7 +100,7 @@ export interface SchedulingContext {
   budgets(): readonly PodDisruptionBudget[];
 }
 
-/** PreFilter: the state, or why no node can fit. */
+/** Runs the PreFilter plugins. Returns the cycle state, or the reason why no node can fit. */
 export function preFilter(
   info: PodInfo,
   facts: SchedulingContext,

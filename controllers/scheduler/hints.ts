@@ -128,7 +128,7 @@ const MIGRATED_PLUGINS = "storage.alpha.kubernetes.io/migrated-plugins";
 const migrated = ({ now, old }: HintChange<CSINode>): boolean =>
   !!now && (!old || now.metadata.annotations?.[MIGRATED_PLUGINS] !== old.metadata.annotations?.[MIGRATED_PLUGINS]);
 
-/** The limit of a driver has grown; a missing number counts as 0. */
+/** Whether a driver's volume limit has increased. A missing limit counts as 0. */
 function hasHigherLimit({ now, old }: HintChange<CSINode>): boolean {
   const before = volumeLimits(old);
   return !!now && (!old || [...volumeLimits(now)].some(([driver, limit]) => limit > (before.get(driver) ?? 0)));

@@ -3,12 +3,12 @@ import { fitsNodeAffinity, nodeTermMatches } from "../../client/helpers/nodes.js
 import type { Pod } from "../volume/api.js";
 import type { NodeInfo } from "./node-info.js";
 
-/** nodeSelector and required node affinity together. */
+/** Whether a node satisfies both the pod's nodeSelector and its required node affinity. */
 export const matchesNodeAffinity = (pod: Pod, node: NodeInfo): boolean => fitsNodeAffinity(pod.spec, node);
 
 /**
- * The nodes that a pod names directly (matchFields on metadata.name in every term); undefined when it names none. An
- * empty set: the terms contradict each other.
+ * Returns the node names that the pod's affinity requires through `matchFields`. Returns undefined unless every term
+ * names nodes, and an empty set if the terms conflict.
  */
 export function namedNodes(pod: Pod): ReadonlySet<string> | undefined {
   const terms =

@@ -127,7 +127,7 @@ function nominatedNode(
 
 function filterAll(state: CycleState, all: readonly NodeInfo[], facts: SchedulingContext, start: number) {
   const feasible: NodeInfo[] = [];
-  /** Only for nodes on which the pod gets volumes or devices. */
+  /** The chosen volumes and devices, for each node on which the pod needs any. */
   const choices = new Map<NodeInfo, SchedulingChoice>();
   const rejected = new Map<NodeInfo, Rejection>();
   const limit = numFeasibleNodesToFind(all.length);

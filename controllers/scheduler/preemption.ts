@@ -28,7 +28,7 @@ interface PreemptionCandidate {
   readonly node: NodeInfo;
   /** Highest priority first; at least one. */
   readonly victims: readonly PodInfo[];
-  /** How many of them violate a disruption budget. */
+  /** The number of victims whose eviction violates a disruption budget. */
   readonly violations: number;
 }
 
@@ -151,7 +151,7 @@ function cheapest(candidates: readonly PreemptionCandidate[]): PreemptionCandida
   return left[0];
 }
 
-/** Reasons with their counts, sorted as text. Source: FitError.Error. */
+/** Formats reasons with their counts, sorted as strings. Source: FitError.Error. */
 export function histogram(reasons: ReadonlyMap<string, number>): string {
   return [...reasons]
     .map(([reason, n]) => `${n} ${reason}`)

@@ -31,7 +31,7 @@ export function preferredTerms({ spec: { affinity } }: Pod): readonly WeightedTe
 export interface PlacedPreference extends WeightedTerm {
   /** A pod that has the term. */
   readonly owner: Pod;
-  /** How many pods have it, by node. */
+  /** The number of pods with this term on each node. */
   readonly byNode: Map<NodeInfo, number>;
 }
 

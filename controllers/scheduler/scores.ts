@@ -23,7 +23,9 @@ interface ScoreInput {
 interface ScorePlugin {
   readonly name: string;
   readonly weight: number;
-  /** 0 to 100 for each node, in the order of `nodes`. Undefined: the plugin does not apply to this pod. */
+  /**
+   * Scores each node from 0 to 100, in the order of `nodes`. Returns undefined if the plugin does not apply to the pod.
+   */
   score(input: ScoreInput): readonly number[] | undefined;
 }
 
@@ -39,7 +41,7 @@ function fitScore({ nonZero }: PodInfo, { nonZero: used, allocatable: size }: No
   return cpu === undefined || memory === undefined ? (cpu ?? memory ?? 0) : Math.floor((cpu + memory) / 2);
 }
 
-/** 100 when cpu and memory are used in equal shares, at least 50. Source: balancedResourceScore. */
+/** Scores CPU and memory balance from 50 to 100, where 100 means equal utilization. Source: balancedResourceScore. */
 function balanceOf(cpu: number, memory: number, size: SchedulerResources): number {
   if (size.cpu <= 0 || size.memory <= 0) return 100;
   return Math.trunc((1 - Math.abs((Math.min(1, cpu / size.cpu) - Math.min(1, memory / size.memory)) / 2)) * 100);

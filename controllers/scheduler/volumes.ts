@@ -138,7 +138,10 @@ const NODE_CONFLICT = "node(s) didn't match PersistentVolume's node affinity";
 const BIND_CONFLICT = "node(s) didn't find available persistent volumes to bind";
 const NOT_ENOUGH = "node(s) did not have enough free storage";
 
-/** Without terms, every node matches. An empty term matches none. Source: MatchTopologySelectorTerms. */
+/**
+ * Whether node labels satisfy a class's allowedTopologies. An empty list matches every node, but an empty term matches
+ * none. Source: MatchTopologySelectorTerms.
+ */
 function topologyAllows(storageClass: StorageClass, labels: Readonly<Record<string, string>>): boolean {
   const terms = storageClass.allowedTopologies;
   if (!terms?.length) return true;

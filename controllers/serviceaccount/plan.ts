@@ -36,7 +36,7 @@ export const isTokenSecret = ({ type, metadata }: Secret): boolean =>
 export const accountOf = ({ metadata }: ApiObject): string => metadata.annotations?.[NAME_KEY] ?? "";
 
 /**
- * Whether the token in a Secret is of this account, and not of an earlier one with its name. Source:
+ * Whether a token Secret belongs to this ServiceAccount rather than a deleted account with the same name. Source:
  * serviceaccount.IsServiceAccountToken.
  */
 export function belongsTo(secret: Secret, { metadata: { name, uid } }: ApiObject): boolean {

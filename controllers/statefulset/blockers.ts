@@ -19,7 +19,7 @@ export type Blocker =
   | { readonly blocks: "create"; readonly ordinal: number; readonly rule: "whenScaled" }
   /** Deletion of this pod and all lower condemned pods is blocked. */
   | { readonly blocks: "scale-in"; readonly pod: Pod; readonly by: StatefulSetReplica }
-  /** Neither this pod nor lower ones are updated. With a broken template, a pod can wait for itself. */
+  /** The update of this pod and all lower ordinals is blocked. With a broken template, a pod can block itself. */
   | {
       readonly blocks: "update";
       readonly pod: Pod;

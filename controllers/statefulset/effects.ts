@@ -65,7 +65,7 @@ export class Effects {
   }
 
   private async deletePod(set: StatefulSet, pod: Pod): Promise<void> {
-    // As upstream, it fails when the pod is gone already.
+    // As upstream, deleting a pod that no longer exists is an error.
     await this.withFailureEvent("Delete", set, pod, () =>
       this.deps.pods.delete(set.metadata.namespace ?? "", pod.metadata.name ?? ""),
     );

@@ -196,7 +196,7 @@ function explainFailure(set: StatefulSet, { step, error }: StepFailure): Decisio
   };
 }
 
-/** The statements after a sync with these blockers and failed steps. */
+/** Explains a StatefulSet's blockers and failed steps after a sync. */
 export const explainStatefulSet = (
   set: StatefulSet,
   blockers: readonly Blocker[],

@@ -234,7 +234,7 @@ function planReplica(
   const steps: StatefulSetStep[] = [];
   const syncsClaims = replica.status?.phase === "Pending" && needsClaimSync(input, replica);
   if (syncsClaims) steps.push({ do: "claims", pod: replica });
-  // An ordered set does not correct a pod that it waits for; a parallel one does.
+  // A pod that is not ready yet is corrected only under the Parallel policy, not under OrderedReady.
   const waits = isTerminating(replica) || !isRunningAndReady(replica) || !isAvailable(replica);
   const parallel = set.spec.podManagementPolicy === "Parallel";
   if (

@@ -9,7 +9,7 @@ import { dataText, patchText, templateIn } from "../history/patch.js";
 import { restoresTemplate } from "../history/semantic.js";
 import { type Revision, STATEFUL_SET } from "./identity.js";
 
-/** The template in a revision; the set's own when the revision has none. */
+/** Returns a revision's pod template, falling back to the StatefulSet's template. */
 const templateOf = (revision: ControllerRevision, set: StatefulSet): PodTemplateSpec =>
   templateIn(revision) ?? set.spec.template;
 

@@ -28,7 +28,7 @@ export const explainClaimFailure = (claim: PersistentVolumeClaim, because: strin
   unblocks: say`the cause is fixed; it is retried with backoff`,
 });
 
-/** A claim that waits for an external provisioner. */
+/** Explains that a claim is waiting for an external provisioner. */
 export const waitsForProvisioner = (claim: PersistentVolumeClaim, provisioner: string): DecisionStatement => ({
   about: refOf(claim),
   state: NOT_BOUND,
@@ -180,7 +180,7 @@ export function explainVolume(volume: PersistentVolume, action: VolumeAction): D
   }
 }
 
-/** A deleted claim that pods still use. */
+/** Explains that a deleted claim is still used by pods. */
 export const protectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[]): DecisionStatement => ({
   about: refOf(claim),
   state: say`is not gone`,
@@ -190,7 +190,7 @@ export const protectedClaim = (claim: PersistentVolumeClaim, pods: readonly Pod[
   unblocks: say`no pod uses it any more`,
 });
 
-/** A deleted volume that is still bound to a claim. */
+/** Explains that a deleted volume is still bound to a claim. */
 export function protectedVolume(volume: PersistentVolume): DecisionStatement {
   const { namespace, name } = volume.spec.claimRef ?? {};
   return {
@@ -203,7 +203,7 @@ export function protectedVolume(volume: PersistentVolume): DecisionStatement {
   };
 }
 
-/** A claim that asks for more than its capacity. The resizer's error, if there is one, replaces `because`. */
+/** Explains that a claim is waiting for expansion. A resizer error, if any, replaces `because`. */
 export function waitsForResizer(claim: PersistentVolumeClaim, because: string): DecisionStatement {
   const error = claim.status?.conditions?.find(({ type }) => type === "ControllerResizeError");
   return {
@@ -217,7 +217,7 @@ export function waitsForResizer(claim: PersistentVolumeClaim, because: string): 
   };
 }
 
-/** A volume that its driver has failed to attach. */
+/** Explains that a driver failed to attach a volume. */
 export const attachFailed = (volume: string, node: string, error: string): DecisionStatement => ({
   about: volumeRef(volume),
   state: say`is not attached to ${node}`,

@@ -81,7 +81,7 @@ export function findMatchingVolume(
   return smallest;
 }
 
-/** The binder's choice: the volumes with the fewest sufficient access modes, and among them the smallest. */
+/** Finds the best volume for a claim: fewest sufficient access modes first, then smallest capacity. */
 export function findBestMatch(
   claim: PersistentVolumeClaim,
   volumes: readonly PersistentVolume[],

@@ -23,7 +23,7 @@ function buildChain(
   decisions: (object: NamedObject) => readonly ControllerDecision[],
 ): DecisionChain {
   const seen = new Set([idOf(root)]);
-  /** `path`: the objects that led here. */
+  /** Builds the chain for one decision. `path` lists the objects already visited. */
   const link = (decision: ControllerDecision, path: readonly NamedObject[]): DecisionChain => {
     const passed = [...path, decision.about];
     const below =

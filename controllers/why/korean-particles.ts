@@ -48,7 +48,7 @@ const FORMS: Readonly<Record<string, readonly [string, string]>> = {
 };
 const NOTATIONS = new RegExp(Object.keys(FORMS).join("|").replace(/[()]/g, "\\$&"), "g");
 
-/** `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
+/** Resolves particle placeholders: `web은(는)` becomes `web은`, and `db은(는)` becomes `db는`. */
 export const resolveParticles = (text: string): string =>
   text.replace(NOTATIONS, (notation, at: number) => {
     const [afterConsonant, afterVowel] = FORMS[notation];

@@ -4,7 +4,7 @@ import { CorefileError, type ServerBlock } from "./directive.js";
 
 export interface BuiltBlock {
   readonly zones: readonly string[];
-  /** In the order in which they see a question. */
+  /** The block's plugins, in execution order. */
   readonly plugins: readonly DnsPlugin[];
 }
 

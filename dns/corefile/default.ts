@@ -2,7 +2,7 @@
 interface DefaultCorefile {
   /** The cluster's domain, lower case, without the trailing dot. */
   readonly domain: string;
-  /** Seconds. */
+  /** The record TTL in seconds. */
   readonly ttl: number;
   readonly pods: "insecure" | "verified" | "disabled";
   /** The DNS servers for addresses outside the cluster, in the format of `forward`. */

@@ -3,7 +3,7 @@ export interface CorefileDirective {
   /** The first word. */
   readonly name: string;
   readonly args: readonly string[];
-  /** Counted from 1. */
+  /** The 1-based line number. */
   readonly line: number;
   /** The lines in braces; undefined without braces. */
   readonly block: readonly CorefileDirective[] | undefined;

@@ -1,7 +1,7 @@
-/** A word of a Corefile. */
+/** A Corefile token. */
 export interface CorefileToken {
   readonly text: string;
-  /** The line where it starts, counted from 1. */
+  /** The 1-based line on which the token starts. */
   readonly line: number;
 }
 

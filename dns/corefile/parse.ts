@@ -97,7 +97,7 @@ class CorefileParser {
     }
   }
 
-  /** The words up to the closing brace, from the opening brace on. */
+  /** Reads a snippet's tokens, from the opening brace to the closing brace. */
   #snippet(): CorefileToken[] {
     if (this.#token?.text !== "{")
       this.#fail(`Syntax error: Unexpected token '${this.#token?.text ?? ""}', expecting '{'`);
@@ -120,7 +120,7 @@ class CorefileParser {
     this.#snippets.set(name, tokens);
   }
 
-  /** The words of the current directive, up to the end of its line or of its braces. */
+  /** Reads the current directive's tokens, up to the end of its line or block. */
   #directive(): CorefileToken[] {
     const first = this.#tokens[this.#position++];
     const words: CorefileToken[] = [{ text: this.#expand(first.text), line: first.line }];
@@ -163,7 +163,7 @@ class CorefileParser {
     return directive;
   }
 
-  /** The next block; undefined after a snippet. */
+  /** Parses the next server block. Returns undefined for a snippet definition. */
   #block(): { readonly keys: readonly CorefileToken[]; readonly directives: readonly CorefileDirective[] } | undefined {
     const keys = this.#keys();
     if (keys.length === 1 && /^\(.*\)$/s.test(keys[0].text) && this.#token) {

@@ -51,7 +51,7 @@ export const durationOf = (text: string, line: number, before?: (text: string) =
     }
   });
 
-/** Go's strconv.Atoi. */
+/** Parses an integer like Go's strconv.Atoi. */
 export function intOf(text: string, line: number): number {
   if (/^[+-]?\d+$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text);
   throw new CorefileError(

@@ -3,7 +3,7 @@ import { undotted } from "../wire/records.js";
 
 /** A parsed zone argument. A CIDR can expand to several zones. */
 interface ZoneAddress {
-  /** As written, without the port. */
+  /** The host names as written, without the port. */
   readonly hosts: readonly string[];
   readonly port: number | undefined;
 }
@@ -56,8 +56,8 @@ function reverseZones(address: DnsAddress, bits: number): string[] {
 }
 
 /**
- * A zone with an optional port; a network means its reverse zones. Throws CoreDNS's error messages. Source: CoreDNS
- * plugin/normalize.go SplitHostPort.
+ * Parses a zone with an optional port, expanding a CIDR to its reverse zones. Throws CoreDNS's error messages. Source:
+ * CoreDNS plugin/normalize.go SplitHostPort.
  */
 export function splitHostPort(text: string): ZoneAddress {
   const colon = text.lastIndexOf(":");
@@ -75,7 +75,7 @@ export function splitHostPort(text: string): ZoneAddress {
   return { hosts: reverseZones(network.address, network.bits), port };
 }
 
-/** The form of a zone in this server: lower case, without the trailing dot. */
+/** Normalizes a zone name to lower case without the trailing dot. */
 export const zoneOf = (name: string): string => undotted(name.toLowerCase());
 
 /** The zones of an argument, whose transport and port do not matter. Throws CoreDNS's error messages. */

@@ -78,9 +78,7 @@ function kubernetesRule(base: readonly string[], answer: DnsAnswer, zone: ZoneVi
   );
 }
 
-/**
- * Explains the answer to a question. Pure: it uses only the data that the answer was made from. `domain`: lower case.
- */
+/** Explains a DNS answer, using only the data that produced it. `domain` must be lower case. */
 export function explain(name: string, type: number, answer: DnsAnswer, zone: ZoneView, domain: string): DnsExplanation {
   if (answer.by === undefined)
     return withoutTarget(

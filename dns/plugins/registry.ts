@@ -9,8 +9,8 @@ export const ORDER: readonly string[] =
   );
 
 /**
- * The supported plugins in that order; their order in the Corefile does not matter. Each is loaded when a Corefile
- * names it.
+ * The supported plugins in execution order, which is independent of the Corefile's order. Each plugin is loaded on
+ * demand.
  */
 export const PLUGINS: Readonly<Record<string, () => Promise<PluginSetup>>> = {
   reload: async () => (await import("./reload/setup.js")).setup,

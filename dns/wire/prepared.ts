@@ -19,11 +19,11 @@ const POINTER = 0xc0;
 interface RecordPosition {
   readonly section: number;
   readonly at: number;
-  /** The offset after its name, where type, class, TTL, length and data follow. */
+  /** The offset just past the record's name, where its type, class, TTL, length and data begin. */
   readonly fields: number;
   readonly type: number;
   readonly end: number;
-  /** Its name contains a pointer into another record. */
+  /** Whether the record's name has a compression pointer into another record. */
   readonly pointsToRecord: boolean;
 }
 
@@ -71,8 +71,8 @@ function runsOf(positions: readonly RecordPosition[]): readonly RecordRun[] | un
 }
 
 /**
- * Prepares an answer to be sent again. `shuffle`: with its addresses in another order each time; `ages`: with another
- * TTL. Undefined if the answer must be made again each time.
+ * Prepares an encoded answer for reuse, or returns undefined if it cannot be reused. `shuffle` allows reordering its
+ * addresses, and `ages` allows changing its TTL.
  */
 export function prepare(
   answer: Buffer,
@@ -88,7 +88,7 @@ export function prepare(
   return runs && { bytes: ages ? Buffer.from(answer) : answer, runs, ttls };
 }
 
-/** The answer to the same query with another id; with this TTL if it `ages`. */
+/** Returns a cached answer with a new message ID and, for aging answers, the given TTL. */
 export function reuseAnswer(
   { bytes, runs, ttls }: ReusableAnswer,
   query: Buffer,

@@ -38,7 +38,7 @@ export interface QueryBody {
   readonly malformed: boolean;
 }
 
-/** Undefined if the message is shorter than a header. */
+/** Parses a message header. Returns undefined if the message is too short. */
 export function readHeader(bytes: Buffer): DnsHeader | undefined {
   if (bytes.length < HEADER_SIZE) return undefined;
   const word = (i: number): number => bytes.readUInt16BE(2 * i);
@@ -88,7 +88,7 @@ export function readBody(bytes: Buffer, header: DnsHeader): QueryBody {
   const reader = new DnsReader(bytes);
   let question: DnsQuestion | undefined;
   let edns: Edns | undefined;
-  // only a header, whatever it announces
+  // The message ends after its header, regardless of the section counts.
   if (reader.ended) return { malformed: false };
   try {
     question = readQuestion(reader);

@@ -111,7 +111,7 @@ const CLASSES: Readonly<Record<number, string>> = { 1: "IN", 2: "CS", 3: "CH", 4
 
 const CLASS_NUMBERS = new Map(Object.entries(CLASSES).map(([number, name]) => [name, Number(number)]));
 
-/** `IN`, or `CLASS4711` (RFC 3597) for a class without a name. */
+/** Returns the name of a class, such as `IN`. An unnamed class is formatted as `CLASS4711` (RFC 3597). */
 export const className = (number: number): string => CLASSES[number] ?? `CLASS${number}`;
 
 /** The number of a class by its name in upper case; undefined for an unknown class. */

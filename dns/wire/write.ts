@@ -66,7 +66,7 @@ export class DnsWriter {
     this.offset += this.bytes.write(value, this.offset, "latin1");
   }
 
-  /** `pointers` false: the name is written in full, but later names may point to it. */
+  /** Writes a name. If `pointers` is false, the name is not compressed, but later names may still point to it. */
   name(name: string, pointers = true): void {
     if (!this.#names && name.length > 0 && !name.includes("\\") && !name.endsWith(".")) {
       this.#plainName(name);

@@ -77,7 +77,7 @@ export class NodeCapacity {
   private readonly used = new Map<string, number>();
   private cachedCapacity?: { readonly list: object; readonly amounts: ResourceTotals };
 
-  /** What the node has, from the resource list in its status. */
+  /** Parses a resource list from a node's status into numeric totals. */
   capacity(list: Readonly<Record<string, string>>): ResourceTotals {
     if (this.cachedCapacity?.list !== list) this.cachedCapacity = { list, amounts: amountsOf(list) };
     return this.cachedCapacity.amounts;
@@ -106,7 +106,7 @@ export class NodeCapacity {
     return this.demands.size - (this.demands.has(uid) ? 1 : 0);
   }
 
-  /** What the other pods request. */
+  /** Returns the amount of a resource requested by the node's other pods. */
   usedByOtherPods(uid: string, name: string): number {
     return this.usedOf(name) - (this.demands.get(uid)?.requests[name] ?? 0);
   }

@@ -122,7 +122,7 @@ const toCondition = ({ due: _, ...condition }: NonNullable<Resize["progress"]>):
 
 export function createResizing({ pace, now, allocate }: ResizingOptions): Resizing {
   const resizes = new WeakMap<PodRuntime, Resize>();
-  /** By the pod's uid. */
+  /** Deferred resizes, by pod UID. */
   const waiting = new Map<string, PendingResize>();
 
   /** Source: handlePodResourcesResize. */

@@ -31,7 +31,7 @@ export function nodeGPUs({ metadata: { name, annotations } }: Pick<Node, "metada
 
 export const sliceName = (node: string): string => `${node}-${GPU_DRIVER}`;
 
-/** Undefined if the node has no GPUs. */
+/** Builds a node's ResourceSlice. Returns undefined if the node has no GPUs. */
 export function gpuSlice(node: Node): ResourceSlice | undefined {
   const gpus = nodeGPUs(node);
   const { name = "", uid = "" } = node.metadata;

@@ -30,8 +30,8 @@ export interface ImageFacts {
   readonly user?: number | string;
   /** The exit code after SIGTERM; 0 where absent. */
   readonly stopCode?: number;
-  /** The ports on which it listens by default. */
+  /** The ports that the image listens on by default. */
   readonly ports?: readonly number[];
-  /** Facts that differ for tags with this word. */
+  /** Overrides for tags that contain the given variant name. */
   readonly variants?: Readonly<Record<string, Partial<ImageFacts>>>;
 }

@@ -22,14 +22,14 @@ function resolveMirror({ domain, path }: ImageReference): { domain: string; path
   return { domain: canonical.slice(0, slash), path: canonical.slice(slash + 1) };
 }
 
-/** The facts of one tag of the image. */
+/** Applies a tag's variant overrides to an image's entry. */
 function withVariant(facts: ImageFacts, tag: string): ImageFacts {
   const { variants = {} } = facts;
   const variant = tag.split("-").find((word) => Object.hasOwn(variants, word));
   return variant ? { ...facts, ...variants[variant] } : facts;
 }
 
-/** The facts of an image; undefined if the table does not list it. */
+/** Looks up an image in the table of well-known images. */
 export function factsOf(reference: ImageReference): ImageFacts | undefined {
   const { domain, path } = resolveMirror(reference);
   const official = domain === "docker.io" ? OFFICIAL_PATH.exec(path)?.[1] : undefined;

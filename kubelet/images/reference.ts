@@ -3,9 +3,9 @@
  */
 
 export interface ImageReference {
-  /** `docker.io` by default. */
+  /** The registry host. Defaults to `docker.io`. */
   readonly domain: string;
-  /** `library/nginx` for `nginx`. */
+  /** The repository path, such as `library/nginx` for the image `nginx`. */
   readonly path: string;
   readonly tag?: string;
   readonly digest?: string;

@@ -17,7 +17,7 @@ export interface LogChunks extends AsyncIterable<Uint8Array> {
 }
 
 export interface ContainerLogs {
-  /** `startedAt`: the container's start in milliseconds. */
+  /** Opens a log for writing. `startedAt` is the container's start time in milliseconds. */
   writer(attempt: ContainerAttempt, startedAt?: number): LogWriter;
   /**
    * Reads a log as `kubectl logs` shows it. With `follow` it ends with the container. Empty if the container has

@@ -1,4 +1,4 @@
-/** Reads a log from its files and, if asked, follows it. The log is never in memory as a whole. */
+/** Streams a log from its files, optionally following new output. Never loads the entire log into memory. */
 import { type FileHandle, open } from "node:fs/promises";
 import { createFilter, type LogLineOptions } from "./lines.js";
 import { fileOf, segmentsIn } from "./segments.js";
@@ -7,7 +7,7 @@ const CHUNK = 65_536;
 const NEWLINE = 10;
 
 interface LogReadOptions extends LogLineOptions {
-  /** How many of the last lines are read; all where absent. */
+  /** The number of trailing lines to read. Defaults to all lines. */
   readonly tail?: number;
   readonly limitBytes?: number;
   /**

@@ -25,18 +25,18 @@ export class Segments {
   private size = 0;
   private file: number | undefined;
 
-  /** `oldestRead`: the oldest segment that a client still reads. */
+  /** `oldestRead` provides the oldest segment that a client is still reading. */
   constructor(
     private readonly folder: string,
     private readonly oldestRead: () => number,
   ) {}
 
-  /** `size`: the total size of the parts. */
+  /** Appends buffers to the log. `size` is their total length in bytes. */
   append(parts: readonly Uint8Array[], size: number): void {
     if (this.file === undefined) this.open();
     else if (this.size >= MAX_SEGMENT_BYTES) this.rotate();
     const written = writevSync(this.file as number, parts);
-    // the system may write only a part of it
+    // The operating system may perform a partial write.
     if (written < size) writeSync(this.file as number, Buffer.concat(parts), written);
     this.size += size;
   }

@@ -24,7 +24,7 @@ export type SkipSource = (typeof SOURCES)[number];
 
 export interface Skip {
   readonly source: SkipSource;
-  /** The program or file that mockube lacks. Absent: the source was skipped as a whole. */
+  /** The program or file that mockube lacks. Absent if the entire source was skipped. */
   readonly missing?: string | undefined;
 }
 
@@ -51,7 +51,7 @@ function parseSkip(line: string): Skip {
   return { source: source ?? "command", ...(missing ? { missing } : {}) };
 }
 
-/** `folder`: where the logs are stored. */
+/** Creates the record of skipped commands in the log directory `folder`. */
 export function createSkippedCommands(folder: string, isFolderLost?: () => boolean): SkippedCommands {
   const fileOf = (uid: string, container: string): string => path.join(folder, uid, `${container}.skipped`);
   const list = (uid: string, container: string): Skip[] => {

@@ -45,9 +45,9 @@ export interface KubeletEndpoint {
 interface MachineFacts {
   /** The node's InternalIP. */
   readonly ip: string;
-  /** Absent: at the node's own address. */
+  /** The kubelet's endpoint, if it is not at the node's address. */
   readonly reach?: KubeletEndpoint | undefined;
-  /** In RFC 3339 format. */
+  /** The current time in RFC 3339 format. */
   readonly now: string;
   /** Hex digits for the machine's ID and the boot ID. */
   readonly seed: string;
@@ -59,15 +59,15 @@ const isNonEmpty = <T>(value: T | undefined): value is T =>
 const uuid = (hex: string): string =>
   `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 
-/** What pods can use of the node, also before its first report. */
+/** Returns the node's allocatable resources, even before its first status report. */
 export const allocatableOf = ({
   status: { allocatable, capacity } = {},
 }: Pick<Node, "status">): Record<string, string> =>
   isNonEmpty(allocatable) ? allocatable : isNonEmpty(capacity) ? capacity : DEFAULT_CAPACITY;
 
 /**
- * What pods can use after a client has changed the capacity of extended resources, such as `nvidia.com/gpu`; undefined
- * when it is right already. Source: pkg/kubelet/nodestatus/setters.go MachineInfo.
+ * Recomputes `allocatable` after a client changes an extended resource's capacity, such as `nvidia.com/gpu`. Returns
+ * undefined if nothing changes. Source: pkg/kubelet/nodestatus/setters.go MachineInfo.
  */
 export function changedAllocatable({
   status: { allocatable, capacity } = {},

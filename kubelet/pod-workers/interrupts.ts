@@ -8,11 +8,11 @@ import { endPod } from "../runtime-manager/stopping.js";
 import type { PodView } from "./view.js";
 
 export interface Interrupt {
-  /** When it is due, in milliseconds on the cluster's clock. */
+  /** When the interrupt is due, in milliseconds on the cluster's clock. */
   readonly at: number;
-  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
+  /** Whether the interrupt recurs indefinitely, so that `settle()` must not wait for it. */
   readonly isRoutine?: boolean;
-  /** Changes the runtime. `silent`: the status does not change. */
+  /** Updates the pod's runtime. The result has `silent` set if the status is unaffected. */
   apply(): { readonly events: PodEvent[]; readonly silent?: true };
 }
 

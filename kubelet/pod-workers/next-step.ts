@@ -8,7 +8,7 @@ import type { PodView } from "./view.js";
 export interface PodStep {
   /** When the step is due, in milliseconds. Infinite if the pod waits for a change in the API. */
   readonly at: number;
-  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
+  /** Whether the step recurs indefinitely, so that `settle()` must not wait for it. */
   isRoutine(): boolean;
   /** Changes the pod's runtime. */
   apply(): readonly PodEvent[];

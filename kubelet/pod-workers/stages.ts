@@ -28,7 +28,7 @@ export interface PodStage {
   notBefore?(view: PodView): number;
   /** Lets later stages run while this one waits for `notBefore`. They may concern other containers. */
   readonly yields?: true;
-  /** Whether it repeats for the pod's whole life, so that settling the cluster does not wait for it. */
+  /** Whether the stage recurs indefinitely, so that `settle()` must not wait for it. */
   isRoutine?(view: PodView): boolean;
   /** The stage does not change the status. */
   readonly silent?: true;

@@ -19,7 +19,7 @@ export interface PodView {
   readonly shortestStopMs: number;
   readonly images: Pick<ImageManager, "ensureImageExists" | "missingSecrets">;
   readonly volumes: Pick<VolumeManager, "areReady" | "unprocessed" | "unattached" | "faults" | "setUp">;
-  /** `faultOf`: why the pod cannot have the devices that it claims. */
+  /** Reports why a pod's claimed devices are unavailable, if they are. */
   readonly devices: { faultOf(pod: Pod): string | undefined };
   readonly runtimes: Pick<
     RuntimeManager,

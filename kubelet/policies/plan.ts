@@ -10,7 +10,7 @@ import { isWithin } from "../addresses.js";
 export type PolicyProtocol = "TCP" | "UDP" | "SCTP";
 type PodLabels = Readonly<Record<string, string>>;
 
-/** A pod with an address of its own. Policies see pods with `hostNetwork` only as an address. */
+/** A pod with a dedicated IP. Policies treat `hostNetwork` pods as plain addresses. */
 export interface PolicyPod {
   readonly namespace: string;
   readonly name: string;

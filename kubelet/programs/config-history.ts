@@ -12,13 +12,13 @@ const MAX_SYNC_MS = 1.5 * SYNC_MS;
 
 interface ConfigChange {
   readonly at: number;
-  /** Undefined if there was no such object. */
+  /** The object before the change, or undefined if it did not exist. */
   readonly before: ConfigObject | undefined;
 }
 
 /** The changes that some pods may not show yet. */
 export class ConfigHistory {
-  /** By kind, namespace and name; those that changed last come last. */
+  /** Changes by kind, namespace and name, with the most recently changed object last. */
   private readonly changes = new Map<string, ConfigChange[]>();
 
   constructor(private readonly now: () => number) {}
@@ -35,7 +35,7 @@ export class ConfigHistory {
     this.changes.set(key, [...recent, { at, before }]);
   }
 
-  /** The object as it was at a time. `present`: as it is now. */
+  /** Returns the object as it was at a given time. `present` is its current version. */
   asOf(
     kind: ConfigKind,
     namespace: string,

@@ -16,7 +16,7 @@ type FolderOwner = "pod" | "node";
 interface VolumeFolder {
   /** The folder of the whole disk. */
   readonly disk: string;
-  /** The part that the volume shows. Only an NFS export inside another one shows less than the whole. */
+  /** The directory that the volume exposes. Differs from `disk` only for a nested NFS export. */
   readonly folder: string;
 }
 

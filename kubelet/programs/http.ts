@@ -18,7 +18,7 @@ export interface ProbeRequest {
 export interface ProbeResponse {
   readonly status: number;
   readonly location: string | undefined;
-  /** The first 10 KiB. */
+  /** The first 10 KiB of the response body. */
   readonly body: string;
 }
 

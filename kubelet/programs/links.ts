@@ -10,7 +10,9 @@ export type FileKind = "directory" | "file" | "link";
 /** The machine's path for a container's path below a folder. The machine may store a file under another name. */
 export type HostPathOf = (folder: string, path: string) => string;
 
-/** Also undefined for invalid file names, as names come from users. */
+/**
+ * Returns the file type at a path. Returns undefined if the path is missing or invalid, since names come from users.
+ */
 export function kindOf(path: string): FileKind | undefined {
   try {
     const stats = lstatSync(path);

@@ -15,9 +15,9 @@ const MAX_RECORDED = 100;
 
 /** What programs need from the runner. */
 export interface ProgramHost extends ProgramOptions, Pick<RuntimeHelper, "launchConfigOf"> {
-  /** The program has ended by itself. */
+  /** Called when the program exits without being stopped. */
   ended(runtime: PodRuntime, c: ContainerRuntime, exitCode: number, reason: string | undefined): void;
-  /** A placeholder has taken over from the program. */
+  /** Called when a placeholder replaces the program. */
   abandoned(runtime: PodRuntime, c: ContainerRuntime): void;
   record(runtime: PodRuntime, c: ContainerRuntime, skip: Skip): void;
   hasUnknownSecret(runtime: PodRuntime, c: ContainerRuntime, mountPath: string): boolean;
@@ -36,12 +36,12 @@ interface ProgramStart {
 
 /** The state of a container that is being stopped. */
 export interface Stopping {
-  /** When it was told to stop, and its grace period, in milliseconds. */
+  /** The time of the stop request and the grace period, both in milliseconds. */
   readonly since: number;
   readonly graceMs: number;
-  /** Its preStop hook runs, or its program handles SIGTERM and has not ended yet. */
+  /** Whether the container is still running its preStop hook or handling SIGTERM. */
   readonly isBusy: boolean;
-  /** When it got SIGTERM, in milliseconds after `since`; undefined until then. */
+  /** When SIGTERM was sent, in milliseconds after `since`. Undefined until then. */
   readonly termMs?: number;
 }
 
@@ -63,7 +63,7 @@ export class ContainerProgram {
   private readonly startedAt: number;
   private readonly isRoutine: boolean;
   private readonly mustEnd: boolean;
-  /** What has been recorded, as probes skip the same things again and again. */
+  /** The skips already recorded, so that repeated probes add no duplicates. */
   private recorded: Set<string> | undefined;
   readonly standIn: StandIn | undefined;
 
@@ -97,7 +97,7 @@ export class ContainerProgram {
     return this.isUntouched && !this.hasExited;
   }
 
-  /** Whether the real container may run a server that this one does not. */
+  /** Whether the real container might run a server that the simulation skipped. */
   get hasSkippedProgram(): boolean {
     return !this.runsCommand || this.container?.hasSkippedProgram === true;
   }
@@ -114,7 +114,7 @@ export class ContainerProgram {
     };
   }
 
-  /** Whether it may have written files since the last `markUsageChecked`. */
+  /** Whether the program may have written files since the last `markUsageChecked`. */
   get needsUsageCheck(): boolean {
     return this.isRunning || (this.container !== undefined && !this.isUsageFinal);
   }
@@ -123,7 +123,7 @@ export class ContainerProgram {
     this.isUsageFinal = this.hasExited;
   }
 
-  /** How many bytes it has written outside of its volumes. They are deleted with the container. */
+  /** The bytes written to the container's writable layer, which is deleted with the container. */
   get used(): number {
     return this.isRunning ? (this.container?.used() ?? 0) : 0;
   }
@@ -147,7 +147,7 @@ export class ContainerProgram {
     }
   }
 
-  /** Throws SystemError if the program cannot start. */
+  /** Starts the program. Throws SystemError on failure. */
   start(): RunningContainer {
     const { host, runtime, c, startedAt, isRoutine, standIn, mustEnd } = this;
     this.isUntouched = false;
@@ -211,7 +211,7 @@ export class ContainerProgram {
     await this.container?.exited;
   }
 
-  /** Whether its program has no handler for SIGTERM, and so ignores it. */
+  /** Whether the program ignores SIGTERM because it has no handler. */
   get ignoresSigterm(): boolean {
     return this.isRunning && this.container?.handlesSignal("TERM") === false;
   }

@@ -84,7 +84,7 @@ async function httpProbe(
   }
 }
 
-/** Probes over the network. Errors have the texts of Go's net package. */
+/** Runs a network probe. Error messages match Go's net package. */
 async function networkProbe(probed: ProbeTarget, probe: Probe, seconds: number): Promise<ProbeResult> {
   const port = probe.grpc?.port ?? portOf(probed.spec, probe);
   if (port === undefined) return PASSED;

@@ -248,7 +248,7 @@ export function createRunner(options: RunnerOptions): Runner {
               pods: options.pods,
             });
       const started = conflicts.map(([other, conflicting]) => wake(other, conflicting));
-      // the first one gets the port
+      // The container that starts first gets the port.
       if (started.length > 0)
         work.begin(
           runtime,

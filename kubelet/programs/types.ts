@@ -20,7 +20,7 @@ export interface PodEnvironment {
   pod(): Pod;
   /** An object in the pod's namespace. */
   readonly object: Lookup;
-  /** The same object as the pod's volumes show it, which can be an older version. */
+  /** Looks up the version of an object that the pod's volumes expose, which may be outdated. */
   readonly mounted: Lookup;
   /** All services of the cluster; the same array until one changes. */
   services(): readonly StoredService[];
@@ -39,7 +39,7 @@ export interface PodEnvironment {
 /** What the cluster provides for the pods' programs. */
 export interface KubeletEnvironment extends Pick<PodEnvironment, "dns"> {
   readonly folders: Folders;
-  /** Without it pods have no tokens. */
+  /** Issues service account tokens. If absent, pods get no tokens. */
   readonly token?: IssueToken;
   /** `token` caches and renews the tokens itself, so it is asked at every read. */
   readonly renewsTokens?: boolean;

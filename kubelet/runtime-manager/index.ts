@@ -51,7 +51,7 @@ export interface RuntimeManager extends RunningController {
   mountFault(pod: Pod, c: ContainerRuntime): string | undefined;
   /** Why the pod is evicted for its disk usage; undefined when it can stay. */
   excess(pod: Pod, runtime: PodRuntime): string | undefined;
-  /** The pod's address: one of its own, or the node's with `hostNetwork`. Undefined if none is left. */
+  /** Allocates the pod's IP, or returns the node's IP for `hostNetwork`. Returns undefined if no address is free. */
   address(pod: Pod): string | undefined;
   /** Releases everything that a deleted pod holds. */
   forget(pod: Pod): void;
@@ -60,7 +60,7 @@ export interface RuntimeManager extends RunningController {
 export function createRuntimeManager(ctx: ControllerContext, options: RuntimeManagerOptions): RuntimeManager {
   const { network, inside, lookup, onChange, recordEvents } = options;
   const helper = createRuntimeHelper(ctx, options, inside?.place);
-  /** By the pod's uid. */
+  /** Pod runtimes, by pod UID. */
   const runtimes = new Map<string, PodRuntime>();
   const find = (uid: string): PodRuntime | undefined => runtimes.get(uid);
   const runner =

@@ -35,13 +35,13 @@ const isStarting = (view: PodView, c: ContainerRuntime): boolean =>
   !isProbed(view, c, "startup") &&
   !endsBeforeProbe(view, c, "startupProbe");
 
-/** When a running container ends by itself, in milliseconds. Infinite: never. Undefined if that is not known. */
+/** Predicts when a running container exits, in milliseconds. Returns Infinity for never, and undefined if unknown. */
 function predictedExit(
   { pod, behaviour }: PodView,
   c: ContainerRuntime,
 ): { at: number; exitCode: number; reason?: string } | undefined {
   if (c.state.kind !== "running") return undefined;
-  // not known after a restart of the kubelet
+  // The prediction is lost when the kubelet restarts.
   c.prediction ??= behaviour.predict(pod, c.spec, c.role);
   const run = behaviour.run(pod, c);
   return (

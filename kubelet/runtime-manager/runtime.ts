@@ -14,7 +14,10 @@ export type ContainerSpec = core.Container & Pick<core.EphemeralContainer, "targ
 
 /** containerd's reason for a container that it could create, but not start. */
 export const START_ERROR = "StartError";
-/** containerd's exit code for such a container. Source: internal/cri/server/container_start.go StartContainer. */
+/**
+ * containerd's exit code for a container that was created but failed to start. Source:
+ * internal/cri/server/container_start.go StartContainer.
+ */
 export const NOT_STARTED = 128;
 
 /** How a container ended. The times are in RFC 3339 format with whole seconds. */
@@ -62,19 +65,19 @@ export interface ContainerRuntime {
   image?: ResolvedImage;
   /** The program in the container; undefined if mockube has none for it. */
   program?: ContainerProgram;
-  /** Whether a part of its command was not really run; undefined until that is first needed. */
+  /** Whether part of the container's command was skipped. Computed lazily. */
   hasSkipped?: boolean;
   /** The state of the postStart hook. The container counts as started only after it. */
   postStart?: "open" | "failed";
   /** Failures in a row, for the back-off. */
   crashes?: number;
-  /** When it was last restarted, in milliseconds. */
+  /** When the container last restarted, in milliseconds. */
   restartedAt?: number;
-  /** When it restarts after a failure, in milliseconds. */
+  /** When the failed container will restart, in milliseconds. */
   retryAt?: number;
-  /** It was stopped to be restarted, whatever its exit code. */
+  /** The container was stopped for a restart, so it restarts regardless of its exit code. */
   forceRestart?: true;
-  /** The results of its probes since its start. */
+  /** The probe results since the container started. */
   probes?: ProbeStates;
   /** When the kubelet checks again for the objects that its environment needs, in milliseconds. */
   configRetryAt?: number;
@@ -108,7 +111,7 @@ export interface PodRuntime {
   readonly ephemeral: ContainerRuntime[];
   /** When the pod came into its current stage, in milliseconds. */
   since: number;
-  /** The name of that stage. */
+  /** The name of the pod's current stage. */
   waitingFor?: string;
   /** The runtime has changed since the last status write. */
   dirty: boolean;
@@ -128,7 +131,7 @@ export interface PodRuntime {
   devicesRetryAt?: number;
   /** When the sandbox is tried again after a failure, in milliseconds. */
   sandboxRetryAt?: number;
-  /** The cause of that failure, unless no address was left for the sandbox. */
+  /** Why sandbox creation failed. Unset if the cause was a lack of pod IPs. */
   sandboxFault?: string | undefined;
 }
 
@@ -174,7 +177,7 @@ export function newRuntime(pod: Pod, now: number): PodRuntime {
     name: pod.metadata.name ?? "",
     node: pod.spec?.nodeName ?? "",
     mounted: false,
-    // concat, as a spread would allocate room for sixteen more elements
+    // Use concat, because a spread would allocate room for sixteen extra elements.
     containers: inits
       .map((c) => newContainer(pod, c, isSidecar(c) ? "sidecar" : "init"))
       .concat(of("main", pod.spec?.containers)),

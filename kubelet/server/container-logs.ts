@@ -37,7 +37,7 @@ function optionsOf(query: URLSearchParams): PodLogOptions {
   return Object.fromEntries([...numbers, ...flags, ...texts]);
 }
 
-/** Throws ContainerLogError. */
+/** Opens the requested container log. Throws ContainerLogError for an invalid request. */
 export function containerLog(
   host: KubeletHost,
   namespace: string,

@@ -1,7 +1,4 @@
-/**
- * Adds to `/stats/summary` what pods have on their node's disk. Source: pkg/kubelet/stats/helper.go
- * calcEphemeralStorage.
- */
+/** Adds the pods' disk usage to `/stats/summary`. Source: pkg/kubelet/stats/helper.go calcEphemeralStorage. */
 import { quantityValue } from "../../api/machinery/quantity.js";
 import type { Pod } from "../../client/api.js";
 import { isOnDisk } from "../programs/storage.js";

@@ -48,7 +48,7 @@ type LogFileResponse =
   | { readonly redirect: string }
   | undefined;
 
-/** `path`: the part after `/logs/`. */
+/** Resolves a log request. `path` is the part of the URL after `/logs/`. */
 export function findLog(host: KubeletHost, path: string): LogFileResponse {
   const segments = path.split("/").filter(Boolean);
   let entry: LogTreeEntry | undefined = folderOf(host);

@@ -109,7 +109,7 @@ async function send(response: ServerResponse, { status = 200, type, body, header
   response.on("close", () => body.end());
   for await (const bytes of body) {
     if (response.destroyed) return;
-    // waits for each write, as the pieces share their memory
+    // Wait for each write, because the chunks share a buffer.
     await new Promise<void>((resolve) => {
       response.once("close", resolve);
       response.write(bytes, () => {

@@ -38,7 +38,7 @@ export interface Summary {
   readonly pods: readonly PodStats[];
 }
 
-/** The totals assume the same usage since the start. `limit`: the available memory. */
+/** Builds CPU and memory statistics, assuming constant usage since `startTime`. `limit` is the available memory. */
 function amounts({ cpu, memory }: ComputeUsage, startTime: string, now: number, limit: string | undefined): UsageStats {
   const time = formatTime(now);
   const seconds = Math.max(0, (now - Date.parse(startTime)) / 1000);

@@ -1,8 +1,8 @@
 import type { NodeLease } from "../node/lease.js";
 
 /**
- * A process renews its own Lease every ten seconds. If its watch shows no renewal for this long, it is missing those of
- * the others too.
+ * A process renews its membership Lease every ten seconds. If the watch shows no such renewal for this long, it is also
+ * missing other processes' renewals.
  */
 const STALE_MS = 25_000;
 
@@ -18,7 +18,7 @@ export class Expiry {
   private ownSeenAt: number;
   private reconnectedAt = 0;
 
-  /** `own`: the name of this process's own Lease. */
+  /** `own` is the name of this process's membership Lease. */
   constructor(
     private readonly now: () => number,
     private readonly own: string,

@@ -25,7 +25,7 @@ interface SharingOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly random: () => number;
-  /** The name of this process, which no other one has. */
+  /** The unique name of this process. */
   readonly identity: string;
   /** Starts and stops running a node in this process. */
   readonly own: { add(node: string): Promise<void> | void; delete(node: string): void };

@@ -12,7 +12,7 @@ import { LEASE_NAMESPACE, LEASE_SECONDS, type NodeLease } from "../node/lease.js
 interface LeaseWriterOptions {
   readonly client: ResourceClient<NodeLease>;
   readonly shown: Informer<NodeLease>;
-  /** The name of this process, which no other one has. */
+  /** The unique name of this process. */
   readonly identity: string;
   now(): number;
 }
@@ -22,7 +22,7 @@ const RENEW_MS = 10_000;
 
 interface HeldLease {
   readonly lease: NodeLease;
-  /** When it is renewed next, in milliseconds. */
+  /** When the Lease is next renewed, in milliseconds. */
   readonly due: number;
 }
 
@@ -45,7 +45,7 @@ export class HeldLeases {
     return [...this.held].flatMap(([name, { due }]) => (due <= now ? [name] : []));
   }
 
-  /** The latest state that is known. */
+  /** Returns the latest known version of a Lease. */
   find(name: string): NodeLease | undefined {
     const [shown, handedOver] = [this.options.shown.get(LEASE_NAMESPACE, name), this.handedOver.get(name)];
     if (handedOver && (!shown || versionOf(shown) <= versionOf(handedOver))) return handedOver;
@@ -65,7 +65,7 @@ export class HeldLeases {
     this.held.delete(name);
   }
 
-  /** Whether another process has taken the Lease that this one holds. */
+  /** Whether a Lease held by this process has been taken over by another process. */
   isLost(lease: NodeLease): boolean {
     const known = this.held.get(lease.metadata.name ?? "");
     return (

@@ -6,9 +6,9 @@ import type { Informer, InformerHandler, Informers, ResourceRef } from "../../cl
 export interface OwnNodes {
   readonly informers: Informers;
   has(node: string): boolean;
-  /** The process runs this node from now on: to its kubelet, the Node and its pods are new. */
+  /** Assigns a node to this process. The local kubelet sees the Node and its pods as added. */
   add(node: string): void;
-  /** Another process runs it: to the kubelet here, the pods and the Node are gone. */
+  /** Removes a node from this process. The local kubelet sees the Node and its pods as deleted. */
   delete(node: string): void;
 }
 
@@ -72,7 +72,7 @@ class OwnObjects<T extends Node | Pod> implements Informer<T> {
 
 const isSame = (a: ResourceRef, b: ResourceRef): boolean => a.group === b.group && a.resource === b.resource;
 
-/** `all`: informers of the whole cluster. */
+/** Wraps the cluster-wide informers so that they expose only this process's nodes. */
 export function createOwnNodes(all: Informers): OwnNodes {
   const own = new Set<string>();
   const nodes = new OwnObjects<Node>(all.informer(NODES), ({ metadata }) => metadata.name ?? "", own);

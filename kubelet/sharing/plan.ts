@@ -3,20 +3,20 @@
 /** A node, as its Lease shows it. */
 export interface SharedNode {
   readonly name: string;
-  /** The process that runs it; undefined if none does, or where its Lease has expired. */
+  /** The process that runs the node. Undefined if the Lease is unheld or expired. */
   readonly holder: string | undefined;
 }
 
 interface SharePlan {
-  /** Nodes without a process that this one takes. */
+  /** The unassigned nodes that this process should acquire. */
   readonly take: readonly string[];
-  /** Nodes of this process that another one runs from now on. */
+  /** The nodes that this process should hand over, and their recipients. */
   readonly pass: readonly { readonly node: string; readonly to: string }[];
 }
 
 /**
- * Shares the nodes evenly. `members`: the processes that are alive. Nodes of others, such as those whose process is
- * about to expire, stay as they are.
+ * Distributes nodes evenly among the live processes in `members`. Nodes held by non-members, such as an expiring
+ * process, are not moved.
  */
 export function shareNodes(nodes: readonly SharedNode[], members: readonly string[], me: string): SharePlan {
   const held = new Map<string, string[]>(members.map((member) => [member, []]));

@@ -5,7 +5,7 @@ import { describeError } from "../../client/user-error.js";
 export interface RepeatingWork {
   /** Resolves after the first run. */
   readonly begun: Promise<void>;
-  /** Resolves when it has ended. */
+  /** Stops repeating, and resolves when the current run has finished. */
   stop(): Promise<void>;
 }
 

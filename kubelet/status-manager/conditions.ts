@@ -53,7 +53,10 @@ function containersReady(runtime: PodRuntime, phase: string): ConditionState {
     : TRUE;
 }
 
-/** `others`: conditions that readiness gates can name. Source: GeneratePodReadyCondition. */
+/**
+ * Computes the Ready condition. `others` are the conditions that readiness gates can refer to. Source:
+ * GeneratePodReadyCondition.
+ */
 function ready(pod: Pod, runtime: PodRuntime, phase: string, others: readonly PodCondition[]): ConditionState {
   const containers = containersReady(runtime, phase);
   if (containers.status !== "True") return containers;

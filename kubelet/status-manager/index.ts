@@ -38,7 +38,7 @@ export function createStatusManager({
   deviceClaim,
   terminations,
 }: StatusManagerOptions): StatusManager {
-  /** `make` runs again where another client has changed the pod meanwhile. */
+  /** Writes a pod's status, calling `make` again after a conflict. */
   const write = async (pod: Pod, { uid, node }: PodRuntime, make: (current: Pod) => PodStatus): Promise<void> => {
     const { namespace = "", name = "" } = pod.metadata;
     // another pod can have the same name by now

@@ -127,7 +127,7 @@ export function runAttachments(ctx: ControllerContext, options: AttachmentsOptio
       if (options.claimsOf(pod).length === 0 || !isControllerAttached(node)) return [];
       const attached = new Set((node?.status?.volumesAttached ?? []).map((v) => v.name));
       const wanted = [...attachables(pod)];
-      // Report them as in use even if the controller has already attached them.
+      // Report volumes as in use even if the controller has already attached them.
       if (wanted.some(([, uniqueName]) => !node?.status?.volumesInUse?.includes(uniqueName))) queue.add(name);
       const missing = wanted.filter(([, uniqueName]) => !attached.has(uniqueName));
       if (missing.length === 0) return [];

@@ -51,7 +51,7 @@ export class NodeDisk {
   constructor(
     /** Finds what is at a path on the machine's disk. */
     private readonly stat: (path: string) => HostPathKind | "link" | undefined = () => undefined,
-    /** Creates a path there, so that it outlives this kubelet even if no program ever mounts it. */
+    /** Creates a path on the host's disk, so that it outlives this kubelet even if no program mounts it. */
     private readonly create: (path: string, kind: HostPathKind) => void = () => {},
   ) {}
 

@@ -48,7 +48,7 @@ interface VolumeManagerOptions {
   runtimeOf(pod: Pod): Pick<PodRuntime, "mounted" | "terminated">;
   /** The runtime of a pod, if there is one. */
   find(uid: string): Pick<PodRuntime, "mounted" | "terminated"> | undefined;
-  /** Whether the files of volumes that come from elsewhere are there. If not, the pod is woken later. */
+  /** Whether the pod's remote volume files have arrived. If not, the pod is requeued later. */
   isPrepared(pod: Pod): boolean;
   /** Called for a waiting pod (`namespace/name`) when it can go on. */
   wake(key: string): void;

@@ -98,7 +98,7 @@ function findFailedStep(
   return publish ? ["MountVolume.SetUp", publish] : undefined;
 }
 
-/** In the order of the pod's volumes. */
+/** Finds the volumes that cannot be set up, in the order of the pod's spec. */
 export function findSetUpFailures(pod: Pod, facts: SetUpFacts): SetUpFailure[] {
   return findFallibleVolumes(pod).flatMap((v): SetUpFailure[] => {
     const persistent = resolve(pod, v, facts);

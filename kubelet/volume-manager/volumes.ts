@@ -131,7 +131,7 @@ function validateVolume(
   return undefined;
 }
 
-/** In the order of the pod's volumes. */
+/** Finds the volumes that the node cannot begin to mount, in the order of the pod's spec. */
 export function findUnmountableVolumes(pod: Pod, lookup: VolumeLookup): VolumeFailure[] {
   if (claimsOf(pod).length === 0) return [];
   const uses = usesOf(pod);

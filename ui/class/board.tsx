@@ -10,7 +10,7 @@ import { type BoardActions, BoardPage, type BoardState } from "./view.js";
 
 const POLL_MS = 2000;
 
-/** Runs until the signal is aborted. */
+/** Runs the teacher's board until the signal is aborted. */
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
   let state: BoardState = { texts: textsFor(navigator.language), board: undefined, problem: undefined };
   /** Why the last action failed. It is shown until the next one. */
@@ -21,7 +21,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
     render(<BoardPage {...state} actions={actions} />, root);
   };
 
-  /** False if the token is invalid. */
+  /** Reloads the board. Returns false if the token is invalid. */
   async function refresh(): Promise<boolean> {
     try {
       const board = await server.ask<Board>("/board");

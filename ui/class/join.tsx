@@ -41,7 +41,7 @@ export const hasJoinPage = (server: PageApi): Promise<boolean> =>
     () => false,
   );
 
-/** `open` gets the token of the learner's page. */
+/** Shows the join page, and calls `open` with the learner's token after a valid code. */
 export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: string) => void): void {
   const texts = textsFor(initialLanguage());
   document.documentElement.lang = texts.language;

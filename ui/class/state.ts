@@ -6,7 +6,7 @@ export interface LearnerRow {
   readonly page: string;
   /** The learner's join code. */
   readonly code: string;
-  /** Counts from 0. After the last step it is the number of steps. */
+  /** The 0-based index of the current step. Equals the number of steps once the lab is finished. */
   readonly step: number;
   /** What was missing at the last check of this step; undefined before the first check. */
   readonly missing?: readonly string[];
@@ -28,7 +28,7 @@ export interface LearnerRow {
   readonly error?: string;
 }
 
-/** The answer to `GET board`. */
+/** The response to `GET board`. */
 export interface Board {
   /** The title of the lab. */
   readonly title: string;
@@ -50,19 +50,19 @@ export interface Board {
   readonly learners: readonly LearnerRow[];
 }
 
-/** The answer to `GET board/results`. */
+/** The response to `GET board/results`. */
 export interface ResultsFile {
   readonly csv: string;
 }
 
-/** The answer to `POST door`: the token for a code, or nothing for a wrong one. */
+/** The response to `POST door`. Contains a token only if the join code is valid. */
 export interface JoinResponse {
   readonly token?: string;
   /** There were too many wrong codes: the page tries again after this time. */
   readonly waitMs?: number;
 }
 
-/** The answer to `GET kit`: what learners need on their own machines. */
+/** The response to `GET kit`, with what learners need to work locally. */
 export interface Kit {
   readonly learner: string;
   readonly kubeconfig: string;

@@ -1,4 +1,4 @@
-/** The texts on the pages of a class. */
+/** The UI strings of the classroom pages. */
 const en = {
   language: "en",
   board: "Class",
@@ -132,5 +132,5 @@ const ko: BoardTexts = {
     "실습에 `mockube why`가 나오면 이 페이지에서 그 오브젝트의 이름을 누르세요. `mockube lab`이 하는 일은 버튼으로 합니다.",
 };
 
-/** The texts for a language; English if there are none. */
+/** Returns the UI strings for a language, falling back to English. */
 export const textsFor = (language: string): BoardTexts => (language.startsWith("ko") ? ko : en);

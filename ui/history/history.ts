@@ -1,6 +1,6 @@
 /**
- * Records the changes so far, so that any moment can be shown again. The server has one for pages that are opened
- * later, and each page has its own.
+ * Records cluster changes so that past states can be shown. Each page keeps a history, and the server keeps a copy for
+ * pages opened later.
  */
 import type { ObjectSummary } from "./summary.js";
 
@@ -48,7 +48,7 @@ export class ClusterHistory {
   readonly #first: Map<string, ObjectSummary>;
   readonly #now: Map<string, ObjectSummary>;
   #changes: HistoryChange[];
-  /** The last two moments that were asked for, because all parts of the page ask for the same ones. */
+  /** Caches the last two snapshots, because all components request the same times. */
   #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
 
   constructor({ at, scene, changes }: HistoryStart) {
@@ -63,7 +63,7 @@ export class ClusterHistory {
   get begins(): number {
     return this.#begins;
   }
-  /** The objects at that moment. */
+  /** The oldest available snapshot. */
   get first(): ClusterSnapshot {
     return this.#first;
   }
@@ -85,7 +85,7 @@ export class ClusterHistory {
     this.#begins = old.at(-1)?.at ?? this.#begins;
   }
 
-  /** The objects at a moment, including its own changes. */
+  /** Returns the snapshot at a given time, including changes made at exactly that time. */
   at(moment: number): ClusterSnapshot {
     const known = this.#cache.find(([at]) => at === moment);
     if (known) return known[1];

@@ -3,7 +3,7 @@ import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 export interface SummaryBase {
   readonly namespace: string;
   readonly name: string;
-  /** The key of its controlling owner. */
+  /** The key of the object's controller. */
   readonly owner?: string;
   readonly deleting?: true;
 }
@@ -23,7 +23,7 @@ export interface PodSummary extends SummaryBase {
   readonly subdomain?: string;
   readonly claims: readonly string[];
   readonly labels?: LabelPairs;
-  /** The names of its containers, if it has several. */
+  /** The pod's container names, if there are several. */
   readonly containers?: readonly string[];
 }
 
@@ -45,14 +45,14 @@ export interface WorkloadSummary extends SummaryBase {
   readonly claims?: readonly string[];
   /** Counts the revisions of a Deployment, for a ReplicaSet that belongs to one. */
   readonly revision?: number;
-  /** The labels of its pods. */
+  /** The labels of the workload's pods. */
   readonly labels?: LabelPairs;
 }
 
 export interface NodeObjectSummary extends SummaryBase {
   readonly kind: "Node";
   readonly ready: boolean;
-  /** Its kubelet was stopped. The control plane notices this later. */
+  /** The node's kubelet is stopped, which the control plane notices only later. */
   readonly stopped?: true;
   /** The node accepts no new pods. */
   readonly cordoned?: true;
@@ -71,23 +71,23 @@ export interface VolumeSummary extends SummaryBase {
   readonly status: string;
   readonly size?: string;
   readonly storageClass?: string;
-  /** The key of the claim that it is or was bound to. */
+  /** The key of the claim that the volume is or was bound to. */
   readonly claim?: string;
 }
 
 interface StorageClassSummary extends SummaryBase {
   readonly kind: "StorageClass";
-  /** Its claims are bound only when a pod uses them (WaitForFirstConsumer). */
+  /** The class binds claims only when a pod uses them (WaitForFirstConsumer). */
   readonly waitsForPod?: true;
 }
 
 export interface ServiceSummary extends SummaryBase {
   readonly kind: "Service";
-  /** Undefined for a headless Service. */
+  /** The cluster IP. Undefined for a headless Service. */
   readonly ip?: string;
   readonly type: string;
   readonly ports: readonly string[];
-  /** `web.default.svc.cluster.local` */
+  /** The Service's DNS name, such as `web.default.svc.cluster.local`. */
   readonly dnsName?: string;
   readonly selector?: LabelPairs;
 }

@@ -13,7 +13,7 @@ export interface RecordedReasons {
 const MAX_RECORDS = 2000;
 const NONE: WaitReasons = new Map();
 
-/** Of several answers about the same moment, only the last one counts: they differ in the remaining time. */
+/** Appends a record, replacing any earlier record for the same moment. Such records differ only in their countdowns. */
 export function appendReasons(before: readonly RecordedReasons[], record: RecordedReasons): readonly RecordedReasons[] {
   const earlier = before.at(-1)?.at === record.at ? before.slice(0, -1) : before;
   return [...earlier.slice(-MAX_RECORDS), record];
@@ -30,7 +30,10 @@ export interface ShownReason {
   readonly isOld: boolean;
 }
 
-/** The reasons for a moment; undefined means now. For the past there will be no new text, so old ones are left out. */
+/**
+ * Returns the wait reasons at a moment, or now if it is undefined. Past moments omit outdated reasons, because no
+ * update will follow.
+ */
 export function reasonsAt(
   all: readonly RecordedReasons[],
   snapshot: ClusterSnapshot,

@@ -4,19 +4,19 @@ interface LabStep {
   readonly text: string;
 }
 
-/** The answer to `GET lab`. */
+/** The response to `GET lab`. */
 export interface LabCourse {
   readonly name?: string;
   readonly title: string;
   readonly intro: string;
-  /** Counts from 0. */
+  /** The 0-based index of the current step. */
   readonly step: number;
   /**
    * When the step was last started or reset, in milliseconds since the epoch. Results from before that are out of date.
    */
   readonly begun: number;
   readonly steps: number;
-  /** Absent after the last step. */
+  /** The current step. Absent once the lab is finished. */
   readonly now?: LabStep;
   readonly exam?: {
     readonly minutesLeft: number;
@@ -43,7 +43,7 @@ export interface LabCourse {
   readonly hasNoMoreHints?: boolean;
 }
 
-/** The answer to `GET lab` without a lab. */
+/** The response to `GET lab` when no lab is running. */
 export interface NoCourse {
   readonly title?: undefined;
 }
@@ -54,14 +54,14 @@ interface CheckMessage {
   readonly why?: string;
 }
 
-/** The answer to `POST lab/check`. */
+/** The response to `POST lab/check`. */
 export interface CheckResult {
   readonly missing: readonly CheckMessage[];
   /** Why the solution works, when nothing is missing. */
   readonly why?: string;
 }
 
-/** The answer to `POST lab/finish`. */
+/** The response to `POST lab/finish`. */
 export interface ExamSummary {
   readonly passed: boolean;
   /** The percentage of points that is needed to pass. */

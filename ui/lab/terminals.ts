@@ -37,7 +37,7 @@ export function terminalTabs(
   }
   function showTerminal(id: number, ids = get().terminals.ids): void {
     set({ terminals: { ids, shown: id } });
-    // only after it has been drawn
+    // Wait until the terminal has rendered.
     requestAnimationFrame(() => void screens.get(id)?.then((screen) => screen.focus()));
   }
   return {

@@ -5,7 +5,7 @@ import { nodeProblem } from "./nodes.js";
 import type { ViewModel } from "./view-model.js";
 import type { PodSlot, WorkloadModel } from "./workloads.js";
 
-/** Returns a test for texts that contain every word of the query, in any case. */
+/** Returns a case-insensitive predicate for strings that contain every word of the query. */
 export function matcherOf(query: string): (text: string) => boolean {
   const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
   return (text) => {

@@ -7,7 +7,7 @@ export interface RouteModel {
   readonly from: string;
   /** The key of the Service; undefined if the backend is not a Service. */
   readonly to: string | undefined;
-  /** `cart:80` */
+  /** The backend's display name, such as `cart:80`. */
   readonly name: string;
   /** The Ingress names a Service that does not exist. */
   readonly isMissing: boolean;

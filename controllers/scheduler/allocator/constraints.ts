@@ -6,7 +6,7 @@ import type { DeviceAttribute, DeviceConstraint } from "../../../api/kinds/schem
 import type { DeviceCandidate } from "./pools.js";
 import type { RequestOption } from "./requests.js";
 
-/** The value as text, with its type; undefined when the device does not have the attribute. */
+/** Serializes an attribute's type and value. Returns undefined if the device lacks the attribute. */
 function attributeOf({ device, pool }: DeviceCandidate, name: string): string | undefined {
   const [domain, id] = name.split("/", 2);
   const found: DeviceAttribute | undefined =

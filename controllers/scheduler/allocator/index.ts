@@ -6,7 +6,7 @@ import { gatherPools, type SliceLister } from "./pools.js";
 import { allocationOf } from "./result.js";
 import { DeviceSearch, type DeviceSearchInput, type SearchBudget } from "./search.js";
 
-/** All that the allocator knows of the cluster. */
+/** The cluster state that the device allocator reads. */
 export interface DeviceAllocatorInput extends DeviceSearchInput {
   readonly slices: SliceLister;
   newId(): string;

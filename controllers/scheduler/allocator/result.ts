@@ -47,7 +47,7 @@ function configOf({ claim, chosen, requests }: ClaimSearch): DeviceAllocationCon
       ...(names.length ? { requests: names } : {}),
       ...(opaque ? { opaque } : {}),
     };
-    // Upstream adds it once for each request that it names.
+    // Upstream repeats a configuration entry for each request that the entry names.
     const times =
       names.length === 0
         ? 1

@@ -50,7 +50,7 @@ export type ClaimAction =
   | { readonly do: "pending"; readonly note?: BinderEvent }
   | { readonly do: "lost"; readonly note: BinderEvent }
   | { readonly do: "assign-class"; readonly storageClass: string }
-  /** `storageClass`: undefined when no class has this name. */
+  /** `storageClass` is undefined if the requested class does not exist. */
   | { readonly do: "provision"; readonly storageClass: StorageClass | undefined; readonly className: string }
   /** Writes an Event and tries again later. */
   | { readonly do: "fail"; readonly note: BinderEvent; readonly error: string };
@@ -169,7 +169,10 @@ export type VolumeAction =
   | { readonly do: "reclaim" }
   | { readonly do: "unbind" };
 
-/** `claim` is the claim that claimRef names, even if its UID differs. Source: syncVolume. */
+/**
+ * Plans the binder's action for a volume. `claim` is the claim named by claimRef, even if its UID differs. Source:
+ * syncVolume.
+ */
 export function planVolume(volume: PersistentVolume, claim: PersistentVolumeClaim | undefined): VolumeAction {
   const ref = volume.spec.claimRef;
   if (!ref?.uid) return { do: "phase", phase: "Available" };

@@ -3,7 +3,7 @@ import { quote } from "../../../api/machinery/field.js";
 import type { Parameters } from "./driver.js";
 import { DriverError } from "./errors.js";
 
-/** In lower case, as the driver compares them. */
+/** The string-valued parameters, in lower case because the driver ignores case. */
 const TEXT_PARAMETERS: ReadonlySet<string> = new Set(
   `fstype type encrypted kmskeyid allowautoiopspergbincrease allowautoiopsincreaseonmodify blockexpress blocksize
   inodesize bytesperinode numberofinodes ext4bigalloc ext4clustersize ext4encryptionsupport

@@ -37,7 +37,7 @@ import {
 
 /** A driver's responses, without any storage side effects. */
 export interface DriverModel extends Pick<VolumeDriver, "name" | "pod" | "finalizer" | "clones"> {
-  /** `localPathRoot`: the directory on the nodes where local-path makes its volumes. */
+  /** Describes a new volume. `localPathRoot` is the node directory in which local-path creates volumes. */
   provision(request: ProvisionRequest, localPathRoot?: string): Provisioned;
   /** Whether a volume must be attached to the node that uses it. */
   readonly attaches: boolean;
@@ -85,19 +85,19 @@ interface CsiOptions {
   readonly attributes?: (request: ProvisionRequest) => Record<string, string>;
   /** "" for file systems without a device. */
   readonly fsType?: string;
-  /** Its volumes are directories, although they report a file system. */
+  /** Whether the driver's volumes are directories, even though they report a file system. */
   readonly isDirectory?: boolean;
   readonly rounds?: boolean;
   /** Whether expansion needs no step on the node, as with network file systems. */
   readonly skipsNodeExpansion?: boolean;
-  /** Which access modes it refuses; none by default. */
+  /** Rejects unsupported access modes. By default, all modes are accepted. */
   readonly access?: AccessRule;
-  /** What it reports as capabilities: CLONE_VOLUME and CREATE_DELETE_SNAPSHOT. */
+  /** The driver's CSI capabilities: CLONE_VOLUME and CREATE_DELETE_SNAPSHOT. */
   readonly capabilities?: readonly ("clones" | "snapshots")[];
   readonly snapshotHandle?: DriverModel["snapshotHandle"];
   readonly checkCreateSize?: SizeCheck;
   readonly checkExpandSize?: SizeCheck;
-  /** Throws for parameters of a StorageClass that it refuses. */
+  /** Throws if the driver rejects a StorageClass's parameters. */
   readonly checkClass?: (parameters: Parameters) => void;
   /**
    * The accepted VolumeAttributesClass parameters. Integer parameters map to their name in parse errors, and string

@@ -9,7 +9,7 @@ import type { ContentSource, Drivers, SnapshotStorage, TakenSnapshot, VolumeDriv
 import { DriverError } from "./errors.js";
 import { type DriverModel, modelOf } from "./models.js";
 
-/** `localPathRoot`: the directory on the nodes where local-path makes its volumes. */
+/** Creates the simulated drivers. `localPathRoot` is the node directory in which local-path creates volumes. */
 export function createSimulatedDrivers(directories: Directories, localPathRoot?: string): Drivers {
   const cache = new Map<string, VolumeDriver>();
   return (name) => {

@@ -3,7 +3,7 @@ import type { Parameters } from "./driver.js";
 import { DriverError, type GrpcCode } from "./errors.js";
 
 interface SnapshotParameters {
-  /** In lower case, as drivers compare them. */
+  /** The accepted parameter names, in lower case because drivers ignore case. */
   readonly known: readonly string[];
   /** Any parameter with this prefix is accepted too. */
   readonly prefix?: string;

@@ -97,7 +97,7 @@ export function resizeBegun(
   });
 }
 
-/** The volume has grown, and a node must expand its file system. */
+/** Marks a claim as waiting for a node to expand its file system. */
 export function nodeResizePending(claim: PersistentVolumeClaim, time: string): PersistentVolumeClaim {
   const pending = condition(
     "FileSystemResizePending",

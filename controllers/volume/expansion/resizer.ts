@@ -60,8 +60,8 @@ export const concernsResizer = (claim: PersistentVolumeClaim, volume: Persistent
   wantsExpansion(claim, volume) || hasAnnotation(volume, PRE_RESIZE_CAPACITY);
 
 /**
- * The driver that resizes a volume: its own, or for a migrated plugin the one that the expand controller has named.
- * Source: csiResizer.CanSupport.
+ * Finds the driver that resizes a volume. For a migrated in-tree plugin, uses the driver named by the expand
+ * controller. Source: csiResizer.CanSupport.
  */
 const resizerOf = (
   drivers: Drivers,

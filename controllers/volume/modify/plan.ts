@@ -87,7 +87,7 @@ const modifying = (time: string, message: string): PersistentVolumeClaimConditio
   message,
 });
 
-/** The class does not exist: the conditions stay as they are. */
+/** Marks a modification as pending because its class does not exist. Leaves the conditions unchanged. */
 export const modifyPending = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { modifyVolumeStatus: { ...claim.status?.modifyVolumeStatus, status: "Pending" } });
 
@@ -100,7 +100,7 @@ export const modifyBegun = (claim: PersistentVolumeClaim, target: string, time: 
     ]),
   });
 
-/** The driver has refused, or has not answered. Only an invalid argument makes the request infeasible. */
+/** Records a driver error in the claim's status. Only an invalid argument makes the request infeasible. */
 export function modifyFailed(claim: PersistentVolumeClaim, error: DriverError, time: string): PersistentVolumeClaim {
   const target = claim.status?.modifyVolumeStatus?.targetVolumeAttributesClassName ?? "";
   const how = DriverError.isFinal(error) ? "failed. Waiting for retry." : "is still in progress.";
@@ -130,6 +130,6 @@ export function modifyDone(claim: PersistentVolumeClaim, target: string): Persis
   return { ...done, status };
 }
 
-/** No change is under way any more; the last error stays in the conditions. */
+/** Clears the claim's modification status, keeping the last error in its conditions. */
 export const clearModifyStatus = (claim: PersistentVolumeClaim): PersistentVolumeClaim =>
   withClaimStatus(claim, { conditions: claim.status?.conditions?.filter((c) => !isModifying(c)) });

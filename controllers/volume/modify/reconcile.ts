@@ -1,5 +1,5 @@
 /**
- * The other half of the external resizer: sets the parameters of the VolumeAttributesClass that a claim names. Source:
+ * Applies a claim's VolumeAttributesClass parameters to its volume, as the external resizer does. Source:
  * external-resizer pkg/modifycontroller.
  */
 import type { Informer } from "../../../client/client.js";

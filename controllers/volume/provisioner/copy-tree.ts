@@ -34,7 +34,7 @@ export function copyTree(source: string, target: string): void {
   }
 
   function copyDirectory(from: Buffer, to: Buffer, { mode }: BigIntStats, isTop: boolean): void {
-    // as bytes, because a name need not be valid UTF-8
+    // Read names as bytes, because they may not be valid UTF-8.
     const names = readdirSync(from, "buffer");
     // the owner keeps full access, or the copy could be neither filled nor removed
     mkdirSync(to, { recursive: isTop });

@@ -32,7 +32,7 @@ const WORKERS = 64;
  */
 const RESYNC_DELAY_MS = 1000;
 
-/** The informers of its context show only the nodes of this process. */
+/** Creates a provisioner for this process's nodes. Its informers must hide all other nodes. */
 export const createNodeProvisioner = (drivers: Drivers): Controller => ({
   name: "node-provisioner",
   start(ctx) {

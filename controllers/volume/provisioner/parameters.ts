@@ -23,7 +23,7 @@ const SECRET_USES = {
   ControllerModify: "controller-modify-",
 } as const;
 type SecretUse = keyof typeof SECRET_USES;
-/** These also have deprecated parameters, such as `csiNodeStageSecretName`. */
+/** The Secret uses that also have deprecated parameter names, such as `csiNodeStageSecretName`. */
 const DEPRECATED: readonly SecretUse[] = ["Provisioner", "ControllerPublish", "NodeStage", "NodePublish"];
 
 const KNOWN: ReadonlySet<string> = new Set([

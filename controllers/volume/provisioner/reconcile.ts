@@ -90,8 +90,8 @@ export function driverForClaim(
 }
 
 /**
- * The driver that deletes a volume: the one that made it, or for a volume made by hand its CSI driver. Undefined where
- * that is not simulated. Source: isProvisionerForVolume.
+ * Finds the simulated driver that deletes a volume, if any: its provisioner, or the CSI driver of a static volume.
+ * Source: isProvisionerForVolume.
  */
 export const driverForVolume = (drivers: Drivers, volume: PersistentVolume): VolumeDriver | undefined =>
   drivers(annotation(volume, MIGRATED_TO)) ?? drivers(annotation(volume, PROVISIONED_BY) ?? volume.spec.csi?.driver);

@@ -33,7 +33,7 @@ function copyRecorded(from: RecordedFolder, to: RecordedFolder): void {
   else rmSync(to.owners, { force: true });
 }
 
-/** `path`: the directory of a volume, which is in `root`. */
+/** Creates the snapshot storage under `root`. `path` maps a volume name to its directory there. */
 export function createSnapshotFolders(root: string, path: (volumeName: string) => string): SnapshotFolders {
   const ofVolume = (name: string): RecordedFolder => ({ files: path(name), owners: join(root, `.${name}.owners`) });
   const nameOf = (handle: string): string =>

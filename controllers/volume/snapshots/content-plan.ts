@@ -102,7 +102,7 @@ export const readyStatus = ({ handle, size, created }: TakenSnapshot): ContentSt
   ...(size > 0 && { restoreSize: size }),
 });
 
-/** The driver has deleted the snapshot. Source: clearVolumeContentStatus. */
+/** Returns the content's status after the driver has deleted the snapshot. Source: clearVolumeContentStatus. */
 export const clearedStatus = ({ error }: ContentStatus = {}): ContentStatus => (error ? { error } : {});
 
 /**

@@ -75,7 +75,7 @@ function start(
     workers: 8,
     reconcile: (key) => snapshotter.sync(key),
   });
-  // Informers must not throw, and a definition of the user's own may allow objects without a spec.
+  // Guard against a missing spec: a user-supplied CRD may allow that, and informers must not throw.
   informers.snapshots.addIndex(SNAPSHOTS_BY_CLAIM, ({ metadata, spec }) => {
     const claim = spec?.source?.persistentVolumeClaimName;
     return claim === undefined ? [] : [`${metadata.namespace}/${claim}`];

@@ -45,7 +45,7 @@ function countersOf({ metrics, server }: SetupContext, zones: readonly string[])
   };
 }
 
-/** `cache [TTL] [ZONES...] { … }`. Source: CoreDNS plugin/cache/setup.go. */
+/** Sets up the `cache [TTL] [ZONES...] { … }` directive. Source: CoreDNS plugin/cache/setup.go. */
 export const setup: PluginSetup = (directive, context, all) => {
   requireOnce(all);
   const options = cacheOptions(directive, context.block.zones);

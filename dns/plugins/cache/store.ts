@@ -4,7 +4,7 @@ export interface DnsCacheItem {
   readonly answer: DnsAnswer;
   /** When the answer arrived, in milliseconds. */
   readonly stored: number;
-  /** Its TTL then, in seconds. */
+  /** The answer's TTL when it was cached, in seconds. */
   readonly ttl: number;
   /** The number of queries, and the time of the last one in milliseconds. */
   hits: number;
@@ -39,7 +39,7 @@ export class DnsCache {
     return this.#items.get(key);
   }
 
-  /** True if another item was removed. */
+  /** Stores an item. Returns true if another item was evicted. */
   put(key: string, item: DnsCacheItem): boolean {
     const full = this.#items.size >= this.capacity && !this.#items.has(key);
     const [oldest] = full ? this.#items.keys() : [];

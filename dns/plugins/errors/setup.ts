@@ -7,7 +7,7 @@ import { type Consolidation, type DnsLogLevel, errors, type ScheduleFlush } from
 const LEVELS: readonly string[] = ["warning", "error", "info", "debug"] satisfies DnsLogLevel[];
 const MAX_REGEXP = 10_000;
 
-/** `consolidate DURATION REGEXP [LEVEL] [show_first]`. */
+/** Parses `consolidate DURATION REGEXP [LEVEL] [show_first]`. */
 function consolidationOf(property: CorefileDirective): Consolidation {
   const { line } = property;
   const [duration, written, ...options] = argsOf(property, 2, 4);

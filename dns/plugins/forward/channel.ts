@@ -28,7 +28,7 @@ const REASONS: Readonly<Record<string, string>> = {
   ENETUNREACH: "network is unreachable",
 };
 
-/** An error in Go's words, as CoreDNS logs it. */
+/** Creates a network error with the message that CoreDNS would log. */
 const networkError = (operation: string, endpoint: UpstreamAddress, error: NodeJS.ErrnoException): Error =>
   new Error(`${operation} ${addressOf(endpoint)}: ${REASONS[error.code ?? ""] ?? error.message}`);
 

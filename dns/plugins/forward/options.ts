@@ -25,7 +25,7 @@ export interface ForwardOptions {
   readonly policy: "random" | "round_robin" | "sequential";
   readonly forceTcp: boolean;
   readonly preferUdp: boolean;
-  /** A server that has failed more often than this counts as down; 0: it never does. */
+  /** The failure count above which a server is considered down. 0 disables the limit. */
   readonly maxFails: number;
   /** The maximum number of attempts for a query. 0 retries until the deadline. */
   readonly maxAttempts: number | undefined;
@@ -67,7 +67,7 @@ const DEFAULTS: Omit<ForwardOptions, "from" | "to"> = {
 };
 const UNSUPPORTED: readonly string[] = ["tls", "tls_servername", "doh_method", "resolver", "source_address"];
 
-/** Go's strconv.ParseUint with 32 bits. */
+/** Parses a 32-bit unsigned integer like Go's strconv.ParseUint. */
 function uintOf(text: string, line: number): number {
   if (!/^\d+$/.test(text))
     throw new CorefileError(line, `strconv.ParseUint: parsing ${JSON.stringify(text)}: invalid syntax`);
@@ -179,7 +179,10 @@ function serversOf(file: string): UpstreamAddress[] {
   );
 }
 
-/** One argument: an address with or without a port, or a file. Source: CoreDNS plugin/pkg/parse HostPortOrFile. */
+/**
+ * Parses an upstream argument, which is either a file name or an address with an optional port. Source: CoreDNS
+ * plugin/pkg/parse HostPortOrFile.
+ */
 function endpointsOf(text: string, folder: string): UpstreamAddress[] {
   const { transport, rest } = splitTransport(text);
   if (transport !== "dns")

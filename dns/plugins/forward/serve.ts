@@ -57,7 +57,7 @@ export function policyOf(
   };
 }
 
-/** The question for the other server: the client's, with a new id. */
+/** Builds the upstream query by copying the client's query with a new ID. */
 const outgoing = ({ flags, question, edns }: DnsRequest, random: () => number): Buffer =>
   encode({ id: Math.floor(random() * 0x10000), flags, question, edns });
 

@@ -12,7 +12,7 @@ export interface Upstream {
 }
 
 interface UpstreamOptions {
-  /** The time limit for an answer; in milliseconds, like the following. */
+  /** The response timeout. All durations in these options are in milliseconds. */
   readonly readTimeout: number;
   /** An unused channel is closed after this time. */
   readonly expire: number;

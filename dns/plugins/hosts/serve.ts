@@ -7,11 +7,11 @@ import { addressesOf, EMPTY, parseHosts, type Table } from "./table.js";
 export interface HostsOptions {
   /** An absolute path. */
   readonly file: string;
-  /** Lower case, without the trailing dot. */
+  /** The zones to serve, in lower case without the trailing dot. */
   readonly zones: readonly string[];
   /** The lines in the Corefile. */
   readonly inline: string;
-  /** Seconds. */
+  /** The record TTL in seconds. */
   readonly ttl: number;
   /** Whether addresses are resolved to names. */
   readonly reverse: boolean;

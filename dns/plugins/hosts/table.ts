@@ -50,7 +50,7 @@ export function parseHosts(text: string, zones: readonly string[], reverse: bool
 const wildcardOf = (name: string): string | undefined =>
   /^(?:\\.|[^.\\])+\./s.test(name) ? name.replace(/^(?:\\.|[^.\\])+/s, "*") : undefined;
 
-/** The addresses of a name in one family: its own, or else those of its wildcard. */
+/** Finds a name's addresses in one IP family: exact match first, then wildcard. */
 export function addressesOf({ addresses }: Table, name: string, family: 4 | 6): readonly DnsAddress[] {
   const of = (key: string): readonly DnsAddress[] => (addresses.get(key) ?? []).filter((a) => a.family === family);
   const own = of(name);

@@ -17,7 +17,7 @@ import type { ZonePort, ZoneView } from "./zone.js";
 export interface AnswerOptions {
   /** Lower case, without the trailing dot. PTR records point into the first zone that is not a reverse zone. */
   readonly zones: readonly string[];
-  /** Seconds. */
+  /** The record TTL in seconds. */
   readonly ttl: number;
   /** How names such as `10-0-0-1.<namespace>.pod` are answered: always, only for existing pods, or never. */
   readonly pods: PodsMode;

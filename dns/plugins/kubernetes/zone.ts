@@ -35,9 +35,11 @@ export type ZoneEndpoint = EndpointName &
   );
 
 interface EndpointName {
-  /** Its label below the service: its hostname, or its address with dashes. */
+  /** The endpoint's DNS label: its hostname, or else its dashed IP address. */
   readonly host: string;
-  /** Its label with `endpoint_pod_names`: its hostname, the name of its pod, or its address with dashes. */
+  /**
+   * The endpoint's DNS label with `endpoint_pod_names`: its hostname, else its pod name, else its dashed IP address.
+   */
   readonly podHost: string;
   readonly ports: readonly ZonePort[];
   /** The labels of the slice. */
@@ -156,7 +158,7 @@ function sliceOf(object: EndpointSlice): Slice {
 }
 
 interface ZonePod {
-  /** `namespace/address` */
+  /** The pod's index keys, formatted as `namespace/address`. */
   readonly addresses: readonly string[];
   readonly labels: ZoneLabels;
 }
@@ -231,7 +233,7 @@ export class ClusterZone implements ZoneView {
    */
   readonly #hosts = { host: new Map<string, Hosts>(), podHost: new Map<string, Hosts>() };
 
-  /** `now`: milliseconds since the epoch. */
+  /** `now` returns milliseconds since the epoch. */
   constructor(private readonly now: () => number) {
     this.#modified = now();
   }
@@ -333,7 +335,7 @@ export class ClusterZone implements ZoneView {
     return this.#services.get(`${namespace}/${name}`);
   }
 
-  /** `by`: which of an endpoint's two labels is used. */
+  /** Returns a Service's endpoints. `by` selects which endpoint label is compared with `host`. */
   endpoints(namespace: string, service: string, host = "", by: "host" | "podHost" = "host"): readonly ZoneEndpoint[] {
     const key = `${namespace}/${service}`;
     let hosts = this.#hosts[by].get(key);

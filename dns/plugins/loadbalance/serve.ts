@@ -5,7 +5,7 @@ const isAddress = ({ data }: ResourceRecord): boolean => data.type === TYPE.A ||
 
 const isMail = ({ data }: ResourceRecord): boolean => data.type === TYPE.MX;
 
-/** The items in a random order. `random`: from 0 up to 1. */
+/** Returns the items in random order. `random` must return a number in [0, 1). */
 function shuffle<T>(list: readonly T[], random: () => number): T[] {
   const all = [...list];
   for (let i = 0; i < all.length - 1; i++) {

@@ -3,7 +3,7 @@ import { linesOf, requireOnce, unknownProperty } from "../../corefile/read.js";
 import type { PluginSetup } from "../../plugin.js";
 import { loadbalance } from "./serve.js";
 
-/** `loadbalance [round_robin]`. Source: CoreDNS plugin/loadbalance/setup.go. */
+/** Sets up the `loadbalance [round_robin]` directive. Source: CoreDNS plugin/loadbalance/setup.go. */
 export const setup: PluginSetup = (directive, _context, all) => {
   requireOnce(all);
   const [policy = "round_robin", ...more] = directive.args;

@@ -14,7 +14,7 @@ export const COMBINED = `${COMMON} "{>opcode}"`;
 interface DnsLogEntry {
   readonly request: DnsRequest;
   readonly answer: DnsAnswer;
-  /** In milliseconds. */
+  /** The query's duration in milliseconds. */
   readonly took: number;
 }
 

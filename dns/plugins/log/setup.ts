@@ -15,7 +15,7 @@ function classesOf(property: CorefileDirective): ResponseClass[] {
   });
 }
 
-/** `log [NAMES...] [FORMAT] { class CLASSES... }`. Source: CoreDNS plugin/log/setup.go. */
+/** Parses `log [NAMES...] [FORMAT] { class CLASSES... }`. Source: CoreDNS plugin/log/setup.go. */
 function rulesOf(directive: CorefileDirective): DnsLogRule[] {
   const { args } = directive;
   const last = args.at(-1) ?? "";

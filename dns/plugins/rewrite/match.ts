@@ -9,7 +9,7 @@ export type Replace = (name: string) => string | undefined;
 
 const MAX_REGEXP = 10_000;
 
-/** Lower case, with a dot at the end. Source: CoreDNS plugin/normalize.go. */
+/** Normalizes a name to lower case with a trailing dot. Source: CoreDNS plugin/normalize.go. */
 export const normalized = (name: string): string => `${zoneOf(name)}.`;
 
 /** Inserts the groups of a match: `{1}` is the first. Source: CoreDNS plugin/rewrite/name.go. */

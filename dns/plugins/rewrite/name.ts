@@ -9,8 +9,8 @@ interface AnswerRewrites {
 }
 
 /**
- * `answer auto`, `answer name FROM TO`, `answer value FROM TO`. Source: CoreDNS plugin/rewrite/name.go
- * parseAnswerRules.
+ * Parses the options `answer auto`, `answer name FROM TO` and `answer value FROM TO`. Source: CoreDNS
+ * plugin/rewrite/name.go parseAnswerRules.
  */
 function answersOf(match: string, args: readonly string[], line: number): AnswerRewrites {
   if (args.length < 2) throw new CorefileError(line, `invalid arguments for ${match} rule`);

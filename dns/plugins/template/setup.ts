@@ -54,7 +54,7 @@ const unknown = (property: CorefileDirective): CorefileError =>
     ? new CorefileError(property.line, `${property.name} is not supported`)
     : argError(property);
 
-/** `template CLASS TYPE [ZONES...] { … }`. Throws CorefileError. Source: CoreDNS plugin/template/setup.go. */
+/** Parses `template CLASS TYPE [ZONES...] { … }`. Throws CorefileError. Source: CoreDNS plugin/template/setup.go. */
 function templateOf(directive: CorefileDirective, blockZones: readonly string[]): Template {
   const { line } = directive;
   const [classText, type, ...zones] = argsOf(directive, 2, Number.POSITIVE_INFINITY);

@@ -12,7 +12,7 @@ import { type ContainerStart, snapshotLookup } from "./start.js";
 
 const decoded = (value: string): string => Buffer.from(value, "base64").toString();
 
-/** All values of an object as text. The `binaryData` of a ConfigMap is left out. */
+/** Returns the values of a ConfigMap or Secret as strings, excluding `binaryData`. */
 const textsOf = (find: Lookup, kind: ConfigKind, name: string | undefined): [string, string][] =>
   Object.entries<string>(find(kind, name ?? "")?.data ?? {}).map(([key, value]) => [
     key,
@@ -43,7 +43,7 @@ function resourceValue({ podEnv, container }: ContainerStart, ref: ResourceField
   return other && resourceField(ref, other, main ? defaults : undefined);
 }
 
-/** Undefined if the source is optional and does not exist. */
+/** Resolves a variable's `valueFrom`. Returns undefined if an optional source is missing. */
 function valueFrom(
   start: ContainerStart,
   { fieldRef, resourceFieldRef, configMapKeyRef, secretKeyRef, fileKeyRef }: EnvVarSource,

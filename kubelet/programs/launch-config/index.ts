@@ -96,7 +96,7 @@ export function launchConfigOf(
   return {
     ...baseConfig({ ...snapshot, podEnv, container }),
     processes: processesOf(podEnv.pod(), c),
-    // A resize can change them while the container runs.
+    // A resize can change the limits while the container runs.
     limits: () => limitsOf(podEnv.pod(), c.spec, podEnv.node()),
   };
 }

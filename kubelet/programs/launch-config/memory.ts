@@ -16,7 +16,7 @@ function podMemoryLimit({ spec }: Pod): number | undefined {
   return quantityValue(aggregateContainers(spec, "limits").memory);
 }
 
-/** In bytes; undefined if there is no limit. */
+/** Returns the size limit of a memory-backed emptyDir in bytes, or undefined if it is unlimited. */
 export function tmpfsSize(
   pod: Pod,
   node: Node | undefined,

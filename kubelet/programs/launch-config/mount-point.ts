@@ -22,7 +22,9 @@ const PLUGINS = {
 } as const;
 const pluginOf = (volume: Volume): string | undefined => Object.entries(PLUGINS).find(([name]) => name in volume)?.[1];
 
-/** Undefined if the kind is known only when the program starts. */
+/**
+ * Returns whether a mount's source is a file or a directory, or undefined if that is unknown until the program starts.
+ */
 function kindOf(
   volume: Volume,
   { subPath = "", subPathExpr = "" }: VolumeMount,

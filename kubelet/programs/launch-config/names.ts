@@ -10,14 +10,14 @@ const MAX_FQDN_LENGTH = 64;
 
 export interface PodHostname {
   readonly host: string;
-  /** "" where the pod has no subdomain. */
+  /** The pod's DNS domain, or "" if it has no subdomain. */
   readonly domain: string;
 }
 
 const shortened = (name: string): string =>
   name.length > MAX_HOSTNAME_LENGTH ? name.slice(0, MAX_HOSTNAME_LENGTH).replace(/[-.]+$/, "") : name;
 
-/** `clusterDomain`: for example `cluster.local`. */
+/** Computes a pod's host name and domain under a cluster domain such as `cluster.local`. */
 export function namesOf({ metadata, spec }: Pod, clusterDomain: string): PodHostname {
   if (spec.hostnameOverride) return { host: shortened(spec.hostnameOverride), domain: "" };
   const domain = spec.subdomain ? `${spec.subdomain}.${metadata.namespace}.svc.${clusterDomain}` : "";

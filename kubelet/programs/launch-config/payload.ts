@@ -35,7 +35,7 @@ const contentsOf = (kind: ConfigKind, { data = {}, binaryData = {} }: ConfigObje
     ),
   ]);
 
-/** Undefined if one of the keys does not exist, and is not optional. */
+/** Builds the files for a ConfigMap or Secret. Returns undefined if a required key is missing. */
 function objectFiles(
   contents: ReturnType<typeof contentsOf>,
   { items = [], optional }: ConfigMapProjection,
@@ -76,7 +76,7 @@ function tokenOwner({ spec }: Pod): number | undefined {
   return users.size === 1 ? [...users][0] : undefined;
 }
 
-/** Undefined if a source does not exist, and is not optional. */
+/** Builds a volume's files. Returns undefined if a required source is missing. */
 export function filesOf(volume: Volume, sources: Sources, read: DependencyReader): readonly VolumeFile[] | undefined {
   const { podEnv, find } = sources;
   const { configMap, secret, downwardAPI, projected } = volume;

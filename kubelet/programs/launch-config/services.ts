@@ -30,7 +30,8 @@ function* variablesOf({ metadata, spec }: StoredService): Generator<[string, str
 }
 
 /**
- * `links`: the pod has `enableServiceLinks`. A service `kubernetes` in the pod's namespace then replaces the cluster's.
+ * Builds the Service environment variables. With `links` (`enableServiceLinks`), a `kubernetes` Service in the pod's
+ * namespace overrides the default one.
  */
 export function serviceVariables(
   services: readonly StoredService[],

@@ -45,7 +45,7 @@ function* namesOf(container: Container, spec: PodSpec): Generator<ConfigSourceNa
     if (configMap) yield ["ConfigMap", configMap.name];
     if (secret) yield ["Secret", secret.secretName];
     for (const source of projected?.sources ?? []) {
-      // Left out, as it never changes, and nearly every pod has it.
+      // Skip the root CA ConfigMap, which never changes and is mounted by nearly every pod.
       if (source.configMap && source.configMap.name !== ROOT_CA) yield ["ConfigMap", source.configMap.name];
       if (source.secret) yield ["Secret", source.secret.name];
     }

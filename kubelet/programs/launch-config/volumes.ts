@@ -60,7 +60,7 @@ function claimSource(
   return { kind: "folder", folder, type, size, mode: NEW_FILESYSTEM_MODE, ...group };
 }
 
-/** The volume as the container sees it. `isFixed`: later changes of its sources do not reach it. */
+/** Resolves a volume to a mount source. If `isFixed` is true, later changes to the volume's sources are not visible. */
 export function sourceOf(start: ContainerStart, volume: Volume, isFixed: boolean): VolumeSource {
   const { podEnv } = start;
   const pod = podEnv.pod();
