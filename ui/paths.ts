@@ -12,7 +12,7 @@ const API_PREFIXES: ReadonlyMap<string, string> = new Map([
 const pluralOf = (kind: string): string =>
   (kind.endsWith("y") ? `${kind.slice(0, -1)}ies` : `${kind}${kind.endsWith("s") ? "es" : "s"}`).toLowerCase();
 
-/** Undefined for kinds that the page does not load. */
+/** Returns an object's API path, or undefined for a kind that the page does not load. */
 export function pathOf(key: string): string | undefined {
   const { kind, namespace, name } = parseSummaryKey(key);
   const group = API_PREFIXES.get(kind);

@@ -6,7 +6,7 @@ export interface SavedView {
   readonly selected?: string;
 }
 
-/** `token` identifies the cluster: another link can be opened in the same tab. */
+/** Loads the saved view for the cluster identified by `token`, since a tab can be reused for another cluster. */
 export function loadView(token: string): SavedView {
   const saved = Object(loadChoice("sessionStorage", "selection"));
   return saved.token === token && typeof saved.namespace === "string" ? saved : { namespace: "" };

@@ -9,7 +9,7 @@ import type { Texts } from "./texts/index.js";
 export interface PodContainer {
   readonly name: string;
   readonly image: string;
-  /** `80/TCP` */
+  /** The container's ports, formatted like `80/TCP`. */
   readonly ports: readonly string[];
 }
 
@@ -23,7 +23,7 @@ export interface Details {
   /** A sentence for each command that was not really run. */
   readonly skipped?: readonly string[];
   readonly yaml?: string;
-  /** Only for pods. */
+  /** The object's containers, if it is a pod. */
   readonly containers?: readonly PodContainer[];
   /** The reason if there is neither YAML nor an explanation. */
   readonly gone?: string;
@@ -46,7 +46,7 @@ export interface PageState {
   readonly isLive: boolean;
   /** The moment that is shown; undefined means now. */
   readonly moment: number | undefined;
-  /** "" shows all namespaces of the user. */
+  /** The selected namespace, or "" for all of the user's namespaces. */
   readonly namespace: string;
   readonly details: Details | undefined;
   readonly isPlaying: boolean;
@@ -58,7 +58,7 @@ export interface PageState {
   /** Undefined if no lab has begun. */
   readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;
-  /** Only in a class. */
+  /** What a learner needs to work locally. Set only in a class. */
   readonly kit?: Kit;
 }
 

@@ -1,7 +1,7 @@
 /** Keeps the user's choices in the browser. Where storage is blocked, they last until the page is reloaded. */
 type StorageArea = "localStorage" | "sessionStorage";
 
-/** Another release may have written the value, so the caller checks its type. */
+/** Loads a saved preference. Callers must validate it, because another release may have written it. */
 export function loadChoice(area: StorageArea, name: string): unknown {
   try {
     return JSON.parse(globalThis[area].getItem(`mockube-${name}`) ?? "");

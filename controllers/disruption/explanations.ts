@@ -1,4 +1,4 @@
-/** Why a budget allows no eviction, for `mockube why`. */
+/** Explains to `mockube why` why a PodDisruptionBudget allows no evictions. */
 import type { PodDisruptionBudget } from "../../client/api.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say, verbatim } from "../../client/component/phrase.js";

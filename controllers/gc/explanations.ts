@@ -1,4 +1,4 @@
-/** Why a deleted object is still there, for `mockube why`. */
+/** Explains to `mockube why` why a deleted object still exists. */
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { DecisionStatement, NamedObject } from "../../client/component/journal.js";
 import { say } from "../../client/component/phrase.js";

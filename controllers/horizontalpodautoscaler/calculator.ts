@@ -11,7 +11,10 @@ import type { AutoscalerSample, PodAmounts, Samples } from "./samples.js";
  * (--horizontal-pod-autoscaler-cpu-initialization-period).
  */
 const INITIALIZATION_MS = 5 * 60_000;
-/** --horizontal-pod-autoscaler-initial-readiness-delay. */
+/**
+ * The period after a pod's start in which readiness changes count as initial
+ * (--horizontal-pod-autoscaler-initial-readiness-delay).
+ */
 const READINESS_DELAY_MS = 30_000;
 
 /** How far a metric may be from its target before the autoscaler reacts. */

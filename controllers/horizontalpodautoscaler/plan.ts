@@ -55,7 +55,7 @@ type AutoscalerConditions = readonly HorizontalPodAutoscalerCondition[];
 /** A condition to set. */
 type ConditionUpdate = readonly [type: string, status: "True" | "False", reason: string, message: string];
 
-/** --horizontal-pod-autoscaler-tolerance. */
+/** The relative deviation from the target that causes no scaling (--horizontal-pod-autoscaler-tolerance). */
 const TOLERANCE = 0.1;
 
 /** Sets a condition. Its transition time changes only with its status. */

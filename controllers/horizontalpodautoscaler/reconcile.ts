@@ -30,7 +30,7 @@ import {
 export const AUTOSCALERS = { group: "autoscaling", version: "v2", resource: "horizontalpodautoscalers" } as const;
 const POD_METRICS = { group: "metrics.k8s.io", version: "v1beta1", resource: "pods" } as const;
 const GVK = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler" };
-/** --horizontal-pod-autoscaler-sync-period. */
+/** The interval between syncs of an autoscaler (--horizontal-pod-autoscaler-sync-period). */
 export const SYNC_MS = 15_000;
 /** The number of attempts in client-go's retry.DefaultRetry. */
 const ATTEMPTS = 5;

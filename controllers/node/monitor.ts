@@ -14,7 +14,7 @@ import { isEvictionTaint, missingEvictionTaint } from "./plan.js";
 import { Zones } from "./zones.js";
 
 const LEASE_NAMESPACE = "kube-node-lease";
-/** --node-monitor-period */
+/** The interval between node health checks (--node-monitor-period). */
 const PERIOD_MS = 5_000;
 
 /** Checks the health of all nodes. */

@@ -14,7 +14,7 @@ import { modifyIfSameUid } from "../runtime/writes.js";
 import { type Collected, isTerminatedOrTerminating, planCollection } from "./plan.js";
 
 const PERIOD_MS = 20_000;
-/** --terminated-pod-gc-threshold */
+/** The number of terminated pods to keep (--terminated-pod-gc-threshold). */
 const THRESHOLD = 12_500;
 const FINISHING_INDEX = "podgc/leaving";
 

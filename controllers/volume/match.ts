@@ -1,5 +1,5 @@
 /**
- * Which volume a claim gets. Pure. Source: component-helpers storage/volume FindMatchingVolume,
+ * Matches claims to volumes. Pure. Source: component-helpers storage/volume FindMatchingVolume,
  * pkg/controller/volume/persistentvolume/index.go.
  */
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";

@@ -16,7 +16,7 @@ export function nodeProblem(node: NodeObjectSummary): "stopped" | "notReady" | u
   return node.ready ? undefined : "notReady";
 }
 
-/** Pods without a node come last, in a group without a name. */
+/** Groups pods by node. Unscheduled pods come last, in an unnamed group. */
 export function nodesOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly NodeModel[] {
   const nodes = new Map<
     string,

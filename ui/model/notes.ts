@@ -6,13 +6,13 @@ import type { PodSlot } from "./workloads.js";
 
 export interface PodNotes {
   readonly dnsNames: readonly string[];
-  /** It is ready and has a subdomain, but DNS has no name for it. */
+  /** The pod is ready and has a subdomain, but has no DNS record. */
   readonly lacksDnsName: boolean;
-  /** Compared with the selector of the selected Service. */
+  /** The pod's labels, compared with the selected Service's selector. */
   readonly labels: readonly LabelMatch[];
 }
 
-/** The details panel lists all names. */
+/** The maximum number of DNS names on a pod's card. The details panel lists them all. */
 const MAX_DNS_NAMES = 2;
 
 export function notesOf({ dnsNames, selected }: ViewModel, { key, look, pod }: PodSlot): PodNotes {

@@ -1,4 +1,4 @@
-/** Finds which pods NetworkPolicies select, and from where these may be reached. Pure. */
+/** Finds the pods that NetworkPolicies select, and the sources that may connect to them. Pure. */
 import { matchesValidSelector } from "../../api/kinds/labels.js";
 import type { LabelSelector } from "../../api/kinds/schema/api/meta.v1.js";
 import type { ClusterSnapshot } from "../history/history.js";
@@ -8,20 +8,20 @@ import { rootOwner } from "./workloads.js";
 export interface PolicyModel {
   readonly key: string;
   readonly policy: PolicySummary;
-  /** The keys of the pods that it selects. */
+  /** The keys of the pods that the policy selects. */
   readonly pods: ReadonlySet<string>;
   /**
-   * Who may reach these pods: names of workloads, selectors without a pod, and addresses. Undefined if the policy does
-   * not limit this.
+   * The allowed sources: workload names, unmatched selectors and addresses. Undefined if the policy does not restrict
+   * ingress.
    */
   readonly sources: readonly string[] | undefined;
-  /** The keys of the workloads and pods among them. */
+  /** The keys of the workloads and pods that are allowed to connect. */
   readonly allowed: ReadonlySet<string>;
   /** A rule allows all connections. */
   readonly isOpen: boolean;
 }
 
-/** `app=api, tier in (back)`, as kubectl writes selectors. */
+/** Formats a selector as kubectl does: `app=api, tier in (back)`. */
 function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelector): string {
   const pairs = Object.entries(matchLabels).map(([key, value]) => `${key}=${value}`);
   return [

@@ -13,7 +13,7 @@ export interface ReasonSummary {
   readonly sentence: string;
   /** The next scheduled event, such as a retry. */
   readonly next?: object;
-  /** The reasons of the objects that it waits for. */
+  /** The reasons of the objects that this object is waiting for. */
   readonly below: readonly ReasonSummary[];
 }
 
@@ -25,11 +25,11 @@ export interface Explained {
   readonly text: string;
 }
 
-/** The reasons at the end of the chain. */
+/** Returns the root causes at the end of a chain of reasons. */
 const causes = (reason: ReasonSummary): ReasonSummary[] =>
   reason.below.length === 0 ? [reason] : reason.below.flatMap(causes);
 
-/** The reason's own part of its sentence, without the reasons below. */
+/** Returns a reason's sentence without its nested reasons. */
 function ownSentence({ sentence, because, rule }: ReasonSummary): string {
   const cause = because.replace(/\.$/, "");
   return `${sentence.slice(0, sentence.indexOf(cause))}${cause}${rule ? ` (${rule})` : ""}`;
@@ -61,11 +61,11 @@ export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
 /** What an object waits for. */
 export interface WaitReason {
   readonly text: string;
-  /** The cause without the name of its object, where there is little room. */
+  /** The cause without the object's name, for narrow layouts. */
   readonly short: string;
   /** Whether the cause will not resolve by itself. */
   readonly isStuck: boolean;
-  /** The pods that cause it, with their states when the server said so. */
+  /** The pods that cause the wait, with their states when the reason was reported. */
   readonly causes: readonly (readonly [pod: string, state: string])[];
 }
 

@@ -13,7 +13,7 @@ export type Relation =
   | "usedBy"
   | "storesIn";
 
-/** In the order of the panel. */
+/** The relations in the order that the details panel lists them. */
 const RELATIONS: readonly Relation[] = [
   "managedBy",
   "manages",
@@ -25,7 +25,7 @@ const RELATIONS: readonly Relation[] = [
   "storesIn",
 ];
 
-/** Each kind manages those after it. */
+/** Owner kinds, ordered so that an owner precedes the kinds that it manages. */
 const OWNERS = [
   "CronJob",
   "Deployment",
@@ -36,7 +36,7 @@ const OWNERS = [
   "ReplicationController",
   "Pod",
 ];
-/** Requests go from each kind to those after it. */
+/** Networking kinds, in the order that a request passes through them. */
 const ROUTING_KINDS = ["Ingress", "Service", "NetworkPolicy"];
 const STORAGE = ["PersistentVolumeClaim", "PersistentVolume"];
 

@@ -8,7 +8,7 @@ import { addTo } from "./lists.js";
 type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
 
 interface EndpointModel {
-  /** The key of its pod, or "" for a plain address. */
+  /** The key of the endpoint's pod, or "" for a plain address. */
   readonly key: string;
   readonly name: string;
   readonly ready: boolean;
@@ -50,7 +50,7 @@ function conditionOf(
   return pods.some(({ labels }) => matchesValidSelector({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
-/** `only`: the name of the one Service to look at. */
+/** Builds the view models of Services. `only` restricts the result to the Service with that name. */
 export function servicesOf(
   snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
@@ -95,7 +95,7 @@ export function dnsNamesOf(services: readonly ServiceModel[]): ReadonlyMap<strin
   return names;
 }
 
-/** `web-0.nginx`, which resolves within the namespace. */
+/** Shortens a DNS name to the form that resolves within its namespace, such as `web-0.nginx`. */
 export const shortDnsName = (name: string): string => name.split(".", 2).join(".");
 
 /** Why DNS does not publish the hostname of a pod that has a subdomain. Undefined if it does. */
@@ -113,7 +113,7 @@ export function hostnameProblem(
 }
 
 export interface LabelMatch {
-  /** `app=web` */
+  /** The formatted label, such as `app=web`. */
   readonly text: string;
   readonly isMatch: boolean;
 }

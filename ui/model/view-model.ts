@@ -15,7 +15,7 @@ export interface ViewModel {
   readonly volumes: VolumesModel;
   readonly nodes: readonly NodeModel[];
   readonly policies: readonly PolicyModel[];
-  /** By the keys of the pods. */
+  /** Each pod's DNS names, by pod key. */
   readonly dnsNames: ReadonlyMap<string, readonly string[]>;
   /** The selected object, if it is a Service. */
   readonly selected?: ServiceModel;

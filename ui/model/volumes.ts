@@ -9,7 +9,7 @@ export interface ClaimModel {
   readonly key: string;
   readonly claim: ClaimSummary;
   readonly condition: ClaimCondition;
-  /** The keys of the pods that use it. */
+  /** The keys of the pods that use the claim. */
   readonly pods: readonly string[];
 }
 

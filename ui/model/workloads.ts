@@ -19,7 +19,7 @@ export interface PodSlot {
   readonly name: string;
   readonly look: PodDisplayState;
   readonly pod?: PodSummary;
-  /** What is wrong with its node. */
+  /** The problem with the pod's node, if any. */
   readonly nodeTrouble?: "stopped" | "notReady";
   readonly claims: readonly { readonly name: string; readonly claim?: ClaimSummary }[];
 }
@@ -45,7 +45,7 @@ const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummar
 /** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
 export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): string | undefined {
   let top = owner;
-  // limited, because the owners in a broken object can form a loop
+  // Limit the depth, because invalid owner references can form a cycle.
   for (let i = 0; i < 5; i++) {
     const next = snapshot.get(top ?? "")?.owner;
     if (next === undefined || !snapshot.has(next)) break;

@@ -73,7 +73,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
           done(error);
         },
       });
-      // changes of this turn come with the next line
+      // Changes from the current event loop turn are sent in the next line.
       lines.push(`${JSON.stringify(initial.start())}\n`);
       readers.add(lines);
       return lines;

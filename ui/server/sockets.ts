@@ -6,10 +6,10 @@ import { SOCKET_PROTOCOL } from "../terminal/protocol.js";
 import { isAllowedHost, isCrossOrigin } from "./hosts.js";
 import type { SiteFinder } from "./site.js";
 
-/** More than a user pastes into a terminal. */
+/** The message size limit, large enough for any realistic paste. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 
-/** Returns a function that closes all connections. */
+/** Accepts WebSocket connections. Returns a function that closes them all. */
 export function acceptSockets(server: Server, host: string, siteOf: SiteFinder): () => void {
   let sockets: WebSocketServer | undefined;
   server.on("upgrade", async (request, connection, head) => {

@@ -48,7 +48,7 @@ export function attachShell(socket: WebSocket, shell: TerminalShell): void {
       socket.close();
     }
   });
-  // as when the user closes the window of a terminal
+  // Disconnecting ends the shell, like closing a terminal window.
   socket.on("close", () => shell.kill());
 }
 

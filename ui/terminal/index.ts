@@ -67,7 +67,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   // the tab key goes to the shell, so Shift+Tab leaves the terminal for keyboard users
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   acceptInsertedText(terminal);
-  // not onData, which also reports the terminal's own answers to the shell
+  // Use DOM events, because onData also fires for the terminal's automatic replies to the shell.
   for (const type of ["keydown", "input", "paste"]) element.addEventListener(type, onInput, { capture: true });
   const refit = (): void => {
     if (!element.hidden) fit.fit();
@@ -87,7 +87,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   }
   const sendSize = (): void => send({ columns: terminal.cols, rows: terminal.rows });
 
-  /** Resolves with the first prompt: if text were inserted earlier, the shell would run it at once. */
+  /** Starts a shell and resolves at its first prompt. Text pasted earlier would run immediately. */
   function begin(): Promise<void> {
     if (terminal.buffer.active.type === "alternate") terminal.write(LEAVE_FULL_SCREEN);
     const socket = connect();
@@ -115,7 +115,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
     hasPasted = false;
     if (shell) return send({ keys });
     prompt = begin();
-    // text is the start of a command, but a key such as Ctrl-D would end the new shell, too
+    // Forward only printable input, because a control key such as Ctrl-D would exit the new shell.
     if (keys >= " ") send({ keys });
   });
   function insert(text: string): void {
@@ -124,7 +124,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
     hasPasted = true;
   }
   const isFullScreen = (): boolean => shell !== undefined && terminal.buffer.active.type === "alternate";
-  // Ctrl-W searches in nano, but browsers close the tab, and unsaved text ends with the shell
+  // Guard against losing unsaved edits: Ctrl-W searches in nano, but closes the tab in browsers.
   const protectEditor = (event: Event): void => {
     if (isFullScreen()) event.preventDefault();
   };

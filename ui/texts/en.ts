@@ -1,4 +1,4 @@
-/** The English texts of the page. */
+/** The English UI strings. */
 export const en = {
   language: "en",
   live: "live",
@@ -85,7 +85,7 @@ export const en = {
   services: "Services",
   noServices: "No Services.",
   headless: "headless",
-  /** Short, so that they fit into the card of a Service. */
+  /** Service condition labels, kept short to fit on a card. */
   serviceConditions: { notReady: "no pod ready", noMatch: "no pod matches", noEndpoints: "no endpoints" },
   serviceFacts: { type: "Type", clusterIp: "Cluster IP", selector: "Selector" },
   noClusterIp: "None (headless): DNS returns the addresses of the pods",

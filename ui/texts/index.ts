@@ -3,5 +3,5 @@ import { ko } from "./ko.js";
 
 export type { PageTexts as Texts };
 
-/** The texts for a language such as `ko-KR`; English if there are none. */
+/** Returns the UI strings for a language such as `ko-KR`, falling back to English. */
 export const textsFor = (language: string): PageTexts => (language.startsWith("ko") ? ko : en);

@@ -1,4 +1,4 @@
-/** The Korean texts of the page. */
+/** The Korean UI strings. */
 import type { PageTexts } from "./en.js";
 
 export const ko: PageTexts = {

@@ -7,7 +7,7 @@ import { List } from "./list.js";
 import { Notes } from "./notes.js";
 import { ObjectButton } from "./object-button.js";
 
-/** The state of the pod: a short text of the page's own, or kubectl's status if something is wrong. */
+/** Returns a short label for a pod's state, or kubectl's status if the pod has a problem. */
 export function stateText({ look, pod }: Pick<PodSlot, "look" | "pod">, texts: Texts): string {
   if (look === "failing" || look === "starting")
     return pod?.status === "Running" ? texts.notReady : (pod?.status ?? "");

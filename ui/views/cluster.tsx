@@ -22,7 +22,7 @@ import { Workloads } from "./workloads.js";
 
 const NO_FILTER: ViewFilter = { query: "", problemsOnly: false };
 
-/** The view survives a reload. */
+/** Holds the selected view, and preserves it across reloads. */
 function useView(): readonly [ViewName, (view: ViewName) => void] {
   const [view, setView] = useState<ViewName>(
     () => VIEWS.find((name) => name === loadChoice("sessionStorage", "view")) ?? "map",

@@ -11,7 +11,7 @@ interface DotProps {
   readonly texts: Texts;
 }
 
-/** A class with its own check for changes, because of a thousand pods only a few change at a time. */
+/** A pod's symbol. This class component skips needless renders, because only a few of many pods change at a time. */
 class Dot extends Component<DotProps> {
   override shouldComponentUpdate(next: DotProps): boolean {
     return next.look !== this.props.look || next.texts !== this.props.texts;
@@ -42,7 +42,7 @@ export const Dots = ({ pods, texts }: DotsProps) => (
   </List>
 );
 
-/** How many pods are in which state, where there are too many for a symbol each. */
+/** Shows pod counts by state, for when there are too many pods to draw individually. */
 export function Counts({ pods, texts }: DotsProps) {
   const counts = new Map<PodDisplayState, number>();
   for (const { look } of pods) counts.set(look, (counts.get(look) ?? 0) + 1);

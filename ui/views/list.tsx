@@ -3,7 +3,7 @@ import { type ComponentChildren, toChildArray } from "preact";
 interface ListProps {
   readonly as?: "ul" | "ol";
   readonly class: string;
-  /** Its name for screen readers. */
+  /** The list's accessible name. */
   readonly label?: string;
   readonly children: ComponentChildren;
 }

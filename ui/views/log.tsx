@@ -25,7 +25,7 @@ function scrollToEnd(log: HTMLElement): void {
   log.scrollTop = log.scrollHeight;
 }
 
-/** The log of a pod as it is written. */
+/** Shows a pod's live log. */
 export function Log({ of, pod: { containers, status, restarts }, texts, follow }: LogProps) {
   const [lines, setLines] = useState<readonly string[]>([]);
   const [chosen, choose] = useState<string>();

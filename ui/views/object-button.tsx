@@ -7,7 +7,7 @@ export const RelatedKeys = createContext<ReadonlySet<string>>(new Set());
 export const SelectedKey = createContext<string | undefined>(undefined);
 
 interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
-  /** The key of the object whose details it opens. */
+  /** The key of the object whose details the button opens. */
   readonly of: string;
 }
 

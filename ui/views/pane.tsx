@@ -36,7 +36,7 @@ export function Pane({ name, label, children }: PaneProps) {
     setSize(clamp(percent));
     saveChoice("localStorage", id, clamp(percent));
   }
-  /** In percent of the parent, growing with the pane. */
+  /** Returns the pointer's position as a percentage of the parent, measured in the direction that the pane grows. */
   function positionOf({ currentTarget, clientX, clientY }: TargetedPointerEvent<HTMLElement>): number {
     const { width, height } = (currentTarget.parentElement as HTMLElement).getBoundingClientRect();
     return 100 * { left: clientX / width, right: -clientX / width, bottom: -clientY / height }[edge];

@@ -9,7 +9,7 @@ import { ObjectButton } from "./object-button.js";
 
 interface PodFactsProps {
   readonly of: PodSummary;
-  /** Undefined until the server has answered. */
+  /** The pod's containers. Undefined while they are loading. */
   readonly containers: readonly PodContainer[] | undefined;
   readonly snapshot: ClusterSnapshot;
   readonly texts: Texts;

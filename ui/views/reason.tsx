@@ -2,7 +2,7 @@ interface ReasonProps {
   readonly text: string;
   /** An outdated text keeps its space until it is replaced, so that the layout does not shift. */
   readonly isOld?: boolean;
-  /** It waits for something that is broken. */
+  /** Whether the wait is caused by a failure. */
   readonly isFault?: boolean;
 }
 

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey } from "../history/summary.js";
 
-/** What provisioners call the volumes that they make: `pvc-` and the UID of the claim. */
+/** Matches dynamically provisioned volume names: `pvc-` followed by the claim's UID. */
 const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 export const isGenerated = (volume: string): boolean => GENERATED_NAME.test(volume);

@@ -106,7 +106,7 @@ function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
   }, [key, isPlaying]);
 }
 
-/** What changed at the moment of the past that is shown. */
+/** Describes what changed at the selected point in the timeline. */
 export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly moment: number }) {
   const { texts, history, speed, isPlaying } = state;
   const isShown = namespaceFilter(state);

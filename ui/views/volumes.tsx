@@ -24,7 +24,7 @@ export const CLAIM_LOOKS: Readonly<Record<Exclude<ClaimModel["condition"], "boun
   unbound: "starting",
 };
 
-/** A generated name is only for screen readers, because it says nothing. */
+/** Shows a claim's bound volume. A generated name is uninformative, so only screen readers get it. */
 function BoundTo({ volume, texts }: { readonly volume: string; readonly texts: Texts }) {
   if (!isGenerated(volume)) return <>{texts.boundTo(volume)}</>;
   return (

@@ -1,5 +1,5 @@
 /**
- * What the scheduler writes into the status of a claim. Pure. Source: allocator_incubating.go Allocate,
+ * Builds the allocation result for a ResourceClaim's status. Pure. Source: allocator_incubating.go Allocate,
  * createNodeSelector.
  */
 import type { NodeSelector, NodeSelectorRequirement } from "../../../api/kinds/schema/api/core.v1.js";

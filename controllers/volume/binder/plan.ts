@@ -1,5 +1,5 @@
 /**
- * What the binder does with one claim or one volume. Pure. Source:
+ * Plans the binder's next action for a claim or volume. Pure. Source:
  * pkg/controller/volume/persistentvolume/pv_controller.go.
  */
 

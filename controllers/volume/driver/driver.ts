@@ -95,15 +95,15 @@ export interface VolumeDriver {
   readonly pod: string;
   /** Whether volumes have the external-provisioner finalizer until their storage is deleted. */
   readonly finalizer: boolean;
-  /** CreateVolume. */
+  /** Creates a volume (CSI CreateVolume). */
   provision(request: ProvisionRequest): Promise<Provisioned>;
-  /** DeleteVolume. */
+  /** Deletes a volume (CSI DeleteVolume). */
   delete(volume: PersistentVolume): Promise<void>;
   /** ControllerPublishVolume; resolves to the parameters for the node. Absent where volumes need no attachment. */
   attach?(request: AttachRequest): Promise<Parameters>;
-  /** ControllerUnpublishVolume; present where `attach` is. */
+  /** Detaches a volume (CSI ControllerUnpublishVolume). Required if the driver has `attach`. */
   detach?(volume: PersistentVolume, node: string): Promise<void>;
-  /** ControllerExpandVolume; absent where the driver cannot. */
+  /** Expands a volume (CSI ControllerExpandVolume). Absent if unsupported. */
   expand?(request: ExpandRequest): Promise<Expanded>;
   /** ControllerModifyVolume: sets the parameters of a VolumeAttributesClass; absent where the driver cannot. */
   modify?(volume: PersistentVolume, parameters: Parameters): Promise<void>;

@@ -1,4 +1,4 @@
-/** What the EBS driver and EC2 refuse. Pure. Source: aws-ebs-csi-driver pkg/driver/controller.go. */
+/** Validates requests as the EBS driver and EC2 do. Pure. Source: aws-ebs-csi-driver pkg/driver/controller.go. */
 import { quote } from "../../../api/machinery/field.js";
 import type { Parameters } from "./driver.js";
 import { DriverError } from "./errors.js";

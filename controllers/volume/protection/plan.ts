@@ -1,6 +1,6 @@
 /**
- * When the protecting finalizers are removed. Pure. Sources: pkg/controller/volume/pvcprotection,
- * pkg/controller/volume/pvprotection.
+ * Decides when to remove the protection finalizers of claims and volumes. Pure. Sources:
+ * pkg/controller/volume/pvcprotection, pkg/controller/volume/pvprotection.
  */
 import {
   CLAIM_PROTECTION,

@@ -9,23 +9,23 @@ export type MapColumn = "ingresses" | "services" | "pods" | "claims" | "volumes"
 export interface MapCard {
   readonly key: string;
   readonly top: number;
-  /** Includes the gap below the card. */
+  /** The card's height, including the gap below it. */
   readonly height: number;
   readonly folded?: readonly string[];
 }
 
 /** The height of a Service or an Ingress, which have two lines, with the gap below. */
 const TALL_CARD_HEIGHT = 3.15;
-/** An additional line of text in a card. */
+/** The height of each extra text line in a card. */
 export const LINE = 1.1;
 export const GAP = 0.3;
 const MAX_CARDS = 60;
 
-/** False for a Service whose endpoints are all outside the cluster, which the map omits. */
+/** Whether a Service belongs on the map. Services whose endpoints are all outside the cluster are omitted. */
 export const targetsPods = ({ answers }: ServiceModel): boolean =>
   answers.length === 0 || answers.some(({ key }) => key !== "");
 
-/** Puts cards as close as possible to where they want to be, without changing their order. */
+/** Places cards as close as possible to their preferred positions, preserving their order. */
 function spread(
   cards: readonly { readonly key: string; readonly middle: number; readonly height: number }[],
 ): MapCard[] {
@@ -42,7 +42,7 @@ const mean = (all: readonly number[]): number => all.reduce((sum, value) => sum 
 interface CardTargets {
   readonly key: string;
   readonly height: number;
-  /** The vertical centres of its targets. */
+  /** The vertical centres of the card's targets. */
   readonly middles: readonly number[];
 }
 

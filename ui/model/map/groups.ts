@@ -16,7 +16,7 @@ import { GAP as CARD_GAP, LINE } from "./cards.js";
 export const ROW = 1.95;
 const TITLE = 2.1;
 const LABEL = 1.35;
-/** How many characters of a cause fit in a line on a phone, and the most lines. */
+/** Layout limits for a failure cause: characters per line on a phone, and the maximum line count. */
 const CAUSE = { characters: 26, lines: 5, padding: 0.3 };
 const DOT = 1.6;
 const END = 0.4;
@@ -35,17 +35,17 @@ type PodsForm = "names" | "signs" | "counts";
 export interface MapSlot {
   readonly slot: PodSlot;
   readonly top: number;
-  /** The height of its card. */
+  /** The height of the pod's card. */
   readonly height: number;
   readonly isKept: boolean;
-  /** Undefined if the pod is folded. */
+  /** The lines below the pod's name. Undefined if the pod is collapsed. */
   readonly notes: PodNotes | undefined;
 }
 
 /** Pods with the same owner, such as one ReplicaSet of a Deployment. */
 export interface MapSection {
   readonly key: string;
-  /** Where its label is, if it has one. */
+  /** The vertical position of the section's label, if any. */
   readonly labelTop: number | undefined;
   readonly top: number;
   readonly height: number;
@@ -60,13 +60,13 @@ export interface MapGroup {
   readonly policies: readonly PolicyModel[];
   /** What the workload waits for. */
   readonly reason: ShownReason | undefined;
-  /** The failing pod that blocks it. */
+  /** The failing pod that blocks the workload. */
   readonly fault: FaultModel | undefined;
   /** The lines of text for the fault or the reason. */
   readonly causeLines: number;
   readonly top: number;
   readonly height: number;
-  /** Where the names of the workload and of its policies are. */
+  /** The vertical centre of the title, which names the workload and its policies. */
   readonly titleMiddle: number;
   readonly reachMiddle: number;
   readonly sections: readonly MapSection[];
@@ -104,18 +104,20 @@ function revisionOf(snapshot: ClusterSnapshot, key: string): number {
   return owner?.kind === "ReplicaSet" ? (owner.revision ?? 0) : 0;
 }
 
-/** The status has a line of its own, so that neither it nor the name is cut. */
+/**
+ * Counts the text lines of a pod's card. The status gets a separate line, so that neither status nor name is truncated.
+ */
 const linesOf = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes): number =>
   Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
 
-/** Of the pods that are folded together, the one that is closest to the selector. */
+/** Returns the label comparison for the collapsed pod that best matches the selector. */
 function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): readonly LabelMatch[] {
   if (!selected) return [];
   const all = slots.map(({ pod }) => (pod ? compareLabels(selected, pod) : [])).filter(({ length }) => length > 0);
   return all.find((labels) => labels.every(({ isMatch }) => isMatch)) ?? all[0] ?? [];
 }
 
-/** The sections of a workload from `from` on, the oldest revision first. */
+/** Lays out a workload's sections starting at position `from`, oldest revision first. */
 function sectionsOf(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
   const { snapshot } = model;
   const owners = new Map<string, PodSlot[]>();
@@ -125,7 +127,7 @@ function sectionsOf(model: ViewModel, group: WorkloadModel, from: number, form: 
   let free = from;
   const sorted = [...owners].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
-    // among folded pods, a single ReplicaSet says nothing that its Deployment does not
+    // When pods are collapsed, labelling a Deployment's only ReplicaSet adds no information.
     const hasLabel = key !== group.key && group.name !== "" && (form === "names" || owners.size > 1);
     const labelTop = hasLabel ? free : undefined;
     const top = free + (hasLabel ? LABEL : 0);

@@ -4,12 +4,12 @@ import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
-/** Where lines begin and end: a card, or a section of folded pods. */
+/** An anchor for lines: a card, or a section of collapsed pods. */
 export interface MapEnd {
   readonly id: string;
   readonly column: number;
   readonly middle: number;
-  /** The objects that it stands for. */
+  /** The keys of the objects that the anchor represents. */
   readonly keys: readonly string[];
 }
 
@@ -18,13 +18,13 @@ export interface MapLine {
   readonly to: MapEnd;
   /** Whether the line's pod is not ready or does not exist. */
   readonly isSilent: boolean;
-  /** A policy lets one workload reach the other. */
+  /** The line represents traffic that a NetworkPolicy allows between two workloads. */
   readonly isPolicy?: true;
 }
 
 export type MapEnds = ReadonlyMap<string, MapEnd>;
 
-/** The ends of pods, by the keys of the pods. */
+/** Returns the line anchors of pods, by pod key. */
 export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds {
   const ends = new Map<string, MapEnd>();
   for (const { sections } of groups)

@@ -1,4 +1,4 @@
-/** Lays out the map of a namespace: what leads to its pods, and what these use. Pure. */
+/** Lays out a namespace's map: its pods, the objects that route to them, and their storage. Pure. */
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import { addTo } from "../lists.js";
@@ -12,9 +12,9 @@ import { placeStorage } from "./storage.js";
 
 /** Objects in columns, with the lines between them. */
 export interface MapSheet {
-  /** The key of its first object. */
+  /** The key of the sheet's first object. */
   readonly key: string;
-  /** The part of the view model that it shows. */
+  /** The part of the view model that the sheet shows. */
   readonly model: ViewModel;
   /** The columns that have content. */
   readonly columns: readonly MapColumn[];
@@ -35,7 +35,7 @@ export interface MapBand {
 export interface NamespaceMap {
   readonly namespace: string;
   readonly bands: readonly MapBand[];
-  /** How many workloads, and objects without one, are left out. */
+  /** The number of omitted workloads and standalone objects. */
   readonly hidden: number;
 }
 
@@ -48,7 +48,7 @@ const FEW_GROUPS = 4;
 const UNUSED_STORAGE_GAP = 1;
 const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims", "volumes"];
 
-/** The part of the view model that is about one namespace. */
+/** Filters the view model to one namespace. */
 function inNamespace(model: ViewModel, namespace: string): ViewModel {
   const begin = `${namespace}/`;
   const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
@@ -169,7 +169,7 @@ export function mapsOf(input: MapLayoutInput): AllMaps {
   const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
   const isDense = groups.length > FEW_GROUPS || (groups.length > 1 && isLarge(groups));
-  // a small namespace leaves its share to the others
+  // A small namespace passes its unused share of the page to the other namespaces.
   const sizes = new Map<string, number>();
   for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
   const large = shown.filter((namespace) => (sizes.get(namespace) ?? 0) > PAGE / shown.length).length;

@@ -1,6 +1,6 @@
 /**
- * The order of workloads in a map. It follows what Services and policies select, not which pods are there, so it stays
- * while pods come and go. Pure.
+ * Orders the workloads in a map. The order depends on the selectors of Services and policies, so it is stable as pods
+ * come and go. Pure.
  */
 import { matchesValidSelector } from "../../../api/kinds/labels.js";
 import type { LabelSelector } from "../../../api/kinds/schema/api/meta.v1.js";
@@ -22,8 +22,8 @@ function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): rea
 type Labelled = readonly { readonly group: WorkloadModel; readonly labels: readonly LabelPairs[] }[];
 
 /**
- * Finds workloads whose pods have all of the labels. It looks only at those that share the rarest one, because there
- * can be thousands.
+ * Creates a function that finds workloads by pod labels. For speed, it checks only the workloads that have the
+ * selector's rarest label.
  */
 function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadModel[] {
   const byPair = new Map<string, Set<Labelled[number]>>();

@@ -43,7 +43,7 @@ function* linksIn(model: ViewModel, behind: MapOrder["behind"]): Iterable<readon
   for (const { key } of [...model.volumes.claims, ...model.volumes.loose]) if (!used.has(key)) yield [UNUSED, key];
 }
 
-/** The parts, in the order of their workloads. Those without a workload come last. */
+/** Splits a map into connected components, in workload order. Components without a workload come last. */
 export function partsOf(model: ViewModel, behind: MapOrder["behind"]): readonly ViewModel[] {
   const rootOf = rootFinder(linksIn(model, behind));
   const roots = new Set<string>();

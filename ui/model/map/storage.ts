@@ -1,4 +1,4 @@
-/** Places claims in the rows of their pods, and volumes in those of their claims. Pure. */
+/** Aligns each claim with its pod's row, and each volume with its claim's row. Pure. */
 import { keyOf } from "../../history/summary.js";
 import type { ViewModel } from "../view-model.js";
 import { GAP, type MapCard } from "./cards.js";
@@ -13,7 +13,7 @@ interface StorageCards {
   readonly volumes: readonly MapCard[];
 }
 
-/** If more cards belong to no pod, they are folded into one. */
+/** Above this count, cards for unused storage are collapsed into one card. */
 const MAX_UNUSED_CARDS = 12;
 
 function stack(name: string, keys: readonly string[], top: number): readonly RowCard[] {
@@ -22,7 +22,7 @@ function stack(name: string, keys: readonly string[], top: number): readonly Row
     : keys.map((key, i) => ({ key, top: top + i * ROW }));
 }
 
-/** The claims that pods name, whether they are there or not. A claim of several pods is beside the first. */
+/** Places the claims that pods refer to, including missing claims. A shared claim goes beside its first pod. */
 function claimsOfPods(groups: readonly MapGroup[]): {
   readonly cards: readonly RowCard[];
   readonly placed: ReadonlySet<string>;
@@ -45,7 +45,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
   return { cards, placed };
 }
 
-/** `below` is the vertical position for claims and volumes that no pod uses. */
+/** Lays out claims and volumes. Unused storage starts at the vertical position `below`. */
 export function placeStorage(
   { volumes: { claims, loose } }: ViewModel,
   groups: readonly MapGroup[],

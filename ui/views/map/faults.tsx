@@ -26,13 +26,13 @@ interface ProblemItem {
   readonly text: string;
 }
 
-/** Pods without a workload are named one by one. */
+/** Splits standalone pods into separate entries. */
 const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
   group.name === ""
     ? group.slots.filter(({ look }) => look !== "ready").map((slot) => ({ ...group, key: slot.key, slots: [slot] }))
     : [group];
 
-/** Failing workloads come before stuck ones. */
+/** Lists the failing workloads, followed by the stuck workloads. */
 function troublesIn({ groups, waits, texts }: FaultsProps) {
   const broken: ProblemItem[] = [];
   const stuck: ProblemItem[] = [];

@@ -15,7 +15,7 @@ import { ObjectButton } from "../object-button.js";
 import { faultText } from "./faults.js";
 import { lengthOf } from "./units.js";
 
-/** From where the pods can be reached, if policies limit this. Policies add up: what one of them allows is allowed. */
+/** Shows the sources allowed to reach the pods, if NetworkPolicies restrict them. Policies are additive. */
 function Reach({ of, texts }: { readonly of: readonly PolicyModel[]; readonly texts: Texts }) {
   const [first] = of;
   if (!first) return null;

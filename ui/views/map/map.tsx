@@ -54,7 +54,7 @@ const KINDS: Readonly<Record<MapColumn, string>> = {
   volumes: "PersistentVolume",
 };
 
-/** The length of the longest `10.96.0.7 · 80/TCP`. */
+/** Returns the length of the longest address line, such as `10.96.0.7 · 80/TCP`. */
 const longestAddress = (sheets: readonly MapSheet[]): number =>
   sheets
     .flatMap(({ model }) => model.services)

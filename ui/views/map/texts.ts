@@ -11,11 +11,11 @@ import { CLAIM_LOOKS } from "../volumes.js";
 export interface CardText {
   readonly detail?: string;
   readonly look?: string;
-  /** Overrides the icon of its kind. */
+  /** Overrides the default icon for the object's kind. */
   readonly icon?: string;
   readonly ports?: string;
   readonly warning?: string;
-  /** Only for the selected Service. Empty if it has no selector. */
+  /** The selected Service's selector, which may be empty. Absent on other cards. */
   readonly selector?: readonly string[];
 }
 
