@@ -20,7 +20,7 @@ interface StatusManagerOptions {
   readonly resizing: Pick<Resizing, "podForStatus" | "complete">;
   /** A claim on devices in a namespace. */
   deviceClaim(namespace: string, name: string): ResourceClaim | undefined;
-  readonly terminations?: Pick<TerminationCounts, "note"> | undefined;
+  readonly terminations?: Pick<TerminationCounts, "recordStatusChange"> | undefined;
 }
 
 export interface StatusManager {
