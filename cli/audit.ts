@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
-import { number } from "./flags.js";
+import { integerParser } from "./flags.js";
 
-const count = number(1_000_000);
+const count = integerParser(1_000_000);
 
 export const addAuditFlags = (command: Command): Command =>
   command

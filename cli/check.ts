@@ -6,7 +6,7 @@ import { UserError } from "../client/user-error.js";
 import { type Finding, formatFinding, NOT_RUN } from "../cluster/check/finding.js";
 import type { CheckReport } from "../cluster/check/index.js";
 import { green, print, printJson, progress, red } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type ListFlags } from "./target.js";
+import { addTargetFlags, type ListFlags, resolveKubeconfig } from "./target.js";
 
 interface CheckFlags extends ListFlags {
   readonly namespace?: string;
@@ -71,7 +71,7 @@ function formatReport({ workloads, findings }: CheckReport, passed: boolean): st
 
 async function check(flags: CheckFlags, command: Command): Promise<void> {
   if (flags.namespace === "") throw new UserError("--namespace may not be empty");
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   const query = new URLSearchParams({
     namespace: flags.namespace ?? "",
     within: flags.timeout,

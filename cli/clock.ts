@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface ClockStatus {
   /** RFC 3339. */
@@ -42,7 +42,7 @@ Examples:
 `;
 
 async function callClockRoute(command: Command, flags: TargetFlags, method: string, route: string): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   const { now, clock, movedMs, pending } = (await requireSuccess(api.ask(method, `/mockube/${route}`))) as ClockStatus;
   const detail =
     movedMs === undefined

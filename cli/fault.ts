@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { FAULT_TYPES, OTHER_FAULT_TYPES, REQUEST_FAULT_TYPES } from "../server/faults/options.js";
 import { print, printJson, printStderr } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
+import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface FaultRow {
   readonly id: string;
@@ -55,7 +55,7 @@ export function faultCommand(): Command {
 
 async function addFault(options: string[], flags: TargetFlags, self: Command): Promise<void> {
   const query = new URLSearchParams(options.map((option) => split(option)));
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   const { id } = (await requireSuccess(api.ask("POST", `/mockube/faults?${query}`))) as { id: string };
   print(id);
 }
@@ -66,7 +66,7 @@ function split(option: string): [string, string] {
 }
 
 async function listFaults(flags: ListFlags, self: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   const { faults } = (await requireSuccess(api.ask("GET", "/mockube/faults"))) as { faults: readonly FaultRow[] };
   if (flags.json) return printJson(JSON.stringify(faults));
   if (faults.length === 0) printStderr("there are no faults");
@@ -77,7 +77,7 @@ async function listFaults(flags: ListFlags, self: Command): Promise<void> {
 }
 
 async function removeFaults(ids: string[], flags: TargetFlags, self: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   for (const id of ids) {
     await requireSuccess(api.ask("DELETE", `/mockube/faults?id=${encodeURIComponent(id)}`));
     print(`${id} removed`);

@@ -47,14 +47,14 @@ export interface DnsFlags {
 }
 
 /** Parses a comma-separated list of names. */
-export const names = (text: string): readonly string[] =>
+export const parseNameList = (text: string): readonly string[] =>
   text
     .split(",")
     .map((name) => name.trim())
     .filter(Boolean);
 
 /** Returns a parser for an integer from 0 to `max`. */
-export function number(max: number): (text: string) => number {
+export function integerParser(max: number): (text: string) => number {
   return (text) => {
     const value = Number(text);
     if (!/^\d+$/.test(text) || value > max) throw new InvalidArgumentError(`must be a whole number from 0 to ${max}.`);
@@ -63,7 +63,7 @@ export function number(max: number): (text: string) => number {
 }
 
 /** Parses an IP address or hostname. */
-export function host(text: string): string {
+export function parseHost(text: string): string {
   try {
     return normalizeHost(text);
   } catch {
@@ -71,7 +71,10 @@ export function host(text: string): string {
   }
 }
 /** Parses a repeatable host flag. */
-export const hosts = (text: string, before: readonly string[] = []): readonly string[] => [...before, host(text)];
+export const collectHosts = (text: string, before: readonly string[] = []): readonly string[] => [
+  ...before,
+  parseHost(text),
+];
 
 export const kubernetesVersionOption = (): Option =>
   new Option(
@@ -102,7 +105,7 @@ export function addClusterFlags(command: Command, pace: string): Command {
     )
     .addOption(
       new Option("--nodes <count>", "number of simulated nodes in a new cluster, spread over three zones")
-        .argParser(number(5000))
+        .argParser(integerParser(5000))
         .default(3),
     )
     .addOption(
@@ -159,26 +162,26 @@ export function addDnsFlags(command: Command): Command {
       new Option(
         "--grpc-port <port>",
         "serve DNS over gRPC (CoreDNS's DnsService) on this port; 0 picks a free port",
-      ).argParser(number(65535)),
+      ).argParser(integerParser(65535)),
     )
     .option("--grpc-plaintext", "serve DNS over gRPC without TLS")
     .option("--dns-upstream <address>", "DNS server to forward external names to (default: such queries are refused)")
     .addOption(
       new Option("--dns-extra <mode=port,...>", "extra DNS ports, each with its own --dns-pods mode").argParser(
-        extraPorts,
+        parseExtraPorts,
       ),
     );
 }
 
 /** Parses extra DNS ports by pods mode, such as `verified=10054,disabled=10055`. */
-function extraPorts(text: string): Partial<Record<PodsMode, number>> {
+function parseExtraPorts(text: string): Partial<Record<PodsMode, number>> {
   const ports: Partial<Record<PodsMode, number>> = {};
   for (const part of text.split(",")) {
     const [mode, port] = part.split("=") as [PodsMode, string | undefined];
     if (!PODS_MODES.includes(mode) || port === undefined)
       throw new InvalidArgumentError(`expected MODE=PORT, with ${PODS_MODES.join(", ")} for MODE.`);
     if (ports[mode] !== undefined) throw new InvalidArgumentError(`${mode} is given twice.`);
-    ports[mode] = number(65535)(port);
+    ports[mode] = integerParser(65535)(port);
   }
   return ports;
 }

@@ -5,7 +5,7 @@ import { UserError } from "../client/user-error.js";
 import { canonicalImage, imageID, imageSize } from "../kubelet/identity.js";
 import { parseReference } from "../kubelet/images/reference.js";
 import { print, printJson, printStderr } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
+import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -48,7 +48,7 @@ async function loadImages(names: string[], flags: LoadFlags, self: Command): Pro
     const reference = parseReference(name);
     if (typeof reference === "string") throw new UserError(`${name} is not a valid image name: ${reference}`);
   }
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   const simulatedNodes = (await listOf<Node>(api, NODES)).filter(
     ({ status }) => (status?.nodeInfo?.osImage ?? "mockube") === "mockube",
   );
@@ -91,7 +91,7 @@ async function loadInto(api: ClusterApi, name: string, images: readonly string[]
 }
 
 async function listImages(flags: ListFlags, self: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   const nodes = new Map<string, Set<string>>();
   const add = (image: string, node: string): void => void nodes.set(image, (nodes.get(image) ?? new Set()).add(node));
   for (const { metadata, status } of await listOf<Node>(api, NODES))

@@ -7,7 +7,7 @@ import { print, printStderr, warn } from "./print.js";
 import { printCrash, printError, printUsageError } from "./print-error.js";
 
 /** Loads the command that the first word names, with the settings that all commands share. */
-async function prepare(): Promise<Command> {
+async function loadProgram(): Promise<Command> {
   const program = await createProgram(process.argv[2]);
   for (const command of withSubcommands(program)) {
     const { outputError } = command.configureOutput();
@@ -40,7 +40,7 @@ async function main(): Promise<void> {
   if (name === "__complete")
     return (await import("./completion/index.js")).printCandidates(await createProgram(args.slice(0, -1)[0]), args);
   try {
-    const program = await prepare();
+    const program = await loadProgram();
     await program.parseAsync();
   } catch (error) {
     if (error instanceof CommanderError) process.exitCode = error.exitCode;

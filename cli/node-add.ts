@@ -5,9 +5,9 @@ import { type ClusterApi, connect, requireSuccess } from "../client/remote/clust
 import { UserError } from "../client/user-error.js";
 import type { NodePool } from "../cluster/index.js";
 import { type NodeMachine, nodeOf, POOL, ZONES } from "../kubelet/node/pools.js";
-import { number } from "./flags.js";
+import { integerParser } from "./flags.js";
 import { print } from "./print.js";
-import { kubeconfigOf, type TargetFlags } from "./target.js";
+import { resolveKubeconfig, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -29,7 +29,7 @@ function parseCapacity(text: string): Record<string, string> {
 export const nodeAddCommand = (): Command =>
   new Command("add")
     .description("add nodes, as an autoscaler would")
-    .addOption(new Option("--count <count>", "number of nodes to add").argParser(number(5000)).default(1))
+    .addOption(new Option("--count <count>", "number of nodes to add").argParser(integerParser(5000)).default(1))
     .option("--pool <name>", "add the nodes to this pool, modelled on its newest node")
     .option(
       "--node-pools <file>",
@@ -103,7 +103,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
     if (problems.length > 0) throw new UserError(problems);
   }
   const fileTemplate = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   const { items: existing } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
   const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[POOL] === pool);
   if (pool !== undefined && poolNodes.length === 0 && !fileTemplate) {

@@ -6,7 +6,7 @@ import { UserError } from "../client/user-error.js";
 import { STOPPED } from "../kubelet/node/status.js";
 import { nodeAddCommand } from "./node-add.js";
 import { print } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 const NODES = "/api/v1/nodes";
 
@@ -51,7 +51,7 @@ async function setStopped(
   names: readonly string[],
   stopped: boolean,
 ): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   // all nodes are found before the first one is changed
   const nodes: Node[] = [];
   for (const name of names) nodes.push(await getNode(api, name));
@@ -74,7 +74,7 @@ async function setStopped(
 }
 
 async function removeNodes(names: readonly string[], flags: TargetFlags, command: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   // look up all nodes before deleting any
   for (const name of names) await getNode(api, name);
   for (const name of new Set(names)) {
@@ -89,7 +89,7 @@ async function getNode(api: ClusterApi, name: string): Promise<Node> {
     const { items } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
     const names = items.map((node) => node.metadata.name ?? "");
     throw new UserError(
-      `no node ${name}; ${names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${shortened(names)}`}`,
+      `no node ${name}; ${names.length === 0 ? "there are none" : `there ${names.length === 1 ? "is" : "are"} ${summarizeNames(names)}`}`,
     );
   }
   const node = (await requireSuccess(Promise.resolve(response))) as Node;
@@ -100,5 +100,5 @@ async function getNode(api: ClusterApi, name: string): Promise<Node> {
 }
 
 /** Formats a list of names, truncating it if it is long. */
-const shortened = (names: readonly string[]): string =>
+const summarizeNames = (names: readonly string[]): string =>
   names.length > 5 ? `${names.slice(0, 5).join(", ")} and ${names.length - 5} more` : names.join(", ");

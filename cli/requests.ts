@@ -2,7 +2,7 @@ import { Command, Option } from "commander";
 import { connect } from "../client/remote/cluster-api.js";
 import type { AuditEvent } from "../cluster/index.js";
 import { dim, green, print, printJson, printStderr, red } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface RequestFlags extends TargetFlags {
   readonly all?: boolean;
@@ -44,7 +44,7 @@ Examples:
 }
 
 async function requests(flags: RequestFlags, command: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   // there is no output until a client sends a request
   if (process.stdout.isTTY) printStderr(dim(`Requests to ${api.access.url}, until Ctrl-C:`));
   const query = new URLSearchParams({

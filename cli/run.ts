@@ -1,17 +1,17 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../client/user-error.js";
 import type { WorkloadRunOptions } from "../testing/run/environment.js";
-import { number } from "./flags.js";
+import { integerParser } from "./flags.js";
 import { warn } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 type RunFlags = TargetFlags & WorkloadRunOptions;
 
 /** Parses a port mapping such as `9443=19443`. A single number maps a port to itself. */
-function ports(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
+function parsePortMapping(text: string, before: ReadonlyMap<number, number> = new Map()): ReadonlyMap<number, number> {
   const [, podPort, hostPort = podPort] = /^([1-9]\d*)(?:=([1-9]\d*))?$/.exec(text) ?? [];
   if (podPort === undefined) throw new InvalidArgumentError("expected PORT or POD_PORT=PROCESS_PORT.");
-  return new Map([...before, [number(65535)(podPort), number(65535)(hostPort)]]);
+  return new Map([...before, [integerParser(65535)(podPort), integerParser(65535)(hostPort)]]);
 }
 
 export function runCommand(): Command {
@@ -30,7 +30,9 @@ export function runCommand(): Command {
         .default("host"),
     )
     .addOption(
-      new Option("--port <port[=port]>", "forward a pod port to a local port; can be repeated").argParser(ports),
+      new Option("--port <port[=port]>", "forward a pod port to a local port; can be repeated").argParser(
+        parsePortMapping,
+      ),
     )
     .option("--no-args", "do not append the container's args to the command")
     .option(
@@ -56,6 +58,6 @@ Examples:
       if (!process.argv.includes("--"))
         throw new UserError(`put the command after --: mockube run ${workload} -- COMMAND`);
       const { runWorkload } = await import("../testing/run/run.js");
-      process.exitCode = await runWorkload(kubeconfigOf(self, flags), workload, argv, flags, warn);
+      process.exitCode = await runWorkload(resolveKubeconfig(self, flags), workload, argv, flags, warn);
     });
 }

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print, printJson, printStderr } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type ListFlags, type TargetFlags } from "./target.js";
+import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface SnapshotRow {
   readonly name: string;
@@ -59,13 +59,13 @@ async function changeSnapshot(
   { method, route, done }: SnapshotChange,
   name: string,
 ): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   await requireSuccess(api.ask(method, `/mockube/${route}?name=${encodeURIComponent(name)}`));
   print(`${name} ${done}`);
 }
 
 async function listSnapshots(flags: ListFlags, self: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(self, flags));
+  const api = await connect(resolveKubeconfig(self, flags));
   const { snapshots } = (await requireSuccess(api.ask("GET", "/mockube/snapshots"))) as {
     snapshots: readonly SnapshotRow[];
   };

@@ -35,7 +35,7 @@ export const kubeconfigFiles = (variable = ""): string[] => [
 ];
 
 /** Returns kubectl's default kubeconfig, but only if its current context is a mockube cluster. */
-function ownKubeconfig(): string[] {
+function defaultKubeconfigIfMockube(): string[] {
   const file = path.join(homedir(), ".kube/config");
   try {
     return /^current-context: *"?([^\s"]+@)?mockube(-\d+)?"?\s*$/m.test(decodeText(readFileSync(file))) ? [file] : [];
@@ -48,11 +48,14 @@ function ownKubeconfig(): string[] {
  * Finds a command's kubeconfig files: flags first, then kubectl's files, then the default state folder. Some of
  * kubectl's files may not exist.
  */
-export function kubeconfigOf(command: Command, { kubeconfig, state = DEFAULT_STATE }: TargetFlags): readonly string[] {
+export function resolveKubeconfig(
+  command: Command,
+  { kubeconfig, state = DEFAULT_STATE }: TargetFlags,
+): readonly string[] {
   const candidates = kubeconfig === undefined ? [] : [kubeconfig];
   if (candidates.length === 0 && command.getOptionValueSource("state") !== "cli") {
     const variable = kubeconfigFiles(process.env.KUBECONFIG);
-    candidates.push(...(variable.length > 0 ? variable : ownKubeconfig()));
+    candidates.push(...(variable.length > 0 ? variable : defaultKubeconfigIfMockube()));
   }
   const files = (candidates.length > 0 ? candidates : [path.join(state, "kubeconfig")]).map((file) =>
     path.resolve(file),

@@ -2,7 +2,7 @@ import { spawn } from "node:child_process";
 import { Command } from "commander";
 import { connect, requireSuccess } from "../client/remote/cluster-api.js";
 import { print } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 /** The program that opens a link in the default browser. */
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, readonly string[]>>> = {
@@ -15,7 +15,7 @@ export function uiCommand(): Command {
     .description("open the web UI, a live view of the cluster")
     .option("--no-open", "print the URL without opening a browser");
   return addTargetFlags(command).action(async (flags: TargetFlags & { readonly open: boolean }, self: Command) => {
-    const api = await connect(kubeconfigOf(self, flags));
+    const api = await connect(resolveKubeconfig(self, flags));
     const { url } = await requireSuccess(api.ask("GET", "/mockube/page"));
     print(url);
     if (flags.open) openInBrowser(url);

@@ -33,13 +33,13 @@ import {
   addDnsFlags,
   anonymousAccessWarning,
   type ClusterFlags,
+  collectHosts,
   DEFAULT_STATE,
   type DnsFlags,
   dnsSettings,
-  host,
-  hosts,
-  names,
-  number,
+  integerParser,
+  parseHost,
+  parseNameList,
 } from "./flags.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
 import { programsOf } from "./images.js";
@@ -82,7 +82,8 @@ interface UpFlags extends ClusterFlags, DnsFlags, ServiceAccountOptions, Webhook
 }
 
 export function upCommand(): Command {
-  const port = (flags: string, description: string): Option => new Option(flags, description).argParser(number(65535));
+  const port = (flags: string, description: string): Option =>
+    new Option(flags, description).argParser(integerParser(65535));
   const command = new Command("up")
     .description("start a cluster, and run it until Ctrl-C or `mockube down`")
     .optionsGroup("Process:")
@@ -111,13 +112,13 @@ export function upCommand(): Command {
         "--controllers <names>",
         "comma-separated controllers to run, named as in kube-controller-manager; none runs only the API server (default: all)",
       )
-        .argParser(names)
+        .argParser(parseNameList)
         .helpGroup("Cluster:"),
     )
     .optionsGroup("API server:")
     .addOption(
       new Option("--host <address>", "address or host name to listen on; 0.0.0.0 listens on all interfaces")
-        .argParser(host)
+        .argParser(parseHost)
         .default("127.0.0.1"),
     )
     .addOption(port("--port <port>", "port of the API server; 0 picks a free port").default(6443))
@@ -125,7 +126,7 @@ export function upCommand(): Command {
       new Option(
         "--san <name>",
         "extra host name or address for the server certificate, for clients on other machines; can be repeated",
-      ).argParser(hosts),
+      ).argParser(collectHosts),
     )
     .option(
       "--kubeconfig <file>",
@@ -146,7 +147,7 @@ export function upCommand(): Command {
     .addOption(port("--page-port <port>", "port of the web UI (default: 6480, or a free port)"))
     .addOption(
       new Option("--page-host <address>", "address to serve the web UI on, without TLS")
-        .argParser(host)
+        .argParser(parseHost)
         .default("127.0.0.1"),
     )
     .option("--no-page", "do not serve the web UI")
@@ -401,7 +402,7 @@ async function summary(cluster: Cluster, flags: UpFlags, { page, log }: ClusterS
     ...(!flags.memory && sqliteName() === "node:sqlite"
       ? [line("", "using Node's built-in SQLite, because better-sqlite3 does not run here")]
       : []),
-    line("cluster", `${await contents(cluster, flags)}, pace ${flags.pace}`),
+    line("cluster", `${await describeContents(cluster, flags)}, pace ${flags.pace}`),
     ...kubeconfigLines(cluster, flags, line),
   ];
 }
@@ -433,7 +434,7 @@ function kubeconfigLines(
 }
 
 /** Summarizes the cluster's contents, based on the flags, its original settings or the imported files. */
-async function contents(cluster: Cluster, flags: UpFlags): Promise<string> {
+async function describeContents(cluster: Cluster, flags: UpFlags): Promise<string> {
   const formatNodeCount = (nodes: number): string => `${nodes} ${nodes === 1 ? "node" : "nodes"}`;
   if (cluster.made && flags.from === undefined)
     return `${formatNodeCount(flags.nodes)}, ${flags.environment === "none" ? "no storage classes" : `storage classes of ${flags.environment}`}`;

@@ -9,7 +9,7 @@ import { UserError } from "../client/user-error.js";
 import type { UserCredential } from "../cluster/identity/users.js";
 import { quote } from "../testing/process/shell-quote.js";
 import { print, printFile, printStderr } from "./print.js";
-import { addTargetFlags, kubeconfigFiles, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, kubeconfigFiles, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface AddFlags extends TargetFlags {
   readonly group?: readonly string[];
@@ -55,16 +55,18 @@ Examples:
 async function addUser(name: string, flags: AddFlags, command: Command): Promise<void> {
   if (flags.merge && flags.output !== undefined) throw new UserError("--merge and --output cannot be used together");
   const output = flags.output ?? `${name.replace(/[^\p{L}\p{N}@._-]+/gu, "-")}.kubeconfig`;
-  const files = kubeconfigOf(command, flags);
+  const files = resolveKubeconfig(command, flags);
   const api = await connect(files);
   // checked first, so that no user is created whose kubeconfig cannot be written
   if (!flags.merge && output !== "-") await assertReplaceable(output, name);
   const namespace = flags.namespace || api.namespace;
-  if (flags.role !== undefined) await bind(api, name, flags.role, namespace);
+  if (flags.role !== undefined) await bindRole(api, name, flags.role, namespace);
   const query = new URLSearchParams({ name, ...(flags.for ? { for: flags.for } : {}) });
   for (const group of flags.group ?? []) query.append("group", group);
   const user = (await requireSuccess(api.ask("POST", `/mockube/users?${query}`))) as UserCredential;
-  const usageHint = flags.merge ? await merge(files, user, namespace) : await write(output, api, user, namespace);
+  const usageHint = flags.merge
+    ? await mergeIntoKubeconfig(files, user, namespace)
+    : await write(output, api, user, namespace);
   const until = user.expires.slice(0, 16).replace("T", " ");
   const report = output === "-" && !flags.merge ? printStderr : print;
   report(`${name} can log in until ${until} UTC: ${usageHint}`, await describePermissions(api, user));
@@ -75,7 +77,7 @@ const RBAC = "/apis/rbac.authorization.k8s.io/v1";
 const bindingName = (text: string): string => text.replace(/[/%]/g, "-");
 
 /** Binds the role, unless the user has it already. */
-async function bind(api: ClusterApi, name: string, role: string, namespace: string): Promise<void> {
+async function bindRole(api: ClusterApi, name: string, role: string, namespace: string): Promise<void> {
   await requireSuccess(api.ask("GET", objectPath(`${RBAC}/clusterroles`, role)));
   const binding = {
     metadata: { name: bindingName(`${name}-${role}`) },
@@ -110,7 +112,7 @@ async function write(file: string, { access }: ClusterApi, user: UserCredential,
 }
 
 /** Adds the user to the first file that has a current context, because kubectl uses that context. */
-async function merge(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
+async function mergeIntoKubeconfig(files: readonly string[], user: UserCredential, namespace: string): Promise<string> {
   const { addUser } = await import("../client/kubeconfig/index.js");
   const context = quote(await addUser(files, user, namespace));
   // kubectl does not know the context if KUBECONFIG is not set or names other files

@@ -4,7 +4,7 @@ import { parseTargetArguments } from "../cluster/calls/target-arguments.js";
 import type { Explanation } from "../cluster/index.js";
 import { languageOption } from "./language.js";
 import { linesOf, print, printJson } from "./print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "./target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface WhyFlags extends TargetFlags {
   readonly namespace?: string;
@@ -41,7 +41,7 @@ Examples:
 
 async function why(args: readonly string[], flags: WhyFlags, command: Command): Promise<void> {
   const objects = parseTargetArguments(args);
-  const file = kubeconfigOf(command, flags);
+  const file = resolveKubeconfig(command, flags);
   const api = await connect(file);
   const namespace = flags.namespace || api.namespace;
   // programs that read JSON expect the same text on each machine

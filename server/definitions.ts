@@ -45,13 +45,13 @@ export function serveDefinitions(
     if (before && shouldServe && definesSameKinds(before.definition, definition)) return;
     const removed = before?.kinds ?? [];
     // a definition cannot replace a built-in kind
-    const isFree = (kind: Kind): boolean => {
+    const canRegister = (kind: Kind): boolean => {
       const holder =
         catalogue.find(kind.group, kind.version, kind.resource) ??
         catalogue.findKind(kind.group, kind.version, kind.kind);
       return holder === undefined || removed.includes(holder);
     };
-    const added = shouldServe ? kindsOf(definition, conversionOf(definition)).filter(isFree) : [];
+    const added = shouldServe ? kindsOf(definition, conversionOf(definition)).filter(canRegister) : [];
     if (shouldServe) served.set(key, { definition, kinds: added });
     else served.delete(key);
     if (added.length + removed.length > 0) catalogue.change({ added, removed });

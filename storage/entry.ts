@@ -18,7 +18,7 @@ export class StoredEntry implements KeyValue {
   #created: number;
   #bytes: Buffer | string | EntryBytes | undefined;
   #index = 0;
-  readonly #form: EncodedValue["form"];
+  readonly #memoFormat: EncodedValue["form"];
 
   constructor(
     readonly key: string,
@@ -36,7 +36,7 @@ export class StoredEntry implements KeyValue {
     this.#size = Buffer.byteLength(bytes);
     // text that is not ASCII would need twice the memory
     this.#bytes = this.#size === bytes.length ? bytes : Buffer.from(bytes as string);
-    this.#form = form;
+    this.#memoFormat = form;
     this.memo = memo;
     this.seldomRead = seldomRead;
   }
@@ -82,7 +82,7 @@ export class StoredEntry implements KeyValue {
   get isShrinkable(): boolean {
     return (
       !this.seldomRead &&
-      this.#form !== undefined &&
+      this.#memoFormat !== undefined &&
       this.#size <= MAX_SHRINK_BYTES &&
       this.#bytes !== undefined &&
       this.memo !== undefined
@@ -93,7 +93,7 @@ export class StoredEntry implements KeyValue {
   shrink(neighbour: unknown): void {
     if (!this.isShrinkable) return;
     this.#bytes = undefined;
-    this.#form?.share?.(this.memo, neighbour);
+    this.#memoFormat?.share?.(this.memo, neighbour);
   }
 
   /** Drops the cached parsed object, unless it is the only copy of the value. */
@@ -113,7 +113,7 @@ export class StoredEntry implements KeyValue {
   }
 
   #serialize(): string {
-    return this.#form?.text(this.memo) ?? "";
+    return this.#memoFormat?.text(this.memo) ?? "";
   }
 
   /** Uses the bytes in a pack from now on. */

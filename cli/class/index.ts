@@ -1,14 +1,14 @@
 import path from "node:path";
 import { Command, InvalidArgumentError, Option } from "commander";
 import { PACES } from "../../cluster/options/index.js";
-import { DEFAULT_STATE, host, names, number } from "../flags.js";
+import { DEFAULT_STATE, integerParser, parseHost, parseNameList } from "../flags.js";
 import { languageOption } from "../language.js";
 import type { ClassFlags } from "./start.js";
 
 const MAX_LEARNERS = 200;
 
 function parseLearnerCount(text: string): number {
-  const count = number(MAX_LEARNERS)(text);
+  const count = integerParser(MAX_LEARNERS)(text);
   if (count === 0) throw new InvalidArgumentError("there must be at least one learner.");
   return count;
 }
@@ -24,13 +24,15 @@ export function classCommand(): Command {
         .argParser(parseLearnerCount)
         .conflicts(["names", "namesFile"]),
     )
-    .addOption(new Option("--names <names>", "comma-separated learner names").argParser(names).conflicts("namesFile"))
+    .addOption(
+      new Option("--names <names>", "comma-separated learner names").argParser(parseNameList).conflicts("namesFile"),
+    )
     .option("--names-file <file>", "read learner names from a file: one per line, or a spreadsheet saved as .csv")
     .addOption(
       new Option(
         "--names-column <columns>",
         "heading or number of the column of --names-file that has the names; several, separated by commas, are joined (default: detected)",
-      ).argParser(names),
+      ).argParser(parseNameList),
     )
     .option("--lab <lab>", "a name from `mockube lab list`, or a lab folder (default: the first beginner lab)")
     .option(
@@ -39,12 +41,12 @@ export function classCommand(): Command {
     )
     .addOption(
       new Option("--host <address>", "address or host name that learners use to reach this machine")
-        .argParser(host)
+        .argParser(parseHost)
         .default("127.0.0.1"),
     )
     .addOption(
       new Option("--port <port>", "port of the web UI; the clusters use the following ports (default: 6500)").argParser(
-        number(65535),
+        integerParser(65535),
       ),
     )
     .option("--state <dir>", "state folder of the class", path.join(DEFAULT_STATE, "class"))

@@ -1,7 +1,7 @@
 import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
 import { print } from "../print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { assertMockube } from "./mockube-only.js";
 import { describeExport } from "./summary.js";
 
@@ -30,7 +30,7 @@ Examples:
 }
 
 async function exportCluster(folder: string, flags: ExportFlags, command: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   await assertMockube(api, `mockube record ${folder}`);
   const { exportTo, createJsonApiClient } = await import("../../cluster/copies/import-export/index.js");
   const client = createJsonApiClient(api.access);

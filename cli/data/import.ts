@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { print } from "../print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { assertMockube } from "./mockube-only.js";
 import { formatCount } from "./summary.js";
 
@@ -28,7 +28,7 @@ Examples:
 }
 
 async function importCluster(paths: readonly string[], flags: ImportFlags, command: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   await assertMockube(api, `kubectl apply -R -f ${paths[0]}`);
   const { importInto, readObjects, readPath, createJsonApiClient } = await import(
     "../../cluster/copies/import-export/index.js"

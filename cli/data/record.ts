@@ -2,7 +2,7 @@ import os from "node:os";
 import path from "node:path";
 import { Command } from "commander";
 import { prefixError } from "../../client/user-error.js";
-import { names } from "../flags.js";
+import { parseNameList } from "../flags.js";
 import { print } from "../print.js";
 import { kubeconfigFiles } from "../target.js";
 import { describeExport } from "./summary.js";
@@ -24,7 +24,7 @@ export function recordCommand(): Command {
     .option(
       "-n, --namespace <names>",
       "copy only these comma-separated namespaces, plus CustomResourceDefinitions",
-      names,
+      parseNameList,
     )
     .option("--secrets", "include Secrets, which anyone with access to the folder can then read")
     .option(

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import type { MachineFiles } from "./detect.js";
-import { type CommandLines, isOurs, type ResolverRemoval, type ResolverSetup } from "./plan.js";
+import { type CommandLines, isWrittenByMockube, type ResolverRemoval, type ResolverSetup } from "./plan.js";
 
 /** The machine whose resolver is configured. */
 export interface ResolverMachine extends MachineFiles {
@@ -77,7 +77,7 @@ function runAll(machine: ResolverMachine, commands: CommandLines, done: string):
 export function refuseForeign(machine: ResolverMachine, { files }: Pick<ResolverSetup, "files">): void {
   for (const { file, text } of files) {
     const existing = machine.read(file);
-    if (existing === undefined || isOurs(existing)) continue;
+    if (existing === undefined || isWrittenByMockube(existing)) continue;
     const lines = text.split("\n").slice(1).filter(Boolean);
     throw new UserError(
       `${file} was not created by mockube and is left unchanged; move it away, or add these lines yourself: ${lines.join("; ")}`,
@@ -104,7 +104,7 @@ export function findInstalled(
   machine: ResolverMachine,
   locations: readonly ResolverRemoval[],
 ): readonly ResolverRemoval[] {
-  const isInstalled = (file: string): boolean => isOurs(machine.read(file) ?? "");
+  const isInstalled = (file: string): boolean => isWrittenByMockube(machine.read(file) ?? "");
   return locations
     .map((location) => ({ ...location, files: location.files.filter(isInstalled) }))
     .filter(({ files }) => files.length > 0);

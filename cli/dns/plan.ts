@@ -31,7 +31,7 @@ export interface ResolverSetup {
 const FILE_HEADER = '# mockube: made by "mockube dns install", taken away by "mockube dns remove"';
 
 /** Whether the text of a file is one that `mockube dns install` wrote. */
-export const isOurs = (text: string): boolean => text.startsWith("# mockube:");
+export const isWrittenByMockube = (text: string): boolean => text.startsWith("# mockube:");
 
 /** One way to configure a resolver. systemd-resolved and dnsmasq have two; detect.ts chooses. */
 interface ResolverMethod {
@@ -150,7 +150,7 @@ export function installLocations(domain: string, folder?: string): readonly Reso
 }
 
 /** The setup that sends only queries for the cluster's domain to the cluster. */
-export function setupOf({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
+export function planSetup({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
   const texts = Object.entries(files(responder, folder)).map(([file, lines]) => ({
     file,

@@ -2,7 +2,7 @@ import { Command } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import type { DnsQueryResult } from "../../cluster/control/dns-query.js";
 import { dim, print, printJson } from "../print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 
 interface QueryFlags extends TargetFlags {
   readonly from?: string;
@@ -33,7 +33,7 @@ Examples:
 }
 
 async function doQuery(name: string, type: string, flags: QueryFlags, command: Command): Promise<void> {
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   const query = new URLSearchParams({ name, type, from: flags.from ?? api.namespace });
   const result = (await requireSuccess(api.ask("GET", `/mockube/dns/query?${query}`))) as DnsQueryResult;
   if (flags.output === "json") printJson(JSON.stringify(result, undefined, 2));

@@ -3,20 +3,20 @@ import { Command, Option } from "commander";
 import { connect, requireSuccess } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import { DEFAULT_COREFILE } from "../../dns/corefile/default.js";
-import { number } from "../flags.js";
+import { integerParser } from "../flags.js";
 import { print, printFile, printStderr } from "../print.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { detectMethod, detectResolver, dnsmasqFolder } from "./detect.js";
 import { findInstalled, install, machineAt, refuseForeign, remove } from "./install.js";
 import {
   installLocations,
   installScript,
-  isOurs,
+  isWrittenByMockube,
+  planSetup,
   RESOLVERS,
   type ResolverName,
   type Responder,
   removeScript,
-  setupOf,
 } from "./plan.js";
 
 interface SetupFlags extends TargetFlags {
@@ -44,7 +44,7 @@ export function installCommand(): Command {
     .description("make this machine resolve cluster.local names; prints the commands, or runs them with --yes")
     .addOption(
       new Option("--dns-port <port>", "port of the cluster's DNS server (default: the running cluster's)").argParser(
-        number(65535),
+        integerParser(65535),
       ),
     );
   return addTargetFlags(addSetupFlags(command))
@@ -81,7 +81,7 @@ const rootOf = ({ root }: SetupFlags): string => path.resolve(root);
 
 async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const root = rootOf(flags);
-  const responder = await responderOf(command, flags);
+  const responder = await resolveDnsAddress(command, flags);
   const machine = machineAt(root);
   const resolver = flags.for ?? detectResolver(process.platform, machine);
   if (!resolver) {
@@ -91,7 +91,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   }
   const chosen = detectMethod(resolver, machine);
   if ("fault" in chosen) throw new UserError(chosen.fault);
-  const setup = setupOf(chosen, responder);
+  const setup = planSetup(chosen, responder);
   refuseForeign(machine, setup);
   // remove files left by another method or an older mockube
   const newFiles = new Set(setup.files.map(({ file }) => file));
@@ -111,10 +111,10 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
 }
 
 /** The address of the cluster's DNS: from the flags, else from the running cluster. */
-async function responderOf(command: Command, flags: InstallFlags): Promise<Responder> {
+async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise<Responder> {
   if (flags.dnsPort) return { address: "127.0.0.1", port: flags.dnsPort, domain: DEFAULT_COREFILE.domain };
   try {
-    const api = await connect(kubeconfigOf(command, flags));
+    const api = await connect(resolveKubeconfig(command, flags));
     return (await requireSuccess(api.ask("GET", "/mockube/dns"))) as Responder;
   } catch (error) {
     throw new UserError(`${(error as Error).message}; or specify its DNS port with --dns-port`);
@@ -128,7 +128,7 @@ function doRemove(flags: SetupFlags): void {
     ({ resolver }) => !flags.for || resolver === flags.for,
   );
   for (const file of locations.flatMap(({ files }) => files))
-    if (!isOurs(machine.read(file) ?? "# mockube:"))
+    if (!isWrittenByMockube(machine.read(file) ?? "# mockube:"))
       printStderr(`${file} was not created by mockube and is left unchanged`);
   const installed = findInstalled(machine, locations);
   if (installed.length === 0) printStderr("there is nothing to remove");

@@ -23,8 +23,8 @@ import { playAll } from "../../labs/engine/play.js";
 import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { bold, linesOf, print, printJson } from "../print.js";
-import { kubeconfigOf, type TargetFlags } from "../target.js";
-import { codeText, failureText, lastTaskText, readable, resultText, stepText, table } from "./text.js";
+import { resolveKubeconfig, type TargetFlags } from "../target.js";
+import { codeText, failureText, formatLabTable, lastTaskText, renderMarkdown, resultText, stepText } from "./text.js";
 
 export { startLab } from "./start.js";
 
@@ -37,14 +37,14 @@ export async function listLabs(language: string, asJson = false): Promise<void> 
     });
     return printJson(JSON.stringify(rows));
   }
-  print(...table(labs, language, isDone));
+  print(...formatLabTable(labs, language, isDone));
   const next = labs.find((lab) => !isDone(lab));
   if (next) print("", `next: mockube lab start ${next.name}`);
 }
 
 /** The lab in the cluster that the current kubeconfig names. */
-export async function sessionOf(flags: TargetFlags, command: Command): Promise<LabSession> {
-  const files = kubeconfigOf(command, flags);
+export async function connectToLab(flags: TargetFlags, command: Command): Promise<LabSession> {
+  const files = resolveKubeconfig(command, flags);
   return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
 }
 
@@ -59,13 +59,13 @@ async function requireStepDone(session: LabSession): Promise<void> {
 
 export async function check(session: LabSession): Promise<void> {
   await requireStepDone(session);
-  print(...readable(`✓ ${phrasesFor(session.progress).goOn}`));
+  print(...renderMarkdown(`✓ ${phrasesFor(session.progress).goOn}`));
 }
 
 /** Why the solution of the current step works. */
 function whyText({ lab, progress }: LabSession): readonly string[] {
   const { why } = textsAt(lab, progress) ?? {};
-  return why ? readable(why) : [];
+  return why ? renderMarkdown(why) : [];
 }
 
 /** Prints the current step, or the closing text if the lab is finished. */
@@ -76,7 +76,7 @@ async function show(session: LabSession): Promise<void> {
 
 export async function hint(session: LabSession): Promise<void> {
   const { text, isLast } = await nextHint(session);
-  print(...readable(text), ...(isLast ? readable(phrasesFor(session.progress).lastHint) : []));
+  print(...renderMarkdown(text), ...(isLast ? renderMarkdown(phrasesFor(session.progress).lastHint) : []));
 }
 
 async function solve(session: LabSession): Promise<LabSession> {
@@ -111,7 +111,7 @@ export async function finish(session: LabSession): Promise<void> {
 export async function reset(session: LabSession): Promise<void> {
   const restarted = await restartStep(session);
   // an exam's task with a namespace of its own leaves other containers alone
-  print(...(stepAt(restarted)?.namespace ? [] : readable(phrasesFor(restarted.progress).isReset)));
+  print(...(stepAt(restarted)?.namespace ? [] : renderMarkdown(phrasesFor(restarted.progress).isReset)));
   await show(restarted);
 }
 

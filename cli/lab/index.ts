@@ -1,10 +1,10 @@
 import { Command, Option } from "commander";
-import { number } from "../flags.js";
+import { integerParser } from "../flags.js";
 import { languageOption } from "../language.js";
 import { addTargetFlags, type ListFlags, type TargetFlags } from "../target.js";
 import type { StartFlags } from "./start.js";
 
-const actions = () => import("./actions.js");
+const loadActions = () => import("./actions.js");
 
 const EXAMPLES = `
 Examples:
@@ -21,8 +21,8 @@ const sessionCommand = (
 ): Command =>
   addTargetFlags(new Command(name).description(description)).action(
     async (flags: TargetFlags & { readonly anyway?: boolean }, self: Command) => {
-      const { sessionOf, ...all } = await actions();
-      await all[name](await sessionOf(flags, self), flags);
+      const { connectToLab, ...all } = await loadActions();
+      await all[name](await connectToLab(flags, self), flags);
     },
   );
 
@@ -33,7 +33,7 @@ export function labCommand(): Command {
       .description("list the available labs")
       .addOption(languageOption())
       .option("--json", "print the list as JSON")
-      .action(async ({ language, json }: StartFlags & ListFlags) => (await actions()).listLabs(language, json)),
+      .action(async ({ language, json }: StartFlags & ListFlags) => (await loadActions()).listLabs(language, json)),
     new Command("start")
       .description("start a cluster and a shell for a lab. Exit with Ctrl-D, and run it again to resume")
       .argument("<lab>", "a name from `mockube lab list`, or a lab folder")
@@ -41,11 +41,13 @@ export function labCommand(): Command {
       .option("--again", "discard your progress and start over")
       .option("--state <dir>", "state folder of the lab (default: a folder in ~/.mockube/labs)")
       .addOption(
-        new Option("--page-port <port>", "port of the web UI (default: 6480, or a free port)").argParser(number(65535)),
+        new Option("--page-port <port>", "port of the web UI (default: 6480, or a free port)").argParser(
+          integerParser(65535),
+        ),
       )
       .addOption(languageOption())
       .action(async (name: string, argv: string[], flags: StartFlags, self: Command) =>
-        (await actions()).startLab(name, argv, {
+        (await loadActions()).startLab(name, argv, {
           ...flags,
           isLanguageChosen: self.getOptionValueSource("language") === "cli",
         }),
@@ -61,14 +63,14 @@ export function labCommand(): Command {
     addTargetFlags(
       new Command("step").description("go to any task of an exam").argument("<number>", "task number"),
     ).action(async (task: string, flags: TargetFlags, self: Command) => {
-      const { sessionOf, step } = await actions();
-      await step(await sessionOf(flags, self), { number: Number(task) });
+      const { connectToLab, step } = await loadActions();
+      await step(await connectToLab(flags, self), { number: Number(task) });
     }),
     sessionCommand("finish", "finish an exam and show your score"),
     new Command("new")
       .description("for authors: create a small lab to use as a template")
       .argument("<folder>", "folder to create; it must not exist")
-      .action(async (folder: string) => (await actions()).newLab(folder)),
+      .action(async (folder: string) => (await loadActions()).newLab(folder)),
     new Command("test")
       .description(
         "for authors: run every step of labs. Each check must fail before the solution and after near misses, and pass after correct answers",
@@ -76,7 +78,7 @@ export function labCommand(): Command {
       .argument("[lab...]", "lab names or folders (default: all built-in labs)")
       .option("--solutions", "test only the solutions, not alternative answers or near misses")
       .action(async (names: string[], { solutions }: { readonly solutions?: boolean }) =>
-        (await actions()).testLabs(names, solutions === true),
+        (await loadActions()).testLabs(names, solutions === true),
       ),
   ];
   for (const subcommand of all) command.addCommand(subcommand);

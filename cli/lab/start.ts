@@ -8,7 +8,7 @@ import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { runInTerminal } from "../exec.js";
 import { findProgram } from "../find-program.js";
 import { print, warn } from "../print.js";
-import { readable, resultText, stepText } from "./text.js";
+import { renderMarkdown, resultText, stepText } from "./text.js";
 
 export type StartFlags = Omit<LabOptions, "executable">;
 
@@ -29,7 +29,7 @@ export async function startLab(name: string, command: readonly string[], flags: 
   });
   try {
     const { lab, progress } = running;
-    if (running.isNew) print("", ...readable(inLanguage(lab, flags.language).intro));
+    if (running.isNew) print("", ...renderMarkdown(inLanguage(lab, flags.language).intro));
     print(...(await progressText(lab, progress)), "", `mockube ui: ${running.pageUrl}`);
     if (!(await findProgram("kubectl"))) warn(phrasesFor(progress).noKubectl);
     const { words, env } = command.length > 0 ? { words: command, env: running.env } : running.shell;

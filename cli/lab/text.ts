@@ -10,10 +10,11 @@ import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
 /** The wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
-const columns = (): number => (process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY);
+const wrapWidth = (): number =>
+  process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
 
 /** Formats Markdown for a terminal: headings stand out, and commands can be copied. */
-export function readable(markdown: string): readonly string[] {
+export function renderMarkdown(markdown: string): readonly string[] {
   const lines = linesOf(markdown.replaceAll("\t", "    "));
   let indent: string | undefined;
   return lines.flatMap((line, i) => {
@@ -25,7 +26,7 @@ export function readable(markdown: string): readonly string[] {
       return [];
     }
     if (indent !== undefined) return [indent + cyan(line)];
-    return wrap(line, columns()).map((text) =>
+    return wrap(line, wrapWidth()).map((text) =>
       text.replace(/^#+ +(.*)$/, (_, title) => bold(title)).replace(/`([^`]+)`/g, (_, code) => cyan(code)),
     );
   });
@@ -35,8 +36,8 @@ const COMMANDS = "mockube lab check | hint | solution | next | reset";
 const IN_EXAM = "mockube lab next | step NUMBER | reset | finish";
 const AFTER_EXAM = "mockube lab next | step NUMBER | check | hint | solution | reset | finish";
 
-/** Commands, as `readable` prints them. */
-export const codeText = (commands: string): readonly string[] => readable(`\`\`\`\n${commands}\n\`\`\``);
+/** Formats commands as a Markdown code block for the terminal. */
+export const codeText = (commands: string): readonly string[] => renderMarkdown(`\`\`\`\n${commands}\n\`\`\``);
 
 /** Formats the current step. `after` is the next lab, which is suggested after the last step. */
 export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly string[] {
@@ -44,13 +45,13 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
   const phrases = phrasesFor(progress);
   if (!texts) {
     const { title } = inLanguage(lab, progress.language);
-    const next = after ? readable(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
+    const next = after ? renderMarkdown(phrases.nextLab(after.name, inLanguage(after, progress.language).title)) : [];
     return [
       "",
       `${green("✓")} ${phrases.allDone}: ${bold(title)}`,
       "",
       ...next,
-      ...readable(phrases.again(labReference(lab))),
+      ...renderMarkdown(phrases.again(labReference(lab))),
     ];
   }
   const isFinished = progress.finished > 0;
@@ -60,7 +61,7 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
     "",
     `${dim(`${progress.step + 1}/${lab.steps.length}${time}`)} ${bold(texts.title)}`,
     "",
-    ...readable(texts.text),
+    ...renderMarkdown(texts.text),
     "",
     dim(commands),
   ];
@@ -70,7 +71,7 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
 export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   const phrases = phrasesFor(progress);
   const unstarted = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
-  return readable(
+  return renderMarkdown(
     [phrases.lastTask, ...(unstarted.length > 0 ? [phrases.neverBegun(unstarted.join(", "))] : [])].join("\n"),
   );
 }
@@ -81,7 +82,7 @@ export function failureText(
   texts: StepTexts | undefined,
   why: string | undefined,
 ): readonly string[] {
-  const [first = "", ...rest] = readable(texts?.missing.get(check.name) ?? check.name);
+  const [first = "", ...rest] = renderMarkdown(texts?.missing.get(check.name) ?? check.name);
   const details = [found, why].flatMap((detail) => (detail ? linesOf(detail) : []));
   return [`${red("✗")} ${first}`, ...rest, ...details.map((line) => `    ${dim(line)}`)];
 }
@@ -102,19 +103,23 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
     ...steps.flatMap(({ title, points: reached, of, missing, isNotBegun }) => [
       `${reached === of ? green("✓") : red("✗")} ${reached}/${of}  ${title}`,
       ...(isNotBegun ? [phrases.notBegun] : missing).flatMap((text) =>
-        readable(text).map((line) => `       ${dim(line)}`),
+        renderMarkdown(text).map((line) => `       ${dim(line)}`),
       ),
     ]),
     ...lessonsOf(steps, phrases),
     "",
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, all, took, minutes, pass)}`,
     "",
-    ...readable(`${phrases.over}\n${phrases.examAgain(labReference(lab))}`),
+    ...renderMarkdown(`${phrases.over}\n${phrases.examAgain(labReference(lab))}`),
   ];
 }
 
 /** The labs as a table; a tick is before the titles of finished ones. */
-export function table(labs: readonly Lab[], language: string, isDone: (lab: Lab) => boolean): readonly string[] {
+export function formatLabTable(
+  labs: readonly Lab[],
+  language: string,
+  isDone: (lab: Lab) => boolean,
+): readonly string[] {
   const width = Math.max(...labs.map(({ name }) => name.length));
   return labs.map((lab) =>
     [

@@ -10,7 +10,7 @@ import { prefixError, UserError } from "../../client/user-error.js";
 import { readAdminCredentials } from "../../cluster/state/credentials.js";
 import { readProcessFile } from "../../cluster/state/process-file.js";
 import { isStoreLocked } from "../../storage/index.js";
-import { kubeconfigOf } from "../target.js";
+import { resolveKubeconfig } from "../target.js";
 import type { LifecycleFlags } from "./flags.js";
 import type { ClusterStatus } from "./types.js";
 
@@ -48,7 +48,7 @@ const requestStatus = (access: ServerAccess): Promise<ControlResponse> =>
 
 export async function findCluster(command: Command, flags: LifecycleFlags): Promise<FoundCluster> {
   if (flags.kubeconfig === undefined) return findInFolder(path.resolve(flags.state));
-  const [file] = kubeconfigOf(command, flags);
+  const [file] = resolveKubeconfig(command, flags);
   const access = await readKubeconfig(file).catch((error: Error) => {
     throw prefixError(`${file} cannot be read as a kubeconfig`, error);
   });

@@ -5,7 +5,7 @@ import type { LoadSource, LoadTarget } from "../../testing/load/source.js";
 import { formatCount } from "../data/summary.js";
 import { print, printJson, printStderr, progress } from "../print.js";
 import { untilSignal } from "../signals.js";
-import { addTargetFlags, kubeconfigOf, type TargetFlags } from "../target.js";
+import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { formatSummary } from "./summary.js";
 
 interface LoadRunFlags extends TargetFlags {
@@ -24,7 +24,7 @@ export function loadCommand(): Command {
     )
     .argument("[file]", "load file with object templates, counts and a rate")
     .option("--audit-log <file>", "replay the writes in an audit log instead")
-    .option("--speed <factor>", "replay speed for --audit-log; 10 is ten times as fast (default: 1)", factor)
+    .option("--speed <factor>", "replay speed for --audit-log; 10 is ten times as fast (default: 1)", parseFactor)
     .option("--clean", "delete leftovers of earlier runs first, and the created objects on exit")
     .option("--yes", "do not ask before writing to a cluster other than mockube")
     .option("--json", "print the result as JSON");
@@ -46,7 +46,7 @@ Examples:
     .action(load);
 }
 
-function factor(text: string): number {
+function parseFactor(text: string): number {
   const value = Number(text);
   if (!(value > 0 && value <= 1e6)) throw new InvalidArgumentError("must be a number above 0.");
   return value;
@@ -59,7 +59,7 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
   if (speed !== undefined && auditLog === undefined) throw new UserError("--speed requires --audit-log");
   const description =
     file === undefined ? undefined : await (await import("../../testing/load/description.js")).readDescription(file);
-  const api = await connect(kubeconfigOf(command, flags));
+  const api = await connect(resolveKubeconfig(command, flags));
   await (await import("./confirm.js")).confirmTarget(api, flags.yes === true);
   const { describedSource, recordedSource } = await import("../../testing/load/source.js");
   const errors = await run(api, flags, (target) =>
@@ -94,15 +94,15 @@ async function run(
     printStderr(`Warning: ${warning}`);
   });
   const startedAt = performance.now();
-  const seconds = (): number => (performance.now() - startedAt) / 1000;
+  const secondsSinceStart = (): number => (performance.now() - startedAt) / 1000;
   const show = (): void =>
     progress(
-      `${seconds().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : ""}`,
+      `${secondsSinceStart().toFixed(0)} s: ${report.requests} requests, ${report.errors} errors${pods ? `, ${pods.times.running.count} pods have started, ${pods.times.waiting} wait` : ""}`,
     );
   const progressTimer = setInterval(show, REFRESH_MS);
   try {
     await play(source.requests, { server, report, signal, prepare: source.prepare, created: source.created });
-    const elapsedSeconds = seconds();
+    const elapsedSeconds = secondsSinceStart();
     await pods?.settled(signal);
     const summary = report.summary(elapsedSeconds, pods?.times);
     pods?.close();

@@ -1,7 +1,7 @@
 import type { LoadSummary } from "../../testing/load/report.js";
 import { dim } from "../print.js";
 
-const duration = (ms = 0): string =>
+const formatDuration = (ms = 0): string =>
   ms < 10 ? `${ms.toFixed(1)} ms` : ms < 1000 ? `${Math.round(ms)} ms` : `${(ms / 1000).toFixed(1)} s`;
 
 /** Formats the result of a run: a table of requests, a table of pods, and the errors. */
@@ -10,7 +10,7 @@ export function formatSummary({ seconds, requests, errors, pods }: LoadSummary):
   const cells = (
     name: readonly string[],
     { count, p50Ms, p99Ms }: { count: number; p50Ms?: number; p99Ms?: number },
-  ): string[] => [...name, String(count), duration(p50Ms), duration(p99Ms)];
+  ): string[] => [...name, String(count), formatDuration(p50Ms), formatDuration(p99Ms)];
   const podRows =
     pods && pods.scheduled.count + pods.waiting > 0
       ? [cells(["scheduled"], pods.scheduled), cells(["running"], pods.running)]
@@ -18,11 +18,11 @@ export function formatSummary({ seconds, requests, errors, pods }: LoadSummary):
   return [
     `${total} requests in ${seconds.toFixed(1)} s: ${Math.round(total / Math.max(seconds, 0.1))} per second`,
     "",
-    ...table([
+    ...formatTable([
       ["VERB", "RESOURCE", "COUNT", "P50", "P99", "ERRORS"],
       ...requests.map((row) => [...cells([row.verb, row.resource], row), String(row.errors)]),
     ]),
-    ...(podRows.length > 0 ? ["", ...table([["PODS", "COUNT", "P50", "P99"], ...podRows])] : []),
+    ...(podRows.length > 0 ? ["", ...formatTable([["PODS", "COUNT", "P50", "P99"], ...podRows])] : []),
     ...(pods && pods.waiting > 0 ? [`${pods.waiting} pods are not running yet`] : []),
     ...(errors.length > 0
       ? ["", ...errors.map(({ reason, count, message }) => `${count} × ${reason}: ${message}`)]
@@ -30,7 +30,7 @@ export function formatSummary({ seconds, requests, errors, pods }: LoadSummary):
   ];
 }
 
-function table(rows: readonly (readonly string[])[]): string[] {
+function formatTable(rows: readonly (readonly string[])[]): string[] {
   const widths = rows[0].map((_, i) => Math.max(...rows.map((row) => row[i].length)));
   return rows.map((row, i) => {
     const line = row

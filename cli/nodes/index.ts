@@ -5,7 +5,7 @@ import type { Taint } from "../../api/kinds/schema/api/core.v1.js";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
-import { type ClusterFlags, containersOption, DEFAULT_STATE, number } from "../flags.js";
+import { type ClusterFlags, containersOption, DEFAULT_STATE, integerParser } from "../flags.js";
 import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, printStderr } from "../print.js";
@@ -36,7 +36,7 @@ interface NodesFlags extends ImageFlags {
 }
 
 /** Validates the prefix of node names. */
-function prefix(text: string): string {
+function parsePrefix(text: string): string {
   if (!/^[a-z0-9]([-a-z0-9]{0,50}[a-z0-9])?$/.test(text))
     throw new InvalidArgumentError("must be lower case letters, digits and -, such as test.");
   return text;
@@ -48,10 +48,14 @@ export const nodesCommand = (): Command =>
     .option("--kubeconfig <file>", "kubeconfig of the cluster (default: kubectl's)")
     .option("--context <name>", "kubeconfig context (default: the current context)")
     .addOption(
-      new Option("--count <count>", "number of nodes, spread over three zones (default: 3)").argParser(number(50_000)),
+      new Option("--count <count>", "number of nodes, spread over three zones (default: 3)").argParser(
+        integerParser(50_000),
+      ),
     )
     .addOption(new Option("--node-pools <file>", "YAML file with node pools, instead of --count").conflicts("count"))
-    .addOption(new Option("--name-prefix <prefix>", "prefix of the node names").argParser(prefix).default("mockube"))
+    .addOption(
+      new Option("--name-prefix <prefix>", "prefix of the node names").argParser(parsePrefix).default("mockube"),
+    )
     .addOption(
       new Option(
         "--taint <key=value:effect>",

@@ -68,10 +68,11 @@ export function manualClock(start: number): ManualClock {
     awaited.delete(timer);
     scheduled.delete(timer);
   };
-  const before = (a: ManualTimer, b: ManualTimer): boolean => a.due < b.due || (a.due === b.due && a.order < b.order);
+  const firesBefore = (a: ManualTimer, b: ManualTimer): boolean =>
+    a.due < b.due || (a.due === b.due && a.order < b.order);
   const push = (timer: ManualTimer): void => {
     let i = heap.push(timer) - 1;
-    for (let parent = (i - 1) >> 1; i > 0 && before(heap[i], heap[parent]); i = parent, parent = (i - 1) >> 1) {
+    for (let parent = (i - 1) >> 1; i > 0 && firesBefore(heap[i], heap[parent]); i = parent, parent = (i - 1) >> 1) {
       [heap[i], heap[parent]] = [heap[parent], heap[i]];
     }
   };
@@ -82,8 +83,8 @@ export function manualClock(start: number): ManualClock {
     for (let i = 0; ; ) {
       const left = 2 * i + 1;
       let smallest = i;
-      if (left < heap.length && before(heap[left], heap[smallest])) smallest = left;
-      if (left + 1 < heap.length && before(heap[left + 1], heap[smallest])) smallest = left + 1;
+      if (left < heap.length && firesBefore(heap[left], heap[smallest])) smallest = left;
+      if (left + 1 < heap.length && firesBefore(heap[left + 1], heap[smallest])) smallest = left + 1;
       if (smallest === i) return;
       [heap[i], heap[smallest]] = [heap[smallest], heap[i]];
       i = smallest;

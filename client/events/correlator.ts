@@ -22,16 +22,16 @@ type RepeatedEvent = string | { readonly name: string; readonly count: number };
 const nameIn = (seen: RepeatedEvent): string => (typeof seen === "string" ? seen : seen.name);
 const countIn = (seen: RepeatedEvent): number => (typeof seen === "string" ? 1 : seen.count);
 
-const join = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
+const joinKey = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
 
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
 export class EventCorrelator {
   /** The distinct messages of each aggregation group (usually one), and the time of the last. */
   private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
   /** Events seen before, each with the time of its first occurrence. */
-  private readonly seen = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
+  private readonly seenEvents = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
   /** The spam filter's token buckets, each stored as the time at which it is full again. */
-  private readonly buckets = new DigestLruCache<undefined>(CACHE_SIZE);
+  private readonly spamBuckets = new DigestLruCache<undefined>(CACHE_SIZE);
 
   /**
    * Decides whether to create or patch an Event, or returns undefined to drop it. `newName` generates the name of an
@@ -41,10 +41,10 @@ export class EventCorrelator {
     const { involvedObject: o } = event;
     // The key omits source and reporter, which are fixed per correlator. A UID replaces kind, namespace and name.
     const involved = o.uid
-      ? join(o.uid, o.apiVersion, event.type)
-      : join(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
+      ? joinKey(o.uid, o.apiVersion, event.type)
+      : joinKey(o.kind, o.namespace, o.name, "", o.apiVersion, event.type);
     const spamKey = digest(involved);
-    const group = digest(join(involved, event.reason));
+    const group = digest(joinKey(involved, event.reason));
     const record = this.groups.get(group);
     const message = digest(event.message ?? "");
     let messages = record && now - record.time <= AGGREGATE_WINDOW_MS ? [record.value].flat() : [];
@@ -53,7 +53,7 @@ export class EventCorrelator {
     if (isCombined) messages = messages.slice(1);
     this.groups.set(group, now, messages.length === 1 ? message : messages);
 
-    let key = digest(join(involved, o.fieldPath, event.reason, event.message));
+    let key = digest(joinKey(involved, o.fieldPath, event.reason, event.message));
     let observed = event;
     if (isCombined) {
       key = group;
@@ -71,7 +71,7 @@ export class EventCorrelator {
       };
     }
 
-    const before = this.seen.get(key);
+    const before = this.seenEvents.get(key);
     let patch: EventCorrelateResult["patch"];
     if (before) {
       const count = countIn(before.value) + 1;
@@ -85,25 +85,25 @@ export class EventCorrelator {
     }
     const { metadata, count = 1 } = observed;
     const name = metadata.name ?? "";
-    this.seen.set(key, before?.time ?? now, count === 1 ? name : { name, count });
-    return this.accept(spamKey, now) ? { key, event: observed, patch } : undefined;
+    this.seenEvents.set(key, before?.time ?? now, count === 1 ? name : { name, count });
+    return this.passesSpamFilter(spamKey, now) ? { key, event: observed, patch } : undefined;
   }
 
   /** The present name of an Event. */
   nameOf(key: Digest): string | undefined {
-    const seen = this.seen.get(key);
+    const seen = this.seenEvents.get(key);
     return seen && nameIn(seen.value);
   }
   /** Records that the Event was stored under a different name. */
   rename(key: Digest, name: string): void {
-    const seen = this.seen.get(key);
-    if (seen) this.seen.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
+    const seen = this.seenEvents.get(key);
+    if (seen) this.seenEvents.set(key, seen.time, typeof seen.value === "string" ? name : { ...seen.value, name });
   }
 
-  private accept(spamKey: Digest, now: number): boolean {
-    const refilledAt = Math.max(now, this.buckets.get(spamKey)?.time ?? now);
+  private passesSpamFilter(spamKey: Digest, now: number): boolean {
+    const refilledAt = Math.max(now, this.spamBuckets.get(spamKey)?.time ?? now);
     const accepted = refilledAt - now <= (SPAM_BURST - 1) * SPAM_REFILL_MS;
-    this.buckets.set(spamKey, accepted ? refilledAt + SPAM_REFILL_MS : refilledAt, undefined);
+    this.spamBuckets.set(spamKey, accepted ? refilledAt + SPAM_REFILL_MS : refilledAt, undefined);
     return accepted;
   }
 }

@@ -96,7 +96,7 @@ export function removeClusters(
   const users = userContexts(config, ours);
   const remaining = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
   /** Follows the chain of previous contexts to the first context that is not being removed. */
-  const earlier = (name: string | undefined): string => {
+  const findSurvivingContext = (name: string | undefined): string => {
     const seen = new Set<string>();
     for (let at = name; at && !seen.has(at); at = readOwnerExtension(findByName(ours, at))?.previousContext) {
       seen.add(at);
@@ -113,13 +113,13 @@ export function removeClusters(
         ...itemFields(context, "context"),
         extensions: withOwnerExtension(context, {
           ...ownerExtension,
-          previousContext: earlier(ownerExtension.previousContext) || undefined,
+          previousContext: findSurvivingContext(ownerExtension.previousContext) || undefined,
         }),
       });
   }
   const selected = findByName(users, config.current);
   const from = selected ? ours.find((context) => isUserOf(selected, [context]))?.name : config.current;
-  const current = findByName(ours, from) ? earlier(from) : config.current;
+  const current = findByName(ours, from) ? findSurvivingContext(from) : config.current;
   if (current !== config.current) document.setCurrent(current ?? "");
   return { text: document.text(), contexts: [...ours, ...users].map((context) => String(context.name)), current };
 }

@@ -62,7 +62,7 @@ export function chooseEntryNames(
   if (own) return ownedEntryNames(own) as KubeconfigNames;
   for (let n = 1; ; n++) {
     const name = n === 1 ? NAME : `${NAME}-${n}`;
-    if (isFree(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };
+    if (isNameAvailable(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };
   }
 }
 
@@ -78,7 +78,7 @@ export function ownedEntryNames(context: KubeconfigItem): KubeconfigNames | unde
 }
 
 /** Whether a name is unused, or used only by a mockube cluster that no longer exists. */
-function isFree(config: KubeconfigEntries, name: string, isGone: IsClusterGone): boolean {
+function isNameAvailable(config: KubeconfigEntries, name: string, isGone: IsClusterGone): boolean {
   const cluster = findByName(config.clusters, name);
   if (cluster && !hasOurCA(cluster)) return false;
   const user = findByName(config.users, adminUserName(name));

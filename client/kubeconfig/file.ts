@@ -32,7 +32,11 @@ export async function modifyKubeconfig(
     const replacement = writeReplacement(target, next, stats);
     try {
       // hold the lock as briefly as possible, because a killed process leaves the lock file behind
-      if (await withFileLocks([path.resolve(file), target], deadline, () => replace(target, old, next, replacement)))
+      if (
+        await withFileLocks([path.resolve(file), target], deadline, () =>
+          replaceIfUnchanged(target, old, next, replacement),
+        )
+      )
         return;
     } finally {
       fs.rmSync(replacement.name, { force: true });
@@ -86,7 +90,12 @@ function writeReplacement(target: string, text: string, stats: fs.Stats | undefi
 }
 
 /** Replaces the file, or returns false if another program has changed it since it was read. */
-function replace(target: string, old: Buffer, text: string, { name, hasSameOwner }: ReplacementFile): boolean {
+function replaceIfUnchanged(
+  target: string,
+  old: Buffer,
+  text: string,
+  { name, hasSameOwner }: ReplacementFile,
+): boolean {
   if (!read(target).equals(old)) return false;
   try {
     if (hasSameOwner) {

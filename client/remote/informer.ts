@@ -24,7 +24,7 @@ export class RemoteInformer extends IndexedInformer {
   /** By namespace and name; "" is the namespace of cluster-scoped objects. */
   readonly #objects = new Map<string, Map<string, ApiObject>>();
   /** Caches sorted list results until an object in their scope changes. */
-  readonly #listed = new Map<string, readonly ApiObject[]>();
+  readonly #listCache = new Map<string, readonly ApiObject[]>();
   #all: readonly ApiObject[] | undefined;
 
   constructor(protected readonly resource: string) {
@@ -46,10 +46,10 @@ export class RemoteInformer extends IndexedInformer {
   #sorted(namespace: string): readonly ApiObject[] {
     const byName = this.#objects.get(namespace);
     if (!byName) return NONE;
-    let found = this.#listed.get(namespace);
+    let found = this.#listCache.get(namespace);
     if (!found) {
       found = [...byName].sort(([a], [b]) => compareKeys(a, b)).map(([, object]) => object);
-      this.#listed.set(namespace, found);
+      this.#listCache.set(namespace, found);
     }
     return found;
   }
@@ -116,7 +116,7 @@ export class RemoteInformer extends IndexedInformer {
   }
 
   #changed(change: InformerChange): void {
-    this.#listed.delete(change.object.metadata.namespace ?? "");
+    this.#listCache.delete(change.object.metadata.namespace ?? "");
     this.#all = undefined;
     this.dispatch([change]);
   }

@@ -64,8 +64,8 @@ export class ReflectedInformer {
 
   /** Resolves when the initial list has been cached. */
   get synced(): Promise<unknown> {
-    const own = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
-    return this.primary ? this.primary.synced.then(own) : own();
+    const waitForReflectors = () => Promise.all([...this.#reflectors.values()].map(({ synced }) => synced));
+    return this.primary ? this.primary.synced.then(waitForReflectors) : waitForReflectors();
   }
 
   /** Caches the result of a write, which often arrives before its watch event. */
@@ -73,7 +73,7 @@ export class ReflectedInformer {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
     const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
     // if the watch has passed this version, the object may have been deleted since
-    if (!reflector?.isBefore(resourceVersion)) return;
+    if (!reflector?.hasNotReached(resourceVersion)) return;
     const isSelected =
       !(this.selection.fieldSelector || this.selection.labelSelector) ||
       this.informer.get(namespace, name) !== undefined;

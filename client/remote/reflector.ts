@@ -48,7 +48,7 @@ export class Reflector {
   readonly synced: Promise<void>;
   #settle!: { readonly resolve: () => void; readonly reject: (error: Error) => void };
   /** The resourceVersion to watch from. Undefined if a list is needed. */
-  #position: string | undefined;
+  #resumeVersion: string | undefined;
   /** The last resourceVersion seen, kept even after it has expired. */
   #lastVersion = "";
   /** Set when the connection breaks, because the server may come back with a new history. */
@@ -57,7 +57,7 @@ export class Reflector {
   #failedAt = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   /** Aborts the current watch, or the pause before the next one. */
-  #attempt = new AbortController();
+  #attemptAbort = new AbortController();
 
   constructor(private readonly options: ReflectorOptions) {
     this.synced = new Promise((resolve, reject) => {
@@ -69,49 +69,49 @@ export class Reflector {
   }
 
   /** Whether the watch has yet to reach this version. */
-  isBefore(version: string | undefined): boolean {
-    return this.#position !== undefined && isNewerResourceVersion(version, this.#position);
+  hasNotReached(version: string | undefined): boolean {
+    return this.#resumeVersion !== undefined && isNewerResourceVersion(version, this.#resumeVersion);
   }
 
   /** Resumes the watch on a new connection, without waiting for the backoff. */
   reconnect(): void {
     this.#mayHaveReset = true;
-    this.#attempt.abort();
+    this.#attemptAbort.abort();
   }
 
   stop(): void {
     this.#isStopped = true;
-    this.#attempt.abort();
+    this.#attemptAbort.abort();
     this.#settle.resolve();
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
-      this.#attempt = new AbortController();
+      this.#attemptAbort = new AbortController();
       try {
-        if (this.#mayHaveReset && this.#position !== undefined && (await this.#hasServerReset()))
-          this.#position = undefined;
+        if (this.#mayHaveReset && this.#resumeVersion !== undefined && (await this.#hasServerReset()))
+          this.#resumeVersion = undefined;
         this.#mayHaveReset = false;
-        this.#position ??= await this.#list();
+        this.#resumeVersion ??= await this.#list();
         const startTime = performance.now();
-        const events = await this.#watch(this.#position);
+        const events = await this.#watch(this.#resumeVersion);
         if (events === 0 && performance.now() - startTime < VERY_SHORT_WATCH_MS) await this.#backOff();
       } catch (error) {
-        if (!this.#attempt.signal.aborted) await this.#fail(error as Error);
+        if (!this.#attemptAbort.signal.aborted) await this.#handleFailure(error as Error);
       }
     }
   }
 
   /** The informer keeps its objects after any error, unless discovery confirms that the resource is not served. */
-  async #fail(error: Error): Promise<void> {
+  async #handleFailure(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
     if (!hasServerStatus(error)) this.#mayHaveReset = true;
-    else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#position = undefined;
+    else if (!TRANSIENT_STATUS_CODES.includes(error.code)) this.#resumeVersion = undefined;
     if (await this.#meansNotServed(error)) {
-      this.#position = undefined;
+      this.#resumeVersion = undefined;
       informer.replace(request.namespace, [], "", true);
       this.#settle.resolve();
-    } else if (!isExpired(error) && !this.#attempt.signal.aborted) {
+    } else if (!isExpired(error) && !this.#attemptAbort.signal.aborted) {
       report(error);
       if (hasServerStatus(error) && error.code !== 404) this.#settle.reject(error);
     }
@@ -122,20 +122,20 @@ export class Reflector {
     if (!(error instanceof ApiError) || error.code !== 404) return false;
     const { send, request } = this.options;
     // if the user may not read discovery, that refusal shows at least that the API server is answering
-    return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attempt.signal }).then(
+    return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attemptAbort.signal }).then(
       (served) => !served,
       isForbidden,
     );
   }
 
   async #backOff(): Promise<void> {
-    if (this.#attempt.signal.aborted) return;
+    if (this.#attemptAbort.signal.aborted) return;
     const now = performance.now();
     if (now - this.#failedAt > BACKOFF_RESET_MS) this.#delay = BACKOFF_INITIAL_MS;
     this.#failedAt = now;
     const delay = this.#delay * (1 + this.options.random());
     this.#delay = Math.min(this.#delay * 2, BACKOFF_MAX_MS);
-    await this.options.pause(delay, this.#attempt.signal);
+    await this.options.pause(delay, this.#attemptAbort.signal);
   }
 
   /** Whether the server's resourceVersion is older than the last one seen. A resumed watch would then get no events. */
@@ -143,7 +143,13 @@ export class Reflector {
     const { send, request } = this.options;
     const { ref, namespace, userAgent } = request;
     const path = `${resourcePath(ref, namespace)}?limit=1`;
-    const { metadata } = await send<ApiObject>({ method: "GET", path, ref, userAgent, signal: this.#attempt.signal });
+    const { metadata } = await send<ApiObject>({
+      method: "GET",
+      path,
+      ref,
+      userAgent,
+      signal: this.#attemptAbort.signal,
+    });
     return isNewerResourceVersion(this.#lastVersion, metadata.resourceVersion);
   }
 
@@ -176,7 +182,7 @@ export class Reflector {
     const response = await server.request("GET", `${resourcePath(ref, namespace)}?${query}`, {
       headers,
       timeoutMs: WATCH_IDLE_TIMEOUT_MS,
-      signal: this.#attempt.signal,
+      signal: this.#attemptAbort.signal,
     });
     if (response.statusCode !== 200) throw errorFromResponse(await readResponse(response), { method: "GET", ref });
     let events = 0;
@@ -206,8 +212,8 @@ export class Reflector {
       if (type === "ERROR") throw new ApiError(object as unknown as Status);
       if (type === "DELETED") runHandlers(() => informer.remove(object));
       else if (type !== "BOOKMARK") runHandlers(() => informer.put(object));
-      this.#position = object.metadata.resourceVersion;
-      this.#lastVersion = this.#position ?? this.#lastVersion;
+      this.#resumeVersion = object.metadata.resourceVersion;
+      this.#lastVersion = this.#resumeVersion ?? this.#lastVersion;
     }
   }
 }

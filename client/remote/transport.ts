@@ -101,10 +101,10 @@ export function createTransport(
   const connect = async (issued: ExecCredential | undefined, isTunnel = false): Promise<Socket> => {
     const hop = { host: target.host, port: target.port, isSecure: protocol === "https:" };
     if (!proxy) return open(hop, issued);
-    const through = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) =>
+    const proxySocket = (await connectThrough(proxy, isTunnel ? { ...target, protocol: "https:" } : target, (first) =>
       open(first, issued),
     )) as Socket;
-    return hop.isSecure ? open(hop, issued, through) : through;
+    return hop.isSecure ? open(hop, issued, proxySocket) : proxySocket;
   };
   const headersFor = async (issued: ExecCredential | undefined): Promise<RemoteHeaders> => {
     const token = (await getToken()) ?? issued?.token;

@@ -64,16 +64,16 @@ export function createWorkQueue(
     if (batchDelayMs !== undefined) ctx.activity.begin();
     const run = (): void => {
       scheduled[when] = false;
-      pump();
+      startWorkers();
       if (batchDelayMs !== undefined) ctx.activity.end();
     };
     if (when === "soon") setImmediate(run);
     else ctx.activity.defer(run, batchDelayMs as number);
   };
 
-  const pump = (): void => {
+  const startWorkers = (): void => {
     if (stopped) return;
-    waiting.take((taken) => running.size < workers && canStartWork(ctx, taken), work);
+    waiting.take((taken) => running.size < workers && canStartWork(ctx, taken), processKey);
     schedule();
   };
 
@@ -97,7 +97,7 @@ export function createWorkQueue(
     }, size * DELAY_MS_PER_POD);
   };
 
-  const work = async (key: string): Promise<void> => {
+  const processKey = async (key: string): Promise<void> => {
     const startTime = performance.now();
     metrics.waits.observe((startTime - (dirty.get(key) ?? startTime)) / 1000);
     metrics.depth--;

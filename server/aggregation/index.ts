@@ -175,7 +175,7 @@ export class Aggregator {
   }
 
   /** The available aggregated APIs, in the order of their APIServices. */
-  private available(): readonly (APIServiceSpec & { readonly group: string; readonly version: string })[] {
+  private availableServices(): readonly (APIServiceSpec & { readonly group: string; readonly version: string })[] {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
       const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
       const { group = "", version = "", ...rest } = spec;
@@ -187,7 +187,7 @@ export class Aggregator {
 
   /** The OpenAPI documents of the available servers. The promises stay the same until a server is checked again. */
   openApiDocuments(): readonly Promise<AggregatedOpenApi>[] {
-    return this.available().map((spec) => {
+    return this.availableServices().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
       const cached =
         this.documents.get(name) ??
@@ -200,7 +200,7 @@ export class Aggregator {
   /** Deletes a namespace's objects from aggregated APIs, and reports the remaining objects. */
   async empty(namespace: string): Promise<RemainingContent> {
     const all = await Promise.all(
-      this.available().map(async (spec): Promise<RemainingContent> => {
+      this.availableServices().map(async (spec): Promise<RemainingContent> => {
         const cached = await this.discovered(spec.group, spec.version);
         return cached
           ? deleteNamespaceContent(this.backends(spec, NAMESPACE_CONTROLLER), spec.group, cached, namespace)

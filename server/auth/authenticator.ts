@@ -114,7 +114,7 @@ export function createAuthenticator({
   const authenticators = [...requests, byHeader, byProtocol];
   return {
     request: (request) =>
-      recover(
+      catchInvalidCredentials(
         () =>
           then(
             firstSuccess(authenticators, (authenticate) => authenticate(request)),
@@ -156,7 +156,7 @@ function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise
 }
 
 /** Returns undefined instead of throwing InvalidCredentialsError. */
-function recover<T>(
+function catchInvalidCredentials<T>(
   run: () => MaybePromise<T>,
   onError: (reason: string) => void = () => {},
 ): MaybePromise<T | undefined> {

@@ -31,7 +31,7 @@ const HOUR_MS = 3600_000;
 const TEN_YEARS = 10 * 365 * 24 * 3600;
 const COMMON_NAME = "2.5.4.3";
 const KEY_ID = "2.5.29.14";
-const named = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
+const subjectWithCommonName = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
 
 /** Creates a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
 export function generateCertificates(
@@ -44,7 +44,11 @@ export function generateCertificates(
   const keyId = createHash("sha1")
     .update(publicKey.export({ format: "der", type: "spki" }).subarray(-65))
     .digest();
-  const issuer = { name: writeSubject(named("mockube-ca")), keyId, notAfter: new Date(now + TEN_YEARS * 1000) };
+  const issuer = {
+    name: writeSubject(subjectWithCommonName("mockube-ca")),
+    keyId,
+    notAfter: new Date(now + TEN_YEARS * 1000),
+  };
   const ca = { key, cert: createAuthorityCertificate(privateKey, issuer, now) };
   return { ca, server: issueServerCertificate(ca, names, addresses, now, issuer) };
 }
@@ -68,7 +72,11 @@ export function issueServerCertificate(
 ): KeyAndCert {
   const { key, publicKey } = generateKey();
   const ip = addresses.map((address) => Buffer.from(parseIPSloppy(address)?.bytes ?? []));
-  const holder = { subject: named("kube-apiserver"), key: publicKey, names: { dns: names, ip, email: [], uri: [] } };
+  const holder = {
+    subject: subjectWithCommonName("kube-apiserver"),
+    key: publicKey,
+    names: { dns: names, ip, email: [], uri: [] },
+  };
   return {
     key,
     cert: issueCertificate(ca, holder, {

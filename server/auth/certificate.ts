@@ -40,7 +40,7 @@ export function parseIssuer({ cert }: KeyAndCert): Issuer {
 }
 
 /** RFC 5280: years until 2049 have two digits. */
-function time(date: Date): Buffer {
+function encodeTime(date: Date): Buffer {
   const text = date.toISOString().replace(/\.\d+|[-:T]/g, "");
   const isShort = date.getUTCFullYear() < 2050;
   return element(isShort ? TAG.utcTime : TAG.generalizedTime, [Buffer.from(isShort ? text.slice(2) : text)]);
@@ -56,7 +56,7 @@ export function writeCertificate(key: string | KeyObject, issuer: Buffer, conten
     unsigned(contents.serial),
     ECDSA_WITH_SHA256,
     issuer,
-    sequence([time(contents.notBefore), time(contents.notAfter)]),
+    sequence([encodeTime(contents.notBefore), encodeTime(contents.notAfter)]),
     contents.subject,
     contents.key.export({ format: "der", type: "spki" }),
     context(3, sequence(contents.extensions.map(encodeExtension)), true),

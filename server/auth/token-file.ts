@@ -11,7 +11,7 @@ const FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n?|\n|$)/y;
 export function readTokenFile(content: string | Uint8Array, file: string): Map<string, UserInfo> {
   const text = typeof content === "string" ? content : textOfFile(content, file);
   const tokens = new Map<string, UserInfo>();
-  for (const record of records(text, file)) {
+  for (const record of parseCsvRecords(text, file)) {
     if (record.length < 3)
       throw new Error(
         `token file '${file}' must have at least 3 columns (token, user name, user uid), found ${record.length}`,
@@ -23,7 +23,7 @@ export function readTokenFile(content: string | Uint8Array, file: string): Map<s
 }
 
 /** Empty lines are skipped. */
-function* records(text: string, file: string): Generator<readonly string[]> {
+function* parseCsvRecords(text: string, file: string): Generator<readonly string[]> {
   let record: string[] = [];
   FIELD.lastIndex = 0;
   while (FIELD.lastIndex < text.length || record.length > 0) {

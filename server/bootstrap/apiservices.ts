@@ -23,7 +23,7 @@ export async function ensureAPIServices(services: Services): Promise<void> {
     services.kinds.groups.flatMap(({ name: group, versions }) =>
       versions.map((version) => {
         const priority = builtInPriority(group, version);
-        return priority && ensure(services, group, version, priority, "onstart");
+        return priority && ensureAPIService(services, group, version, priority, "onstart");
       }),
     ),
   );
@@ -46,7 +46,7 @@ export function registerCustomKinds(
   };
   const unsubscribe = kinds.follow(({ added, removed }) => {
     for (const groupVersion of new Set([...added, ...removed].map((kind) => `${kind.group}/${kind.version}`)))
-      enqueueSync(...split(groupVersion, "/"));
+      enqueueSync(...splitOnce(groupVersion, "/"));
   });
   const prefix = storagePrefix(apiService);
   const watcher = store.watch({
@@ -54,14 +54,14 @@ export function registerCustomKinds(
     after: store.revision,
     onEvents: (events) => {
       for (const { key } of events) {
-        const [version, group] = split(key.slice(prefix.length), ".");
+        const [version, group] = splitOnce(key.slice(prefix.length), ".");
         if (kinds.hasVersion(group, version)) enqueueSync(group, version);
       }
     },
   });
   for (const { name, versions } of kinds.groups) for (const version of versions) enqueueSync(name, version);
   for (const { key } of store.list(prefix).entries) {
-    const [version, group] = split(key.slice(prefix.length), ".");
+    const [version, group] = splitOnce(key.slice(prefix.length), ".");
     if (!kinds.hasVersion(group, version)) enqueueSync(group, version);
   }
   return {
@@ -74,13 +74,14 @@ export function registerCustomKinds(
 }
 
 /** Splits at the first separator. */
-function split(text: string, separator: string): [string, string] {
+function splitOnce(text: string, separator: string): [string, string] {
   const at = text.indexOf(separator);
   return [text.slice(0, at), text.slice(at + 1)];
 }
 
 async function syncAPIService(services: Services, group: string, version: string): Promise<void> {
-  if (services.kinds.hasVersion(group, version)) return ensure(services, group, version, CUSTOM_PRIORITY, "true");
+  if (services.kinds.hasVersion(group, version))
+    return ensureAPIService(services, group, version, CUSTOM_PRIORITY, "true");
   const name = `${version}.${group}`;
   const entry = services.store.get(storageKey(apiService, "", name));
   const { metadata } = entry ? decodeEntry(entry, apiService) : { metadata: undefined };
@@ -94,7 +95,7 @@ async function syncAPIService(services: Services, group: string, version: string
 }
 
 /** Ensures that an APIService exists. `managed` is the value of its automanaged label. */
-async function ensure(
+async function ensureAPIService(
   services: Services,
   group: string,
   version: string,

@@ -41,9 +41,9 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 }
 
 /** Lists a spec's managed field paths. Structs are expanded, and lists are atomic. */
-function paths(value: unknown, at: string, structs: readonly string[]): string[] {
+function managedFieldPaths(value: unknown, at: string, structs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [at];
-  const members = Object.entries(value).flatMap(([field, v]) => paths(v, `${at} f:${field}`, structs));
+  const members = Object.entries(value).flatMap(([field, v]) => managedFieldPaths(v, `${at} f:${field}`, structs));
   // an optional struct is owned itself, too
   return structs.some((field) => at.endsWith(` f:${field}`)) ? [`${at} .`, ...members] : members;
 }
@@ -59,7 +59,7 @@ function bootstrapObject(
   const own = [
     "f:metadata f:annotations .",
     `f:metadata f:annotations f:${AUTOUPDATE}`,
-    ...paths(spec, "f:spec", OPTIONAL_STRUCTS),
+    ...managedFieldPaths(spec, "f:spec", OPTIONAL_STRUCTS),
   ];
   const managedFields = [seedManager(services, PRODUCER, API_VERSION, own)];
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });

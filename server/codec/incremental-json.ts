@@ -49,7 +49,7 @@ export class IncrementalJsonParser {
     this.#at = 0;
     this.#sameUntil = -1;
     try {
-      this.#value(this.#root, 0);
+      this.#parseValue(this.#root, 0);
       this.#expect(undefined);
       this.#previous = bytes;
       this.#previousView = this.#view;
@@ -62,32 +62,32 @@ export class IncrementalJsonParser {
   }
 
   /** Parses a changed value into `part`, whose old value starts at offset `from` of the previous text. */
-  #value(part: ParsedValueNode, from: number): void {
+  #parseValue(part: ParsedValueNode, from: number): void {
     const start = this.#at;
     const first = this.#bytes[start];
     if (first !== part.first) {
       part.first = first;
       shorten(part, 0);
     }
-    if (first === OPEN_OBJECT) part.value = this.#object(part, from + 1);
-    else if (first === OPEN_LIST) part.value = this.#list(part, from + 1);
-    else part.value = this.#scalar();
+    if (first === OPEN_OBJECT) part.value = this.#parseObject(part, from + 1);
+    else if (first === OPEN_LIST) part.value = this.#parseList(part, from + 1);
+    else part.value = this.#parseScalar();
     part.length = this.#at - start;
   }
 
-  #list(list: ParsedValueNode, start: number): unknown[] {
+  #parseList(list: ParsedValueNode, start: number): unknown[] {
     let count = 0;
     this.#at++;
     for (let from = start; this.#bytes[this.#at] !== CLOSE_LIST; count++) {
       if (count > 0) this.#expect(COMMA);
-      from = this.#member(list, count, from);
+      from = this.#parseMember(list, count, from);
     }
     this.#at++;
     if (count < list.parts.length) shorten(list, count);
     return list.values.slice();
   }
 
-  #object(object: ParsedValueNode, start: number): object {
+  #parseObject(object: ParsedValueNode, start: number): object {
     const { keys, keyLengths, parts, values } = object;
     const known = parts.length;
     let count = 0;
@@ -95,9 +95,9 @@ export class IncrementalJsonParser {
     for (let from = start; this.#bytes[this.#at] !== CLOSE_OBJECT; count++) {
       if (count > 0) this.#expect(COMMA);
       const keyLength = count < known ? keyLengths[count] : 0;
-      if (count < known && this.#repeats(from, keyLength - 1)) this.#at += keyLength;
+      if (count < known && this.#matchesPrevious(from, keyLength - 1)) this.#at += keyLength;
       else this.#key(object, count);
-      from = this.#member(object, count, from + keyLength);
+      from = this.#parseMember(object, count, from + keyLength);
     }
     this.#at++;
     if (count < known) shorten(object, count);
@@ -109,19 +109,19 @@ export class IncrementalJsonParser {
   #key({ keys, keyLengths }: ParsedValueNode, index: number): void {
     const start = this.#at;
     if (this.#bytes[start] !== QUOTE) throw new SyntaxError("no key");
-    keys[index] = this.#scalar() as string;
+    keys[index] = this.#parseScalar() as string;
     this.#expect(COLON);
     keyLengths[index] = this.#at - start;
   }
 
   /** Reads a member or an item. Returns where the next one begins in the previous text. */
-  #member({ parts, values }: ParsedValueNode, index: number, from: number): number {
+  #parseMember({ parts, values }: ParsedValueNode, index: number, from: number): number {
     if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
     const { length } = part;
-    if (length > 0 && this.#repeats(from, length)) this.#at += length;
+    if (length > 0 && this.#matchesPrevious(from, length)) this.#at += length;
     else {
-      this.#value(part, from);
+      this.#parseValue(part, from);
       values[index] = part.value;
     }
     return from + length + 1;
@@ -131,7 +131,7 @@ export class IncrementalJsonParser {
    * Whether the next bytes equal those at `from` in the previous text. One more byte is compared, because a number may
    * continue.
    */
-  #repeats(from: number, length: number): boolean {
+  #matchesPrevious(from: number, length: number): boolean {
     const shift = from - this.#at;
     if (shift !== this.#shift || this.#sameUntil < this.#at) this.#compare(shift);
     return this.#at + length < this.#sameUntil;
@@ -149,7 +149,7 @@ export class IncrementalJsonParser {
     this.#sameUntil = i;
   }
 
-  #scalar(): unknown {
+  #parseScalar(): unknown {
     const bytes = this.#bytes;
     const start = this.#at;
     let end = start + 1;
@@ -163,7 +163,7 @@ export class IncrementalJsonParser {
         hash = (hash * 31 + byte) & 0xffffff;
       if (bytes[end] === QUOTE) {
         this.#at = end + 1;
-        return this.#ascii(start + 1, end, hash % STRING_CACHE_SIZE);
+        return this.#internAscii(start + 1, end, hash % STRING_CACHE_SIZE);
       }
       for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1)
         if (end >= bytes.length) throw new SyntaxError("no end of the string");
@@ -176,7 +176,7 @@ export class IncrementalJsonParser {
   }
 
   /** Interns ASCII strings, because times, addresses and volume names repeat within a pod. */
-  #ascii(start: number, end: number, slot: number): string {
+  #internAscii(start: number, end: number, slot: number): string {
     const bytes = this.#bytes;
     const known = this.#recent[slot];
     let same = 0;

@@ -76,16 +76,16 @@ function isPlain(value: ExactJson): boolean {
 }
 
 /** The unchanged value of a free-form field. */
-const raw = (value: ExactJson): unknown =>
+const decodeRaw = (value: ExactJson): unknown =>
   isPlain(value) ? value : value instanceof RawText ? value : new RawText(exactText(value));
 
 /** Caches the FieldsV1 values that are known to be plain JSON. */
 export const plainFields = new WeakSet<object>();
 
 /** Decodes a FieldsV1 value. These values are immutable, so each is checked only once. */
-function fields(value: ExactJson): unknown {
+function decodeFieldsV1(value: ExactJson): unknown {
   if (typeof value === "object" && value !== null && plainFields.has(value)) return value;
-  const out = raw(value);
+  const out = decodeRaw(value);
   if (typeof out === "object" && out !== null && out === value) plainFields.add(out);
   return out;
 }
@@ -105,8 +105,8 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
     typeof value === "string" ? guarded(() => formatDuration(parseDuration(value))) : typeMismatch(value, "string"),
   Quantity: quantity,
   IntOrString: intOrString,
-  RawExtension: raw,
-  FieldsV1: fields,
+  RawExtension: decodeRaw,
+  FieldsV1: decodeFieldsV1,
   // schemas are kept as parsed values (apiextensions conversion.go Convert_v1_JSON_To_apiextensions_JSON)
   JSON: (value) => sortedDeep(toPlainJson(value)),
 };

@@ -30,7 +30,7 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
     if (!(error instanceof DecodeError)) throw error;
   }
   const unknown: string[] = [];
-  const converted = struct(schema.name, value, "", unknown);
+  const converted = convertStruct(schema.name, value, "", unknown);
   return { object: decodeLoosely(schema, converted), strictErrors: unknown.sort((a, b) => (a < b ? -1 : 1)) };
 }
 
@@ -40,30 +40,30 @@ function kindOf(value: unknown): string {
   if (typeof value === "boolean") return "bool";
   if (typeof value === "bigint") return "int64";
   if (typeof value === "number") return Number.isSafeInteger(value) ? "int64" : "float64";
-  if (value instanceof NumberText) return typeof whole(value) === "bigint" ? "int64" : "float64";
+  if (value instanceof NumberText) return typeof toInt64OrFloat(value) === "bigint" ? "int64" : "float64";
   return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "slice" : "map";
 }
 
 /** A number as Go holds it: an int64 as a bigint, a float as a number. */
-const whole = ({ whole: exact, value }: NumberText): bigint | number =>
+const toInt64OrFloat = ({ whole: exact, value }: NumberText): bigint | number =>
   exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
 /** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */
-function struct(name: string, value: unknown, path: string, unknown: string[]): unknown {
+function convertStruct(name: string, value: unknown, path: string, unknown: string[]): unknown {
   if (kindOf(value) !== "map") throw new DecodeError(`cannot restore struct from: ${kindOf(value)}`);
   if (value instanceof RawText) return value;
   const object = value as Record<string, unknown>;
   let out: Record<string, unknown> | undefined;
-  const below = (key: string): string => (path ? `${path}.${key}` : key);
+  const childPath = (key: string): string => (path ? `${path}.${key}` : key);
   for (const field of mustStruct(name).fields) {
     const input = getOwnValue(object, field.name);
-    const converted = check(field.type, input, below(field.name), unknown);
+    const converted = check(field.type, input, childPath(field.name), unknown);
     if (converted === input) continue;
     out ??= { ...object };
     out[field.name] = converted;
   }
   const fields = fieldsOf(name);
-  for (const key of Object.keys(object)) if (!fields.has(key)) unknown.push(`unknown field "${below(key)}"`);
+  for (const key of Object.keys(object)) if (!fields.has(key)) unknown.push(`unknown field "${childPath(key)}"`);
   return out ?? object;
 }
 
@@ -72,7 +72,7 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
   const kind = kindOf(value);
   switch (type.k) {
     case "scalar":
-      return scalar(type, value, kind);
+      return convertScalar(type, value, kind);
     case "special": {
       if (type.name.startsWith("JSONSchemaProps")) return value;
       const read = READERS[type.name as keyof typeof READERS](value as never);
@@ -81,7 +81,7 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
       throw new DecodeError(`json: cannot unmarshal ${read.reason.value} into Go value of type ${read.reason.type}`);
     }
     case "struct":
-      return struct(type.name, value, path, unknown);
+      return convertStruct(type.name, value, path, unknown);
     case "list":
       if (kind !== "slice") throw new DecodeError(`cannot restore slice from ${kind}`);
       return value instanceof RawText
@@ -97,7 +97,7 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
 const BITS: Readonly<Record<string, number>> = { int32: 32, int64: 64, uint32: 32, uint8: 8 };
 
 /** Go's conversion of an integer to a smaller type drops the upper bits. */
-function wrapped(value: number | bigint, type: string): number | bigint {
+function truncateInteger(value: number | bigint, type: string): number | bigint {
   const bits = BITS[type];
   // a float beyond int64 becomes the smallest one
   const all = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
@@ -105,10 +105,12 @@ function wrapped(value: number | bigint, type: string): number | bigint {
   return Number.isSafeInteger(Number(kept)) ? Number(kept) : kept;
 }
 
-function scalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): unknown {
+function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): unknown {
   if (type.name === "bytes") {
     if (kind === "slice" && Array.isArray(value))
-      return value.map((item) => (item === null ? 0 : scalar({ k: "scalar", name: "uint8" }, item, kindOf(item))));
+      return value.map((item) =>
+        item === null ? 0 : convertScalar({ k: "scalar", name: "uint8" }, item, kindOf(item)),
+      );
     if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
     const text = canonicalBase64(value as string);
     if (text instanceof InvalidSpecialValue)
@@ -118,9 +120,9 @@ function scalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: string): 
   const wants = type.name === "string" || type.name === "bool" ? type.name : "number";
   if (wants === kind) return value;
   if (wants === "number" && (kind === "int64" || kind === "float64")) {
-    const number = value instanceof NumberText ? whole(value) : (value as number | bigint);
+    const number = value instanceof NumberText ? toInt64OrFloat(value) : (value as number | bigint);
     if (type.name === "float64") return Number(number);
-    if (typeof number === "bigint" || Number.isInteger(number)) return wrapped(number, type.name);
+    if (typeof number === "bigint" || Number.isInteger(number)) return truncateInteger(number, type.name);
   }
   // In Go's reflection integers can be converted to strings, by code point, but the converter refuses to do so.
   const couldConvert = (kind === "int64" && wants === "string") || (kind === "float64" && wants === "number");

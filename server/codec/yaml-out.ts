@@ -4,7 +4,7 @@
  * 80. Source: go.yaml.in/yaml/v2 encode.go, sorter.go, emitterc.go.
  */
 import { ExactEntries, NumberText } from "../../api/machinery/exact.js";
-import { goFloat, needsQuoting, wholeNumber } from "./yaml-scalar.js";
+import { goFloat, needsQuoting, parseYamlInteger } from "./yaml-scalar.js";
 
 const WIDTH = 80;
 /** A longer key gets its own line after a question mark. */
@@ -56,11 +56,18 @@ function analyze(chars: readonly string[]): Analysis {
     }
     before = c;
   }
-  const edge = (c: string | undefined): boolean => c === " " || isBreak(c);
+  const isSpaceOrBreak = (c: string | undefined): boolean => c === " " || isBreak(c);
   const unfit = special || spaceBreak;
   return {
     multiline,
-    plain: !(unfit || multiline || indicators || breakSpace || edge(chars[0]) || edge(chars.at(-1))),
+    plain: !(
+      unfit ||
+      multiline ||
+      indicators ||
+      breakSpace ||
+      isSpaceOrBreak(chars[0]) ||
+      isSpaceOrBreak(chars.at(-1))
+    ),
     single: !(unfit || breakSpace),
     block: !(unfit || chars.at(-1) === " "),
   };
@@ -202,11 +209,11 @@ class Emitter {
     const inner = indent + 2;
     if (style === "literal") this.literal(chars, inner);
     else if (style === "double") this.double(chars, inner, !key);
-    else this.simple(chars, inner, !key, style === "single");
+    else this.writeFolded(chars, inner, !key, style === "single");
   }
 
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
-  private simple(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
+  private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
     if (quoted) this.indicator("'", true);
     else if (!this.whitespace) this.put(" ");
     let spaces = false;
@@ -291,7 +298,7 @@ function plainText(value: unknown): string {
   if (value === null || value === undefined) return "null";
   if (typeof value !== "number" && !(value instanceof NumberText)) return String(value);
   // upstream reads the JSON text as YAML first, where the spelling distinguishes integers from floats
-  const whole = wholeNumber(value instanceof NumberText ? value.text : String(value));
+  const whole = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
   return whole === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(whole);
 }
 

@@ -6,12 +6,12 @@ for (const w of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "
 for (const w of ["", "~", "null", "Null", "NULL"]) WORDS.set(w, null);
 
 /** The boolean or null that a word means; undefined for other words. */
-export const wordValue = (text: string): boolean | null | undefined => WORDS.get(text);
+export const parseKeyword = (text: string): boolean | null | undefined => WORDS.get(text);
 
 const INT64 = 2n ** 63n;
 
 /** Parses an int64 or uint64 like strconv.ParseInt with base 0 (0x, 0o, 0b, 0777). Returns undefined if invalid. */
-export function wholeNumber(text: string): bigint | undefined {
+export function parseYamlInteger(text: string): bigint | undefined {
   // at most the digits of 64 bits, because parsing a million digits takes long
   const match =
     /^([-+]?)(?:0[xX]0*([0-9a-fA-F]{1,16})|0[oO]?0*([0-7]{1,22})|0[bB]0*([01]{1,64})|(0|[1-9]\d{0,19}))$/.exec(text);
@@ -55,7 +55,7 @@ export function needsQuoting(text: string): boolean {
   if (!/[-+0-9]/.test(first ?? "")) return false;
   if (isTimestamp(text)) return true;
   const digits = text.replaceAll("_", "");
-  if (wholeNumber(digits) !== undefined || (FLOAT.test(digits) && Number.isFinite(Number(digits)))) return true;
+  if (parseYamlInteger(digits) !== undefined || (FLOAT.test(digits) && Number.isFinite(Number(digits)))) return true;
   // sexagesimals of YAML 1.1 are quoted for older parsers that still read them as numbers
   return text.includes(":") && /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/.test(text);
 }

@@ -11,39 +11,39 @@ export class Demand implements SeatDemand {
   peak = 0;
   smoothed = 0;
   private current = 0;
-  private most = 0;
+  private periodPeak = 0;
   private sum = 0;
-  private squares = 0;
-  private began: number;
-  private last: number;
+  private sumOfSquares = 0;
+  private periodStart: number;
+  private lastUpdate: number;
 
   constructor(now: number) {
-    this.began = now;
-    this.last = now;
+    this.periodStart = now;
+    this.lastUpdate = now;
   }
 
   set(current: number, now: number): void {
-    const elapsed = now - this.last;
+    const elapsed = now - this.lastUpdate;
     this.sum += elapsed * this.current;
-    this.squares += elapsed * this.current ** 2;
-    this.last = now;
+    this.sumOfSquares += elapsed * this.current ** 2;
+    this.lastUpdate = now;
     this.current = current;
-    this.most = Math.max(this.most, current);
+    this.periodPeak = Math.max(this.periodPeak, current);
   }
 
   /** Ends an adjustment period. `periods` is the number that have elapsed since the last call. */
   endPeriod(now: number, periods: number): void {
     this.set(this.current, now);
-    const elapsed = now - this.began;
+    const elapsed = now - this.periodStart;
     const average = elapsed > 0 ? this.sum / elapsed : 0;
-    const envelope = average + Math.sqrt(Math.max(0, elapsed > 0 ? this.squares / elapsed - average ** 2 : 0));
+    const envelope = average + Math.sqrt(Math.max(0, elapsed > 0 ? this.sumOfSquares / elapsed - average ** 2 : 0));
     const kept = SMOOTHING_COEFFICIENT ** periods;
     this.smoothed = Math.max(envelope, kept * this.smoothed + (1 - kept) * envelope);
-    this.peak = this.most;
+    this.peak = this.periodPeak;
     Object.assign(this, { began: now, most: this.current, sum: 0, squares: 0 });
   }
 
   get isIdle(): boolean {
-    return this.current === 0 && this.most === 0;
+    return this.current === 0 && this.periodPeak === 0;
   }
 }

@@ -50,14 +50,14 @@ export interface FlowSeat extends FlowRequest {
 /** The maximum number of flow schemas with counts, because schemas can be deleted. */
 const MAX_SCHEMAS = 200;
 
-function count(counts: Map<string, number>, schema: string): void {
+function incrementCount(counts: Map<string, number>, schema: string): void {
   if (counts.size >= MAX_SCHEMAS && !counts.has(schema)) counts.clear();
   counts.set(schema, (counts.get(schema) ?? 0) + 1);
 }
 
 function bySchema(all: readonly FlowRequest[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
-  for (const { flow } of all) count(counts, flow.schema);
+  for (const { flow } of all) incrementCount(counts, flow.schema);
   return counts;
 }
 
@@ -76,9 +76,9 @@ export class PriorityLevel {
   readonly refused = new Map<string, number>();
   private readonly retryAfter = new RetryAfter();
   private spec: PriorityLevelConfigurationSpec = { type: "Limited" };
-  private progress = 0;
+  private virtualTime = 0;
   private lastAdvanced = 0;
-  private dealt = 0;
+  private handOffset = 0;
 
   constructor(
     readonly name: string,
@@ -112,7 +112,7 @@ export class PriorityLevel {
   /** Counts a request. */
   pass(schema: string): void {
     this.counts.passed++;
-    count(this.passed, schema);
+    incrementCount(this.passed, schema);
   }
 
   get isIdle(): boolean {
@@ -141,7 +141,7 @@ export class PriorityLevel {
   }
 
   /** Whether a request may begin at once. */
-  get isFree(): boolean {
+  get hasFreeSeat(): boolean {
     const { held, waiting } = this.counts;
     if (this.isExempt || (held < this.limit && waiting === 0)) return true;
     // a level without queues can always begin one request
@@ -157,20 +157,20 @@ export class PriorityLevel {
     const now = this.clock.now();
     const { queuing } = this;
     if (!queuing) {
-      if (!this.isFree) throw this.rejectionError(flow);
+      if (!this.hasFreeSeat) throw this.rejectionError(flow);
       return this.occupySeat(flow, undefined, now);
     }
-    this.advance(now);
-    const queue = this.choose(flow);
+    this.advanceVirtualTime(now);
+    const queue = this.chooseQueue(flow);
     if (this.counts.held >= this.limit && queue.waiting.length >= (queuing.queueLengthLimit ?? 0))
       throw this.rejectionError(flow);
-    if (queue.waiting.length + queue.seated.size === 0) queue.next = this.progress;
+    if (queue.waiting.length + queue.seated.size === 0) queue.next = this.virtualTime;
     return new Promise((resolve, reject) => {
       let timer: unknown;
       const waiter: QueuedRequest = {
         flow,
         since: now,
-        arrived: this.progress,
+        arrived: this.virtualTime,
         admit: (seat) => {
           this.clock.clearTimeout(timer);
           resolve(seat);
@@ -197,7 +197,7 @@ export class PriorityLevel {
 
   leave(seat: FlowSeat): void {
     const now = this.clock.now();
-    this.advance(now);
+    this.advanceVirtualTime(now);
     this.counts.held--;
     const { queue } = seat;
     (queue ?? this).seated.delete(seat);
@@ -235,7 +235,7 @@ export class PriorityLevel {
 
   private rejectionError({ schema }: RequestFlow): TooManyRequests {
     this.counts.refused++;
-    count(this.refused, schema);
+    incrementCount(this.refused, schema);
     this.retryAfter.recordRejection(this.clock.now());
     return new TooManyRequests(this.retryAfter.seconds);
   }
@@ -245,19 +245,19 @@ export class PriorityLevel {
   }
 
   /** Picks the shortest queue in the flow's shuffle-sharded hand. The starting offset rotates to break ties. */
-  private choose({ schema, distinguisher }: RequestFlow): FlowQueue {
+  private chooseQueue({ schema, distinguisher }: RequestFlow): FlowQueue {
     const { queues = 1, handSize = 1 } = this.queuing ?? {};
     const hand = dealHand(schema, queues > 1 ? distinguisher : "", queues, handSize);
-    const first = this.dealt++ % hand.length;
+    const first = this.handOffset++ % hand.length;
     const candidates = [...hand.slice(first), ...hand.slice(0, first)].map((index) => this.queues[index]);
     return candidates.reduce((a, b) => (b.waiting.length < a.waiting.length ? b : a));
   }
 
   /** Advances the virtual time of fair queuing. */
-  private advance(now: number): void {
+  private advanceVirtualTime(now: number): void {
     const active = this.queues.filter(({ waiting, seated }) => waiting.length + seated.size > 0);
     const wanted = active.reduce((sum, { waiting, seated }) => sum + waiting.length + seated.size, 0);
-    if (active.length) this.progress += ((now - this.lastAdvanced) * Math.min(wanted, this.limit)) / active.length;
+    if (active.length) this.virtualTime += ((now - this.lastAdvanced) * Math.min(wanted, this.limit)) / active.length;
     this.lastAdvanced = now;
   }
 }

@@ -8,27 +8,27 @@ const MAX_SECONDS = 32;
 export class RetryAfter {
   seconds = 1;
   /** The number of refused requests in each second. */
-  private readonly refused = new Map<number, number>();
-  private raised = 0;
+  private readonly rejectionsBySecond = new Map<number, number>();
+  private lastRaisedAt = 0;
 
   /** Counts a refused request. */
   recordRejection(now: number): void {
     const second = Math.floor(now / 1000);
-    const isNew = !this.refused.has(second);
-    this.refused.set(second, (this.refused.get(second) ?? 0) + 1);
+    const isNew = !this.rejectionsBySecond.has(second);
+    this.rejectionsBySecond.set(second, (this.rejectionsBySecond.get(second) ?? 0) + 1);
     if (isNew) this.adjust(second);
   }
 
   /** Doubles the time after many refusals, and reduces it by a second after few. */
   private adjust(second: number): void {
     let recent = 0;
-    for (const [at, count] of this.refused) {
-      if (second - at > MAX_SECONDS) this.refused.delete(at);
+    for (const [at, count] of this.rejectionsBySecond) {
+      if (second - at > MAX_SECONDS) this.rejectionsBySecond.delete(at);
       else if (at < second && second - at <= this.seconds) recent += count;
     }
-    if (second - this.raised >= this.seconds && recent >= 3 * this.seconds) {
+    if (second - this.lastRaisedAt >= this.seconds && recent >= 3 * this.seconds) {
       this.seconds = Math.min(2 * this.seconds, MAX_SECONDS);
-      this.raised = second;
+      this.lastRaisedAt = second;
     } else if (recent < this.seconds && this.seconds > 1) this.seconds--;
   }
 }

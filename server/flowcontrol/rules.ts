@@ -20,9 +20,9 @@ export interface FlowRule extends PolicyRulesWithSubjects {
 }
 
 /** Validation ensures that a wildcard is the only item. */
-const isAny = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
+const isWildcard = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
 const has = (list: readonly string[] | null | undefined, value: string): boolean =>
-  isAny(list) || list?.includes(value) === true;
+  isWildcard(list) || list?.includes(value) === true;
 
 export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
   rules.map((rule) => ({
@@ -30,8 +30,10 @@ export const compileFlowRules = ({ rules = [] }: FlowSchemaSpec): FlowRule[] =>
     isForAll:
       rule.resourceRules?.some(
         (entry) =>
-          entry.clusterScope === true && [entry.verbs, entry.apiGroups, entry.resources, entry.namespaces].every(isAny),
-      ) === true && rule.nonResourceRules?.some((entry) => isAny(entry.verbs) && isAny(entry.nonResourceURLs)) === true,
+          entry.clusterScope === true &&
+          [entry.verbs, entry.apiGroups, entry.resources, entry.namespaces].every(isWildcard),
+      ) === true &&
+      rule.nonResourceRules?.some((entry) => isWildcard(entry.verbs) && isWildcard(entry.nonResourceURLs)) === true,
   }));
 
 /** Whether a rule has the user as a subject. */

@@ -130,7 +130,7 @@ export function applyFlowControl(
   if (level.isExempt) return undefined;
   const flowControl = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
   request.flowControl = flowControl;
-  return level.isFree ? undefined : flowControl.acquireSeat();
+  return level.hasFreeSeat ? undefined : flowControl.acquireSeat();
 }
 
 export function sendTooManyRequests(reply: FastifyReply, { message, retryAfter }: TooManyRequests): void {

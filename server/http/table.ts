@@ -59,11 +59,11 @@ export const toPartialObjectMetadata = (kind: Kind, { metadata }: ApiObject, ver
   kind: "PartialObjectMetadata",
   apiVersion: `meta.k8s.io/${version}`,
   metadata: kind.hiddenAnnotations?.some((key) => metadata.annotations?.[key] !== undefined)
-    ? without(metadata, kind.hiddenAnnotations)
+    ? withoutAnnotations(metadata, kind.hiddenAnnotations)
     : metadata,
 });
 
-function without({ annotations, ...metadata }: ObjectMeta, hidden: readonly string[]): ObjectMeta {
+function withoutAnnotations({ annotations, ...metadata }: ObjectMeta, hidden: readonly string[]): ObjectMeta {
   const visible = Object.entries(annotations ?? {}).filter(([key]) => !hidden.includes(key));
   return visible.length > 0 ? { ...metadata, annotations: Object.fromEntries(visible) } : metadata;
 }

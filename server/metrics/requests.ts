@@ -101,7 +101,7 @@ export class RequestMetrics {
 
   /** Counts the events that a watch sends. */
   watching(kind: Kind): (events: number) => void {
-    const resourceSeries = this.of(kind);
+    const resourceSeries = this.seriesFor(kind);
     return (events) => {
       resourceSeries.watchEvents += events;
     };
@@ -123,7 +123,7 @@ export class RequestMetrics {
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
-  private of(kind: Kind): ResourceSeries {
+  private seriesFor(kind: Kind): ResourceSeries {
     const cached = this.byKind.get(kind);
     if (cached) return cached;
     const { group, version, resource } = kind;
@@ -144,7 +144,7 @@ export class RequestMetrics {
     const { group, version, resource, subresource, namespace, name } = path;
     const kind = this.kinds.find(group, version, resource);
     if (!kind || !hasSubresource(kind, subresource)) return undefined;
-    const { series } = this.of(kind);
+    const { series } = this.seriesFor(kind);
     const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
@@ -254,7 +254,7 @@ export class RequestMetrics {
 class Peak {
   private now = 0;
   private max = 0;
-  private since = 0;
+  private windowStart = 0;
 
   /** Adjusts the gauge. `time` comes from `performance.now()`. */
   add(change: 1 | -1, time: number): void {
@@ -269,8 +269,8 @@ class Peak {
   }
 
   private rollWindow(time: number): void {
-    if (time - this.since < 1000) return;
-    this.since = time;
+    if (time - this.windowStart < 1000) return;
+    this.windowStart = time;
     this.max = this.now;
   }
 }

@@ -37,18 +37,18 @@ export async function loadSizeMeasurer(): Promise<void> {
 
 const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintBytes(Math.floor(value / 128)));
 /** The length of a field with a length prefix: tag, length, content. */
-const field = (content: number): number => 1 + varintBytes(content) + content;
+const fieldBytes = (content: number): number => 1 + varintBytes(content) + content;
 
 /**
  * The size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source: etcd
  * client/v3/kubernetes OptimisticPut.
  */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
-  const keyField = field(Buffer.byteLength(key));
-  const compare = field(2 + keyField + 1 + varintBytes(revision));
-  const put = field(field(keyField + field(valueBytes)));
+  const keyField = fieldBytes(Buffer.byteLength(key));
+  const compare = fieldBytes(2 + keyField + 1 + varintBytes(revision));
+  const put = fieldBytes(fieldBytes(keyField + fieldBytes(valueBytes)));
   // a failed update reads the current value, a failed create does not
-  return compare + put + (revision > 0 ? field(field(keyField)) : 0);
+  return compare + put + (revision > 0 ? fieldBytes(fieldBytes(keyField)) : 0);
 }
 
 /**

@@ -9,9 +9,9 @@ import { invalid } from "../errors.js";
  */
 export function checkTypeMeta(kind: Kind, object: ApiObject): void {
   if (kind.schema.builtIn) return;
-  const must = (field: "kind" | "apiVersion", expected: string): FieldError[] =>
+  const requireEqual = (field: "kind" | "apiVersion", expected: string): FieldError[] =>
     object[field] === expected ? [] : [invalidField(field, object[field] ?? "", `must be ${expected}`)];
-  const errors = [...must("kind", kind.kind), ...must("apiVersion", apiVersionOf(kind))];
+  const errors = [...requireEqual("kind", kind.kind), ...requireEqual("apiVersion", apiVersionOf(kind))];
   const [group = ""] = (object.apiVersion ?? "").split("/");
   if (errors.length > 0) throw invalid({ group, kind: object.kind ?? "" }, object.metadata?.name ?? "", errors);
 }

@@ -9,7 +9,7 @@ import type { IncomingMessage } from "node:http";
 export type ProxyHeaders = Map<string, string[]>;
 
 /** Canonicalizes a header name, as in `X-Forwarded-For`. Source: net/textproto CanonicalMIMEHeaderKey. */
-export const canonical = (name: string): string =>
+export const canonicalHeaderName = (name: string): string =>
   name.toLowerCase().replace(/(?:^|-)[a-z]/g, (start) => start.toUpperCase());
 
 /**
@@ -27,7 +27,7 @@ export const escapedKey = (key: string): string =>
 export function parseRawHeaders(raw: readonly string[]): ProxyHeaders {
   const headers: ProxyHeaders = new Map();
   for (let i = 0; i < raw.length; i += 2) {
-    const name = canonical(raw[i] ?? "");
+    const name = canonicalHeaderName(raw[i] ?? "");
     const values = headers.get(name);
     if (values) values.push(raw[i + 1] ?? "");
     else headers.set(name, [raw[i + 1] ?? ""]);
@@ -52,7 +52,7 @@ const splitTokens = (values: readonly string[] = []): string[] =>
   values.flatMap((value) => value.split(",")).map((token) => token.trim());
 
 export function removeHopByHop(headers: ProxyHeaders): void {
-  for (const name of splitTokens(headers.get("Connection"))) headers.delete(canonical(name));
+  for (const name of splitTokens(headers.get("Connection"))) headers.delete(canonicalHeaderName(name));
   for (const name of HOP_BY_HOP_HEADERS) headers.delete(name);
 }
 

@@ -24,7 +24,7 @@ const isUtf8 = (text: string): boolean =>
   Buffer.from(text, "latin1").equals(Buffer.from(Buffer.from(text, "latin1").toString("utf8")));
 
 /** Returns a URL rewriter that treats each character as a byte, so that any page encoding is preserved. */
-function linkAt(origin: ProxyOrigin): (url: string) => string {
+function createLinkRewriter(origin: ProxyOrigin): (url: string) => string {
   return (url) => {
     // biome-ignore lint/suspicious/noControlCharactersInRegex: most links
     const isAscii = /^[\x00-\x7f]*$/.test(url);
@@ -40,7 +40,9 @@ export const canRewrite = (type: string, encoding: string): boolean =>
 async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): Promise<Buffer> {
   const [decode, encode] = CODECS[encoding];
   const plain = await decode(page).catch(() => undefined);
-  return plain ? encode(Buffer.from(rewritePage(plain.toString("latin1"), linkAt(origin)), "latin1")) : page;
+  return plain
+    ? encode(Buffer.from(rewritePage(plain.toString("latin1"), createLinkRewriter(origin)), "latin1"))
+    : page;
 }
 
 /** The rewritten body of a response for which `canRewrite` is true. */

@@ -41,13 +41,13 @@ function countValues(text: Buffer): number {
   for (let i = 0; i < text.length; i++) {
     const byte = text[i];
     if (byte === 0x2c || byte < 0x20) count++;
-    else if (byte === 0x22 && !isProtobuf) i = endOf(text, i);
+    else if (byte === 0x22 && !isProtobuf) i = findStringEnd(text, i);
   }
   return count;
 }
 
 /** Finds the end of a quoted string. */
-function endOf(text: Buffer, start: number): number {
+function findStringEnd(text: Buffer, start: number): number {
   let end = start;
   let slashes: number;
   do {

@@ -24,7 +24,10 @@ const byName = (a: ObjectMeta, b: ObjectMeta): number => order(a.namespace, b.na
 const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** The objects that a request selects. Throws when a named one does not exist. */
-function sources<T extends ApiObject>(kind: Kind<T>, { services, namespace, name, selection }: ComputedQuery): T[] {
+function selectObjects<T extends ApiObject>(
+  kind: Kind<T>,
+  { services, namespace, name, selection }: ComputedQuery,
+): T[] {
   const { store } = services;
   const all = (entries: readonly KeyValue[]): T[] => entries.map((entry) => decodeEntry(entry, kind));
   if (name !== undefined) {
@@ -60,7 +63,7 @@ const podMetrics = (source: UsageSource): ResourceHook => ({
       }
       return reached;
     };
-    const metrics = sources(pod, query).flatMap((storedPod) =>
+    const metrics = selectObjects(pod, query).flatMap((storedPod) =>
       isReachable(storedPod.spec?.nodeName ?? "") ? (computePodMetrics(storedPod, source, now()) ?? []) : [],
     );
     return requireFound("podmetrics", query, metrics);
@@ -70,7 +73,7 @@ const podMetrics = (source: UsageSource): ResourceHook => ({
 const nodeMetrics = (source: UsageSource): ResourceHook => ({
   computed(query) {
     const { store, now } = query.services;
-    const nodes = sources(node, query);
+    const nodes = selectObjects(node, query);
     const used = new Map<string, MetricsUsage>(
       nodes.map(({ metadata }) => [metadata.name ?? "", { cpu: 0, memory: 0 }]),
     );

@@ -34,7 +34,7 @@ export class Channels {
     this.backpressure = new Backpressure(socket, clock);
     this.isBase64 = protocol.includes("base64.");
     this.canClose = protocol.startsWith("v5.");
-    socket.on("message", (message: Buffer) => this.take(message));
+    socket.on("message", (message: Buffer) => this.handleMessage(message));
     socket.on("close", () => {
       this.backpressure.stop();
       // received data can still be read: some clients close the connection after their last byte
@@ -78,14 +78,14 @@ export class Channels {
     else this.messages.send(Buffer.concat([Buffer.of(channel), bytes]), done);
   }
 
-  private take(message: Buffer): void {
+  private handleMessage(message: Buffer): void {
     const [first] = message;
     if (first === undefined) return;
     if (this.canClose && first === CLOSE) this.close(message);
     else if (message.length > 1)
       this.readers
         .get(this.isBase64 ? first - ZERO : first)
-        ?.take(this.isBase64 ? decoded(message) : message.subarray(1));
+        ?.take(this.isBase64 ? decodeBase64(message) : message.subarray(1));
   }
 
   /** Closes a channel; closes the connection when the message is invalid. */
@@ -98,7 +98,7 @@ export class Channels {
 }
 
 /** Returns an empty buffer for invalid base64. */
-function decoded(message: Buffer): Buffer {
+function decodeBase64(message: Buffer): Buffer {
   const text = message.toString("latin1", 1);
   return Buffer.from(BASE64.test(text) ? text : "", "base64");
 }

@@ -7,7 +7,7 @@ import { badRequest, invalid } from "../errors.js";
 import { booleanParameter, integerParameter } from "../http/query.js";
 
 /** Parses a time parameter. An empty string is Go's zero time. Source: metav1.Time.UnmarshalQueryParameter. */
-function time(query: URLSearchParams, name: string): string | undefined {
+function parseTimeParameter(query: URLSearchParams, name: string): string | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
   try {
@@ -25,7 +25,7 @@ export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
     follow: booleanParameter(query, "follow") === true,
     previous: booleanParameter(query, "previous") === true,
     sinceSeconds: integerParameter(query, "sinceSeconds"),
-    sinceTime: time(query, "sinceTime"),
+    sinceTime: parseTimeParameter(query, "sinceTime"),
     timestamps: booleanParameter(query, "timestamps") === true,
     tailLines: integerParameter(query, "tailLines"),
     limitBytes: integerParameter(query, "limitBytes"),
@@ -71,7 +71,7 @@ export const execOptions = (query: URLSearchParams): ExecParameters => ({
 });
 
 /** The `ports` of PodPortForwardOptions. Source: metav1.Convert_Slice_string_To_Slice_int32. */
-export function ports(query: URLSearchParams): number[] {
+export function parsePorts(query: URLSearchParams): number[] {
   return query.getAll("ports").flatMap((text) =>
     text.split(",").map((port) => {
       const bad = (reason: string) =>

@@ -16,7 +16,7 @@ import { checkPodHost } from "./command.js";
 import { hasSandbox } from "./containers.js";
 import { sendKubeletError } from "./errors.js";
 import { getPod } from "./location.js";
-import { ports } from "./options.js";
+import { parsePorts } from "./options.js";
 import type { ContainerReference } from "./pods.js";
 import { forwardChannels } from "./port-channels.js";
 import { PortStreams } from "./port-streams.js";
@@ -30,7 +30,7 @@ const TUNNEL = "SPDY/3.1+";
 
 export async function portForward(call: PodCall): Promise<void> {
   const { services, namespace, name, query, request } = call;
-  const requestedPorts = ports(query);
+  const requestedPorts = parsePorts(query);
   const pod = getPod(services, namespace, name);
   checkPodHost(call, pod);
   if (!getUpgradeConnection(request.raw)) throw badRequest("Upgrade request required");

@@ -16,17 +16,17 @@ export function pump(
   return new Promise((resolve, reject) => {
     let timer: unknown;
     let hasMoved = false;
-    const watch = (): void => {
+    const restartIdleTimer = (): void => {
       hasMoved = false;
       clock.clearTimeout(timer);
-      timer = clock.setTimeout(() => (hasMoved ? watch() : port.destroy()), QUIET_MS);
+      timer = clock.setTimeout(() => (hasMoved ? restartIdleTimer() : port.destroy()), QUIET_MS);
     };
     let failure: Error | undefined;
-    const moved = (): void => {
+    const markActivity = (): void => {
       hasMoved = true;
     };
-    source.on("data", moved).on("end", watch);
-    port.on("data", moved).on("end", watch);
+    source.on("data", markActivity).on("end", restartIdleTimer);
+    port.on("data", markActivity).on("end", restartIdleTimer);
     port.on("error", (error) => {
       failure = error;
     });

@@ -61,12 +61,12 @@ export function spdyClient(
       },
       clock,
     );
-    const of = (type: StreamType): SpdyStream | undefined => (needed[type] ? streams.get(type) : undefined);
+    const streamIfNeeded = (type: StreamType): SpdyStream | undefined => (needed[type] ? streams.get(type) : undefined);
     const client: StreamClient = {
       get streams() {
-        return { stdin: of("stdin"), stdout: of("stdout"), stderr: of("stderr") };
+        return { stdin: streamIfNeeded("stdin"), stdout: streamIfNeeded("stdout"), stderr: streamIfNeeded("stderr") };
       },
-      onResize: (run) => void of("resize")?.on("data", createResizeDecoder(run)),
+      onResize: (run) => void streamIfNeeded("resize")?.on("data", createResizeDecoder(run)),
       onClose: (run) => void closing.push(run),
       finish: (outcome) =>
         void streams.get("error")?.end(outcomeText(outcome, version, command) ?? "", () => spdy.close()),

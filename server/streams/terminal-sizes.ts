@@ -9,7 +9,7 @@ const DEFAULT_SIZE: TerminalSize = { columns: 80, rows: 24 };
 export class TerminalSizes {
   /** The first size, or the default when the client sends none. */
   readonly first: Promise<TerminalSize>;
-  private readonly early: TerminalSize[] = [];
+  private readonly pendingSizes: TerminalSize[] = [];
   private session: { resize(size: TerminalSize): void } | undefined;
   private resolveFirst: (size: TerminalSize) => void = () => {};
 
@@ -27,11 +27,11 @@ export class TerminalSizes {
     this.resolveFirst(size);
     if (this.session) this.session.resize(size);
     // to request a redraw, clients send another size and then the right one
-    else if (this.early.push(size) > 2) this.early.shift();
+    else if (this.pendingSizes.push(size) > 2) this.pendingSizes.shift();
   };
 
   attach(session: { resize(size: TerminalSize): void }): void {
     this.session = session;
-    for (const size of this.early.splice(0)) session.resize(size);
+    for (const size of this.pendingSizes.splice(0)) session.resize(size);
   }
 }

@@ -33,7 +33,7 @@ export const formatUrl = ({ protocol, host, path }: UrlParts): string => `${prot
 const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
 
 /** A path without double slashes, dot segments and trailing slash. */
-function clean(path: string): string {
+function cleanPath(path: string): string {
   const bytes = Buffer.from(path).toString("latin1");
   const plain = posix.join(
     "/",
@@ -52,10 +52,10 @@ export function webhookUrl({ url = "", service }: WebhookAddress, timeoutSeconds
     return {
       protocol: "https:",
       host: `${service.name}.${service.namespace}.svc:${service.port ?? 443}`,
-      path: clean(service.path ?? "") + query,
+      path: cleanPath(service.path ?? "") + query,
     };
   const [, protocol = "", host = "", path = ""] = /^([^/]*)\/\/([^/]*)(.*)$/.exec(url) ?? [];
-  return { protocol, host, path: clean(path) + query };
+  return { protocol, host, path: cleanPath(path) + query };
 }
 
 /** The target of a redirect. */

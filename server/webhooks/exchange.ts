@@ -114,18 +114,18 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
             : new Error(goError(error, peer.host, ends)),
         );
     });
-    const arrived = (response: IncomingMessage): void => {
+    const onResponse = (response: IncomingMessage): void => {
       hasResponse = true;
       const { statusCode: code = 0, headers } = response;
-      read(response, headers, code < 300).then(
+      readResponseBody(response, headers, code < 300).then(
         (text) => end(() => resolve({ code, headers, text })),
         (error: Error) => fail(error),
       );
     };
-    sent.on("response", arrived);
+    sent.on("response", onResponse);
     sent.on("upgrade", (response, socket) => {
       socket.destroy();
-      arrived(response);
+      onResponse(response);
     });
     sent.end(body);
   });
@@ -147,14 +147,18 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 
 /** The offset of the first byte that is not white space. */
-function start(bytes: Buffer): number {
+function skipWhitespace(bytes: Buffer): number {
   let at = 0;
   while (at < bytes.length && isSpace(bytes[at])) at++;
   return at;
 }
 
 /** Reads a response body without leading whitespace. An oversized body is truncated if it is invalid anyway. */
-export async function read(response: Readable, headers: IncomingHttpHeaders, isSuccess: boolean): Promise<string> {
+export async function readResponseBody(
+  response: Readable,
+  headers: IncomingHttpHeaders,
+  isSuccess: boolean,
+): Promise<string> {
   const gunzip = headers["content-encoding"]?.toLowerCase() === "gzip" ? response.pipe(createGunzip()) : undefined;
   const parts: Buffer[] = [];
   let size = 0;
@@ -162,7 +166,7 @@ export async function read(response: Readable, headers: IncomingHttpHeaders, isS
   let pause = TURN_BYTES;
   try {
     for await (const chunk of (gunzip ?? response) as AsyncIterable<Buffer>) {
-      const part = size === 0 ? chunk.subarray(start(chunk)) : chunk;
+      const part = size === 0 ? chunk.subarray(skipWhitespace(chunk)) : chunk;
       isBlank ||= part.length < chunk.length;
       if (part.length === 0) continue;
       parts.push(part);

@@ -52,7 +52,7 @@ export function goError(failure: NodeJS.ErrnoException, host: string, ends: stri
     return `remote error: tls: ${ALERTS[code] ?? (reason ?? message).toLowerCase()}`;
   if (code === "HPE_HEADER_OVERFLOW")
     return `${BROKEN}net/http: server response headers exceeded ${MAX_HEADER_BYTES} bytes; aborted`;
-  return code.startsWith("HPE_") ? BROKEN + malformed(rawPacket?.toString("latin1") ?? "") : message;
+  return code.startsWith("HPE_") ? BROKEN + describeMalformedResponse(rawPacket?.toString("latin1") ?? "") : message;
 }
 
 const BROKEN = "net/http: HTTP/1.x transport connection broken: ";
@@ -71,7 +71,7 @@ const ALERTS: Readonly<Record<string, string>> = {
 };
 
 /** Returns Go's error for a malformed status line or header. */
-function malformed(text: string): string {
+function describeMalformedResponse(text: string): string {
   const [first = "", ...headers] = text.split(/\r?\n/);
   const [, version = "", code = ""] = /^(\S*) +(\S*)/.exec(first) ?? [];
   if (!first.includes(" ")) return `malformed HTTP response ${quote(first)}`;

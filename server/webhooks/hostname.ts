@@ -5,7 +5,7 @@ const canonical = (address: string): string =>
   address.includes(":") ? new URL(`http://[${address}]`).hostname : address;
 
 /** Matches a name against a certificate pattern, whose wildcard covers only the first label. */
-const covers = (pattern: string, name: string): boolean =>
+const matchesPattern = (pattern: string, name: string): boolean =>
   pattern === name ||
   (pattern.startsWith("*.") && name.includes(".") && pattern.slice(1) === name.slice(name.indexOf(".")));
 
@@ -15,18 +15,18 @@ const covers = (pattern: string, name: string): boolean =>
  */
 export function verifyHostname(host: string, alternatives = "", commonName = ""): string | undefined {
   const names = alternatives.split(", ").filter(Boolean);
-  const of = (type: string): string[] =>
+  const namesOfType = (type: string): string[] =>
     names.flatMap((name) => (name.startsWith(type) ? [name.slice(type.length)] : []));
   const isAddress = isIP(host) !== 0;
-  const validNames = of(isAddress ? "IP Address:" : "DNS:");
+  const validNames = namesOfType(isAddress ? "IP Address:" : "DNS:");
   const normalizedHost = isAddress ? canonical(host) : host.toLowerCase().replace(/\.$/, "");
   if (
     validNames.some((name) =>
-      isAddress ? canonical(name) === normalizedHost : covers(name.toLowerCase(), normalizedHost),
+      isAddress ? canonical(name) === normalizedHost : matchesPattern(name.toLowerCase(), normalizedHost),
     )
   )
     return undefined;
-  if (names.length === 0 && covers(commonName.toLowerCase(), normalizedHost))
+  if (names.length === 0 && matchesPattern(commonName.toLowerCase(), normalizedHost))
     return "x509: certificate relies on legacy Common Name field, use SANs instead";
   if (validNames.length > 0) return `x509: certificate is valid for ${validNames.join(", ")}, not ${host}`;
   return isAddress

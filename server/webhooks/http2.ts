@@ -5,7 +5,14 @@
 import { once } from "node:events";
 import type { IncomingHttpHeaders, IncomingHttpStatusHeader } from "node:http2";
 import { dial, GoDialError } from "./connections.js";
-import { createTimeoutError, type Deadline, HEADERS, read, type WebhookCall, type WebhookReply } from "./exchange.js";
+import {
+  createTimeoutError,
+  type Deadline,
+  HEADERS,
+  readResponseBody,
+  type WebhookCall,
+  type WebhookReply,
+} from "./exchange.js";
 import { isLoopbackAddress } from "./programs.js";
 
 /** Whether a request that failed with this error can be repeated over HTTP/2. */
@@ -35,7 +42,7 @@ export async function exchangeOverHttp2(
     const [headers] = (await once(stream, "response")) as [IncomingHttpHeaders & IncomingHttpStatusHeader];
     hasResponse = true;
     const code = headers[":status"] ?? 0;
-    return { code, headers, text: await read(stream, headers, code < 300) };
+    return { code, headers, text: await readResponseBody(stream, headers, code < 300) };
   } finally {
     clearTimeout(timer);
     session.destroy();

@@ -89,7 +89,7 @@ export function verifyServerCertificate(
     reason === "DEPTH_ZERO_SELF_SIGNED_CERT" && bundle.some((authority) => hasSigned(authority, certificate, now));
   if (isSigned && (certificate.keyUsage?.some((purpose) => SERVER_USAGES.includes(purpose)) ?? true)) return undefined;
   if (isSigned || reason === "INVALID_PURPOSE") return "x509: certificate specifies an incompatible key usage";
-  return `x509: certificate signed by unknown authority${hint(certificate, bundle, now)}`;
+  return `x509: certificate signed by unknown authority${wrongAuthorityHint(certificate, bundle, now)}`;
 }
 
 /** The extended key usages serverAuth and any. */
@@ -114,7 +114,7 @@ const FAILURES: Readonly<Record<string, string>> = {
 };
 
 /** Returns Go's hint for a CA with the right name but the wrong key, which indicates an outdated caBundle. */
-function hint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
+function wrongAuthorityHint(certificate: X509Certificate, bundle: readonly X509Certificate[], now: Date): string {
   const candidate = bundle.find(({ subject }) => subject === certificate.issuer);
   if (!candidate) return "";
   const reason = !candidate.ca

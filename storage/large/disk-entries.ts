@@ -22,17 +22,17 @@ const MAX_READ_AHEAD_ROWS = 32;
  * Reads rows by revision. A driver call costs five times as much as a row, so sequential reads fetch growing batches.
  */
 export class RowReader {
-  readonly #single: SqliteStatement;
-  readonly #joined: SqliteStatement;
+  readonly #selectOne: SqliteStatement;
+  readonly #selectMany: SqliteStatement;
   /** The most recently fetched batch of rows. `#next` is the revision that a sequential reader would request next. */
-  #last = new Map<number, DiskRow>();
+  #lastBatch = new Map<number, DiskRow>();
   #next: number | undefined;
   #isClosed = false;
 
   constructor(db: Database) {
-    this.#single = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
+    this.#selectOne = db.prepare("SELECT created, value FROM log WHERE revision = ?").raw();
     // The values are returned as bytes, because libsql ends the process if a text is invalid.
-    this.#joined = db
+    this.#selectMany = db
       .prepare(
         `SELECT json_group_array(revision), json_group_array(created), json_group_array(length(log.value)), CAST(group_concat(log.value, '') AS BLOB)
          FROM json_each(?) AS wanted CROSS JOIN log ON revision = wanted.value`,
@@ -43,13 +43,13 @@ export class RowReader {
   /** Reads the row of `revisions[index]`; `revisions` is in key order. Undefined if compaction has removed the row. */
   read(revisions: readonly number[], index: number): DiskRow | undefined {
     const revision = revisions[index];
-    const cached = this.#last.get(revision);
+    const cached = this.#lastBatch.get(revision);
     if (cached) return cached;
     this.checkOpen();
-    const count = revision === this.#next ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#last.size)) : 1;
-    this.#last = (count > 1 && this.#readMany(revisions.slice(index, index + count))) || this.#readOne(revision);
+    const count = revision === this.#next ? Math.min(MAX_READ_AHEAD_ROWS, 4 * Math.max(1, this.#lastBatch.size)) : 1;
+    this.#lastBatch = (count > 1 && this.#readMany(revisions.slice(index, index + count))) || this.#readOne(revision);
     this.#next = revisions[index + count];
-    return this.#last.get(revision);
+    return this.#lastBatch.get(revision);
   }
 
   checkOpen(): void {
@@ -61,7 +61,7 @@ export class RowReader {
   }
 
   #readOne(revision: number): Map<number, DiskRow> {
-    const row = this.#single.get(revision) as [created: number, bytes: Buffer] | undefined;
+    const row = this.#selectOne.get(revision) as [created: number, bytes: Buffer] | undefined;
     return new Map(row && [[revision, { created: row[0], bytes: row[1] }]]);
   }
 
@@ -70,7 +70,7 @@ export class RowReader {
    * store.
    */
   #readMany(wanted: readonly number[]): Map<number, DiskRow> | undefined {
-    const columns = this.#joined.get(JSON.stringify(wanted)) as JoinedRows;
+    const columns = this.#selectMany.get(JSON.stringify(wanted)) as JoinedRows;
     const [revisions, created, sizes] = [0, 1, 2].map((i) => JSON.parse(columns[i] as string) as number[]);
     const values = columns[3] ?? Buffer.alloc(0);
     const rows = new Map<number, DiskRow>();

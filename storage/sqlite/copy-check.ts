@@ -13,14 +13,14 @@ const COPY_ADVICE = "copy the whole folder while mockube is stopped, or use `moc
 export function checkCopiedFile(
   db: Database,
   file: string,
-  { exists: isThere, isUnsealed, movedTo: aside }: WalStatus,
+  { exists: walExists, isUnsealed, movedTo: aside }: WalStatus,
 ): readonly string[] {
   const notices =
     aside === undefined
       ? []
       : [`${file} replaced another database file: the old ${path.basename(file)}-wal was moved to ${aside}`];
   const seal = readSeal(db);
-  const isWalMissing = !isThere && seal !== undefined && !seal.isWhole;
+  const isWalMissing = !walExists && seal !== undefined && !seal.isWhole;
   if (!isWalMissing && !isUnsealed) return notices;
   const integrity = db.prepare("PRAGMA integrity_check(1)").pluck().get();
   if (integrity !== "ok")

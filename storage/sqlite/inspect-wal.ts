@@ -77,12 +77,12 @@ function isFirstFrameValid(head: Buffer, content: Buffer): boolean {
     content,
   ]);
   const isBigEndian = head.readUInt32BE(0) === BIG_ENDIAN_MAGIC;
-  const word = (at: number): number => (isBigEndian ? summed.readUInt32BE(at) : summed.readUInt32LE(at));
+  const readWord = (at: number): number => (isBigEndian ? summed.readUInt32BE(at) : summed.readUInt32LE(at));
   let first = 0;
   let second = 0;
   for (let at = 0; at + 8 <= summed.length; at += 8) {
-    first = (first + word(at) + second) >>> 0;
-    second = (second + word(at + 4) + first) >>> 0;
+    first = (first + readWord(at) + second) >>> 0;
+    second = (second + readWord(at + 4) + first) >>> 0;
   }
   return first === head.readUInt32BE(FRAME_CHECKSUM_AT) && second === head.readUInt32BE(FRAME_CHECKSUM_AT + 4);
 }

@@ -48,7 +48,7 @@ export class SqliteLog implements RevisionLog {
   readonly #setMeta: SqliteStatement;
   #compacted: number;
   /** The bytes that were written since the last compaction began. */
-  #appended = 0;
+  #appendedBytes = 0;
   #onDisk: readonly DiskEntries[] = [];
   /** Caches the count of keys after the last listed page, so that the next page need not recount them. */
   #nextPage: { readonly page: string; readonly keys: number } | undefined;
@@ -107,7 +107,7 @@ export class SqliteLog implements RevisionLog {
     // the files can have been replaced during the commit
     this.monitor?.assertIntact();
     const bytes = events.reduce((sum, { entry }) => sum + entrySize(entry), 0);
-    this.#appended += bytes;
+    this.#appendedBytes += bytes;
     this.#wal?.afterWrite(events.length, bytes);
   }
 
@@ -172,7 +172,7 @@ export class SqliteLog implements RevisionLog {
     this.#wal?.beforeWrite();
     this.#setMeta.run(revision, "compacted");
     this.#compacted = revision;
-    this.#appended = 0;
+    this.#appendedBytes = 0;
     this.#wal?.scheduleCheckpoint();
     // Compaction first runs soon after startup and then periodically, which suits refilling the reserve.
     void this.reserve?.fill();
@@ -182,7 +182,7 @@ export class SqliteLog implements RevisionLog {
     const compacted = this.#compacted;
     const swept = this.#meta("swept");
     // a busy store needs its free pages again at once, and moving pages would only slow it down
-    if (swept >= compacted) return this.#appended > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
+    if (swept >= compacted) return this.#appendedBytes > BUSY_BYTES || !incrementalVacuum(this.#db, this.#wal);
     const next = Math.min(compacted, swept + SWEEP_REVISIONS);
     this.#wal?.beforeWrite();
     this.#transaction(() => {

@@ -8,11 +8,11 @@ import { findInstalled, install, machineAt, type ResolverMachine, remove } from 
 import {
   installLocations,
   installScript,
+  planSetup,
   RESOLVERS,
   type ResolverMethodName,
   type ResolverName,
   type ResolverRemoval,
-  setupOf,
 } from "../../cli/dns/plan.js";
 import { buildOnce, type Ended, mockube, run, type Started } from "./mockube.js";
 
@@ -60,12 +60,12 @@ describe("dns install: resolver configuration", () => {
     ["dnsmasq", "server=/cluster.local/127.0.0.1#10053\n", ["systemctl restart dnsmasq"]],
     ["networkmanager", "server=/cluster.local/127.0.0.1#10053\n", ["nmcli general reload dns-full"]],
   ])("generates the file and commands for %s", (way, text, commands) => {
-    const setup = setupOf({ method: way }, AT);
+    const setup = planSetup({ method: way }, AT);
     expect(setup.files).toEqual([{ file: FILES[way], text: MARK + text }]);
     expect(setup.commands.map((c) => c.join(" "))).toEqual(commands);
   });
   it("generates a unit that adds a dummy link whenever systemd-resolved starts", () => {
-    const { files, commands } = setupOf({ method: "link" }, { ...AT, address: "::1" });
+    const { files, commands } = planSetup({ method: "link" }, { ...AT, address: "::1" });
     const [service, wants] = files;
     expect(service?.text.match(/^ExecSt.*$/gm)).toEqual([
       "ExecStart=ip link add mockube type dummy",
@@ -88,7 +88,7 @@ describe("dns install: resolver configuration", () => {
   });
   it("formats an IPv6 address for each resolver", () => {
     const texts = (["delegate", "macos", "dnsmasq"] as const).map((way) =>
-      setupOf({ method: way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
+      planSetup({ method: way }, { ...AT, address: "::1" }).files[0]?.text.replace(MARK, ""),
     );
     expect(texts).toEqual([
       "[Delegate]\nDNS=[::1]:10053\nDomains=~cluster.local\n",
@@ -176,7 +176,7 @@ describe("dns install: resolver configuration", () => {
   });
   it.each(INSTALLED)("prints a script for %s that writes the same files as --yes", (way) => {
     const [byScript, byHand] = [fresh(), fresh()];
-    const setup = setupOf({ method: way }, AT);
+    const setup = planSetup({ method: way }, AT);
     const script = installScript({
       ...setup,
       files: setup.files.map(({ file, text }) => ({ file: byScript + file, text })),
@@ -190,7 +190,7 @@ describe("dns install: resolver configuration", () => {
 });
 
 describe("dns install --yes", () => {
-  const setup = setupOf({ method: "delegate" }, AT);
+  const setup = planSetup({ method: "delegate" }, AT);
   const file = FILES.delegate;
   const [place] = findInstalled({ read: () => MARK } as unknown as ResolverMachine, installLocations("cluster.local"));
   /** A fake host that records writes and commands. */
@@ -229,7 +229,7 @@ describe("dns install --yes", () => {
     expect([m.texts, m.ran]).toEqual([{ [file]: setup.files[0]?.text }, ["systemctl restart systemd-resolved"]]);
   });
   it("replaces its own file when the port changes", () => {
-    const m = machine({ [file]: setupOf({ method: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
+    const m = machine({ [file]: planSetup({ method: "delegate" }, { ...AT, port: 53535 }).files[0]?.text ?? "" });
     install(m, setup, "");
     expect(m.texts[file]).toBe(setup.files[0]?.text);
   });
@@ -249,7 +249,7 @@ describe("dns install --yes", () => {
     expect(m.texts).toEqual({});
   });
   it("stops the link's unit before removing its files", () => {
-    const link = setupOf({ method: "link" }, AT).files;
+    const link = planSetup({ method: "link" }, AT).files;
     const m = machine(Object.fromEntries(link.map((entry) => [entry.file, entry.text])));
     const [found] = findInstalled(m, installLocations("cluster.local"));
     const gone = link.map((entry) => `removed ${entry.file}`);
@@ -272,7 +272,7 @@ describe("dns install --yes", () => {
     expect(() =>
       install(
         machine({}, { run: new Error("Unit dnsmasq.service not found.") }),
-        setupOf({ method: "dnsmasq" }, AT),
+        planSetup({ method: "dnsmasq" }, AT),
         "",
       ),
     ).toThrow(

@@ -12,7 +12,7 @@ import { klogError } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestMessage, LATENCY_VARIABLE, readMessages, sendMessage, VERSION_VARIABLE } from "./messages.js";
 import { isOrphan, whenOrphaned } from "./parent.js";
-import { servingCertificates } from "./serving-certs.js";
+import { findServingCertFolders } from "./serving-certs.js";
 
 const kubernetesVersion = (): string | undefined => process.env[VERSION_VARIABLE] || undefined;
 
@@ -78,7 +78,7 @@ function supervise(
   };
   process.on("SIGTERM", stop).on("SIGINT", stop);
   const cleanUpAndExit = async (): Promise<never> => {
-    await removeLeftovers([...folders, ...(await servingCertificates(namespaceReadAt, Date.now(), folders))]);
+    await removeLeftovers([...folders, ...(await findServingCertFolders(namespaceReadAt, Date.now(), folders))]);
     process.exit(code);
   };
   whenOrphaned(() => (connection.destroyed ? void cleanUpAndExit() : stop()));

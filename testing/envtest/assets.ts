@@ -5,7 +5,7 @@ import path from "node:path";
 import { UserError } from "../../client/user-error.js";
 import { makeFolder } from "../../cluster/state/make-folder.js";
 import { sqliteName } from "../../storage/index.js";
-import { type EnvtestSettings, isOurs, kubectlScript, serverScript } from "./scripts.js";
+import { type EnvtestSettings, isMockubeScript, kubectlScript, serverScript } from "./scripts.js";
 
 const PROGRAMS = ["kube-apiserver", "etcd", "kubectl"];
 
@@ -19,7 +19,7 @@ export async function writeAssets(folder: string, { main, warn, ...settings }: A
   await makeFolder(folder);
   // real programs, such as those that setup-envtest downloads
   const foreignFile = PROGRAMS.map((name) => path.join(folder, name)).find(
-    (file) => existsSync(file) && !isOurs(readHead(file)),
+    (file) => existsSync(file) && !isMockubeScript(readHead(file)),
   );
   if (foreignFile)
     throw new UserError(
@@ -57,7 +57,7 @@ function findKubectl(variable = ""): string | undefined {
 function isProgram(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
-    return statSync(file).isFile() && !isOurs(readHead(file));
+    return statSync(file).isFile() && !isMockubeScript(readHead(file));
   } catch {
     return false;
   }

@@ -14,10 +14,10 @@ import { describeIgnoredSettings } from "./ignored-settings.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestStart, readMessages, sendMessage } from "./messages.js";
-import { auditFlagsOf, optionsOf } from "./options.js";
+import { auditFlagsOf, toClusterOptions } from "./options.js";
 import { whenOrphaned } from "./parent.js";
 import { parsePortRange } from "./port-range.js";
-import { onDefaultNamespaceRead, servingCertificates } from "./serving-certs.js";
+import { findServingCertFolders, onDefaultNamespaceRead } from "./serving-certs.js";
 
 /** The state folder inside etcd's data directory, so that objects survive a control plane restart. */
 const STATE = "mockube";
@@ -52,7 +52,7 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const stop = (): void => void end().then(() => process.exit(0));
   process.on("SIGTERM", stop).on("SIGINT", stop);
   const cleanUp = async (): Promise<void> => {
-    const certificates = await servingCertificates(seen, Date.now(), folders);
+    const certificates = await findServingCertFolders(seen, Date.now(), folders);
     await end();
     await removeLeftovers([...folders, ...certificates]);
     process.exit(0);
@@ -90,7 +90,7 @@ async function run(
     const enabledControllers = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
     const verbosity = Number(getFlagValue(flags, "v") ?? 0);
     const auditFlags = auditFlagsOf(flags, cwd);
-    const log = logOf(verbosity, (stderr) => sendMessage(connection, { stderr }));
+    const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
     audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
     const warnings = describeIgnoredSettings(flags, releaseOf(kubernetesVersion).version);
     for (const warning of warnings) log.warn({}, warning);
@@ -107,7 +107,7 @@ async function run(
       kubernetesVersion,
       log,
       audit: audit?.settings,
-      ...(await optionsOf(flags, cwd, warn)),
+      ...(await toClusterOptions(flags, cwd, warn)),
     };
     cluster = await startCluster(options);
   } catch (error) {
@@ -124,7 +124,7 @@ async function run(
 }
 
 /** Errors are always logged; `--v` sets the level for the rest. */
-function logOf(verbosity: number, write: (text: string) => void): Logger {
+function createKlogLogger(verbosity: number, write: (text: string) => void): Logger {
   const line = (severity: "I" | "W" | "E", minVerbosity: number) => (fields: object, message: string) => {
     if (verbosity < minVerbosity) return;
     const pairs = Object.entries(fields).map(([name, value]) => ` ${name}=${JSON.stringify(value)}`);

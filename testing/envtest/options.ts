@@ -14,7 +14,7 @@ import { type EnvtestFlags, getFlagList, getFlagValue } from "./arguments.js";
  * Converts the supported kube-apiserver flags to cluster options. Relative paths are resolved against `cwd`. Throws
  * with kube-apiserver's error messages.
  */
-export async function optionsOf(
+export async function toClusterOptions(
   flags: EnvtestFlags,
   cwd: string,
   warn: (line: string) => void,
@@ -43,8 +43,10 @@ export async function optionsOf(
     host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",
     port,
     certificate: certificateOf(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
-    serviceClusterIPRange: rangeOf((getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(",")),
-    authorization: authorizationOf(modes),
+    serviceClusterIPRange: chooseServiceRange(
+      (getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(","),
+    ),
+    authorization: chooseAuthorizationMode(modes),
     tokens: tokenFile ? readTokenFile(readFileSync(tokenFile), tokenFile) : undefined,
     admission: await admissionSettings(file("admission-control-config-file"), warn, admission),
     clientCaFile: file("client-ca-file"),
@@ -89,7 +91,7 @@ const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
  * The first mode that allows a request wins, so AlwaysAllow makes the others irrelevant. Node decides only about
  * requests of kubelets, which mockube does not have.
  */
-function authorizationOf(modes: readonly string[]): AuthorizationMode {
+function chooseAuthorizationMode(modes: readonly string[]): AuthorizationMode {
   const unsupported = modes.find((mode) => mode !== "Node" && !AUTHORIZATION_MODES.includes(mode as AuthorizationMode));
   if (unsupported)
     throw new Error(`mockube does not support authorization-mode ${unsupported}: use RBAC or AlwaysAllow`);
@@ -97,7 +99,7 @@ function authorizationOf(modes: readonly string[]): AuthorizationMode {
 }
 
 /** mockube's Services have IPv4 addresses only. */
-function rangeOf(cidrs: readonly string[]): string {
+function chooseServiceRange(cidrs: readonly string[]): string {
   const parsed = cidrs.map(parseCIDRSloppy);
   const bad = parsed.indexOf(undefined);
   if (bad >= 0) throw new Error(`service-cluster-ip-range[${bad}] is not a valid cidr`);

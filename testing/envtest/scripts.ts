@@ -97,4 +97,4 @@ echo "kubectl: not found on the PATH" >&2
 exit 127
 `;
 
-export const isOurs = (file: string): boolean => file.startsWith(HEADER);
+export const isMockubeScript = (file: string): boolean => file.startsWith(HEADER);

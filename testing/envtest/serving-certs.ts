@@ -32,16 +32,16 @@ export function onDefaultNamespaceRead(callback: () => void): void {
 const START_MS = 60_000;
 
 /** Whether no other envtest was starting at the same time, judging by other control planes' temporary folders. */
-async function isAlone(
+async function hasNoConcurrentEnvtest(
   seen: number,
-  own: ReadonlySet<string>,
+  knownFolders: ReadonlySet<string>,
   temporary: string,
   names: readonly string[],
 ): Promise<boolean> {
   const others = names.filter((name) => CONTROL_PLANE_FOLDER.test(name)).map((name) => path.join(temporary, name));
   const creationTimes = await Promise.all(
     others
-      .filter((folder) => !own.has(folder))
+      .filter((folder) => !knownFolders.has(folder))
       .map(async (folder) => (await stat(folder).catch(() => undefined))?.birthtimeMs ?? 0),
   );
   return creationTimes.every((at) => at < seen - START_MS);
@@ -51,10 +51,10 @@ async function isAlone(
  * Finds the webhook certificate folder of an exited envtest that read the default namespace at time `seen`. Returns
  * nothing if the folder could belong to another envtest.
  */
-export async function servingCertificates(
+export async function findServingCertFolders(
   seen: number,
   now: number,
-  own: Iterable<string>,
+  knownFolders: Iterable<string>,
   temporary = os.tmpdir(),
 ): Promise<readonly string[]> {
   const names = await readdir(temporary);
@@ -64,5 +64,5 @@ export async function servingCertificates(
   );
   const found = folders.filter((_, at) => times[at] >= seen - LAG_MS && times[at] <= seen + WINDOW_MS);
   const isUnambiguous = found.length === 1 && now - seen >= TYPICAL_DELAY_MS;
-  return isUnambiguous || (await isAlone(seen, new Set(own), temporary, names)) ? found : [];
+  return isUnambiguous || (await hasNoConcurrentEnvtest(seen, new Set(knownFolders), temporary, names)) ? found : [];
 }

@@ -42,7 +42,7 @@ export async function readDescription(file: string): Promise<LoadDescription> {
   const origin = { folder: path.dirname(file), name: path.basename(file).replace(/\.\w+$/, "") };
   const value = await readYamlFile(file);
   try {
-    return await describeLoad(value, origin);
+    return await parseLoadDescription(value, origin);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== undefined) throw error;
     throw prefixError(file, error as Error);
@@ -53,7 +53,7 @@ export async function readDescription(file: string): Promise<LoadDescription> {
  * Parses a load description. `origin` has the base folder for template paths, and the default name. Throws an error
  * that names the invalid field.
  */
-export async function describeLoad(
+export async function parseLoadDescription(
   value: unknown,
   origin: { readonly folder: string; readonly name: string },
 ): Promise<LoadDescription> {

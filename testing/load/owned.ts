@@ -22,7 +22,7 @@ export const NAMESPACES: ResourceDescription = {
 };
 
 /** Objects with the label of this description, the namespaces first. */
-export async function ownedBy(
+export async function listOwnedObjects(
   api: ClusterApi,
   name: string,
   resources: readonly ResourceDescription[],

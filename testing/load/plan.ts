@@ -5,7 +5,7 @@
 import { type Random, seededRandom } from "../../cluster/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
 import { requestTimes } from "./rate.js";
-import { between } from "./template.js";
+import { randomInteger } from "./template.js";
 
 type LoadVerb = "create" | "scale" | "update" | "delete";
 
@@ -104,17 +104,17 @@ function planRound(
   { scale, update, delete: remove }: LoadObjects,
   random: Random,
 ): PlannedOperation[] {
-  const times = [scale, update, remove].map((share) => spread(share, range, random));
+  const times = [scale, update, remove].map((share) => distributeSelections(share, range, random));
   return slots.flatMap((slot, i) => {
     const [scaled, updated, deleted] = times.map((all) => all[i]);
     const createdAt = slot.exists ? 0 : i / slots.length;
     const lifetime = deleted ? 0.2 + 0.8 * random() : 1;
-    const later = (verb: LoadVerb, count: number): PlannedOperation[] =>
+    const scheduleAfterCreate = (verb: LoadVerb, count: number): PlannedOperation[] =>
       Array.from({ length: count }, () => ({ order: createdAt + lifetime * random(), verb, slot }));
     return [
       ...(slot.exists ? [] : [{ order: createdAt, verb: "create" as const, slot }]),
-      ...later("scale", scaled),
-      ...later("update", updated),
+      ...scheduleAfterCreate("scale", scaled),
+      ...scheduleAfterCreate("update", updated),
       ...(deleted ? [{ order: createdAt + lifetime, verb: "delete" as const, slot }] : []),
     ];
   });
@@ -124,7 +124,7 @@ function planRound(
  * Returns how many times each object in the range is chosen. Totals are exact across ranges: 30% of 10 objects is
  * always 3.
  */
-export function spread(share: number, { from, to }: Range, random: Random): number[] {
+export function distributeSelections(share: number, { from, to }: Range, random: Random): number[] {
   const count = to - from;
   const all = Math.floor(share);
   let remaining = Math.round((share - all) * to) - Math.round((share - all) * from);
@@ -145,7 +145,7 @@ function bodyOf(verb: LoadVerb, slot: Slot, random: Random): unknown {
   }
   // scale to between 50% and 150% of the size, as ClusterLoader2's load test does
   if (verb === "scale")
-    return { spec: { replicas: between(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
+    return { spec: { replicas: randomInteger(random, Math.ceil(slot.replicas / 2), Math.ceil(slot.replicas * 1.5)) } };
   if (verb === "update") return objects.patch(index, random);
   return undefined;
 }

@@ -4,7 +4,7 @@ import { type ClusterApi, requireSuccess } from "../../client/remote/cluster-api
 import { UserError } from "../../client/user-error.js";
 import { discoverResources, type ResourceDescription } from "../../cluster/copies/import-export/discovery.js";
 import type { LoadDescription } from "./description.js";
-import { createNamespace, NAMESPACES, type OwnedObject, ownedBy, removeOwned } from "./owned.js";
+import { createNamespace, listOwnedObjects, NAMESPACES, type OwnedObject, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
 import { type ReplayCounts, replay } from "./replay.js";
 import { type LoadRequest, requestOf } from "./request.js";
@@ -35,7 +35,7 @@ export async function describedSource(
 ): Promise<LoadSource> {
   const { name, objects } = description;
   const resources = await resourcesOf(description, api);
-  const owned = (): Promise<OwnedObject[]> => ownedBy(api, name, [...new Set(resources.values())]);
+  const owned = (): Promise<OwnedObject[]> => listOwnedObjects(api, name, [...new Set(resources.values())]);
   const leftovers = await owned();
   if (leftovers.length > 0 && !isCleaned)
     throw new UserError(

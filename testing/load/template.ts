@@ -11,27 +11,31 @@ const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
 const isNumber = (text: string): boolean => /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(text);
 
 /** A whole number from `from` to `to`. */
-export const between = (random: Random, from: number, to: number): number =>
+export const randomInteger = (random: Random, from: number, to: number): number =>
   from + Math.floor(random() * (to - from + 1));
 
 /**
  * Compiles a placeholder. Returns undefined for other tools' templates, such as `{{ .Value }}`. Throws if the
  * placeholder looks misspelt.
  */
-function fillerOf(expression: string): ((index: number, random: Random) => number | string) | undefined {
+function compilePlaceholder(expression: string): ((index: number, random: Random) => number | string) | undefined {
   if (expression === "index") return (index) => index;
   const [, from, to] = /^(\d{1,15})\.\.(\d{1,15})$/.exec(expression) ?? [];
-  if (from !== undefined && Number(from) <= Number(to)) return (_, random) => between(random, Number(from), Number(to));
+  if (from !== undefined && Number(from) <= Number(to))
+    return (_, random) => randomInteger(random, Number(from), Number(to));
   const choices = expression.split("|").map((word) => word.trim());
   if (choices.length > 1 && choices.every((word) => /^\w[^"'`$()]*$/.test(word)))
-    return (_, random) => choices[between(random, 0, choices.length - 1)];
+    return (_, random) => choices[randomInteger(random, 0, choices.length - 1)];
   if (from !== undefined || (/^\w*$/.test(expression) && !["else", "end"].includes(expression)))
     throw new Error(`{{${expression}}} is not a valid placeholder: use {{index}}, {{1..5}} or {{small|large}}`);
   return undefined;
 }
 
 function textFiller(text: string): Filler {
-  const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, expression]) => ({ whole, fill: fillerOf(expression) }));
+  const fillers = [...text.matchAll(PLACEHOLDER)].map(([whole, expression]) => ({
+    whole,
+    fill: compilePlaceholder(expression),
+  }));
   if (fillers.every(({ fill }) => !fill)) return () => text;
   const [{ whole, fill: only }] = fillers;
   if (whole === text)

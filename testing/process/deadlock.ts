@@ -26,7 +26,7 @@ const CHECK_MS = 250;
 const MISSED_CHECKS = 8;
 
 /** A process may exit at any moment, and then its files are gone. */
-function unlessGone<T>(read: () => T): T | undefined {
+function tryReadProc<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {
@@ -34,7 +34,7 @@ function unlessGone<T>(read: () => T): T | undefined {
   }
 }
 
-const readProc = (file: string): string => unlessGone(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
+const readProc = (file: string): string => tryReadProc(() => readFileSync(`/proc/${file}`, "utf8")) ?? "";
 
 const isSleeping = (thread: string): boolean => /^State:\s+S/m.test(readProc(`${thread}/status`));
 
@@ -43,10 +43,10 @@ export const childrenOfThread = (thread: string): number[] =>
   readProc(`${thread}/children`).match(/\d+/g)?.map(Number) ?? [];
 
 const childrenOf = (pid: number): number[] =>
-  unlessGone(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
+  tryReadProc(() => readdirSync(`/proc/${pid}/task`))?.flatMap((id) => childrenOfThread(`${pid}/task/${id}`)) ?? [];
 
 const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(readProc(`${pid}/status`));
-const readsDevNull = (pid: number): boolean => unlessGone(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
+const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
 
 /**
  * The children that a process waits for. A shell starts `command &` with SIGINT ignored and /dev/null as its input
@@ -75,13 +75,13 @@ const findSynchronousCommand = (thread: string, { pids, isSpawning }: Background
 /** Whether one of the processes has a connection to a port. Source: proc_net(5). */
 function isConnected(pids: readonly number[], port: number): boolean {
   const sockets = ["tcp", "tcp6"]
-    .flatMap((table) => unlessGone(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
+    .flatMap((table) => tryReadProc(() => readFileSync(`/proc/net/${table}`, "utf8").split("\n")) ?? [])
     .map((line) => line.trim().split(/\s+/))
     .filter(([, , remote = ""]) => Number.parseInt(remote.split(":")[1], 16) === port)
     .map((fields) => `socket:[${fields[9]}]`);
   return pids.some((pid) =>
-    unlessGone(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
-      sockets.includes(unlessGone(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
+    tryReadProc(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
+      sockets.includes(tryReadProc(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),
     ),
   );
 }
@@ -109,7 +109,7 @@ export function watchForDeadlocks(thread: string, tests: MessagePort): void {
       const command = findSynchronousCommand(thread, background);
       if (command === undefined || !isConnected(processTree(command, awaitedChildrenOf), port)) return;
       Atomics.add(terminated, 0, 1);
-      for (const pid of processTree(command, childrenOf)) unlessGone(() => process.kill(pid, "SIGTERM"));
+      for (const pid of processTree(command, childrenOf)) tryReadProc(() => process.kill(pid, "SIGTERM"));
       missed = 0;
     }, CHECK_MS);
   });

@@ -40,9 +40,9 @@ const NETWORK_NAMESPACE_FLAGS = ["--net", "--uts"];
 type FolderBinding = readonly [source: string, target: string];
 
 /** Resolves symlinks in a path's parent folders, so that /var/run/secrets becomes /run/secrets. */
-function resolved(file: string): string {
+function resolveParentLinks(file: string): string {
   if (file === "/") return file;
-  const named = path.join(resolved(path.dirname(file)), path.basename(file));
+  const named = path.join(resolveParentLinks(path.dirname(file)), path.basename(file));
   return existsSync(named) && statSync(named).isDirectory() ? realpathSync(named) : named;
 }
 
@@ -69,14 +69,14 @@ function entriesOf(folder: string): Dirent[] {
 }
 
 /** Mirrors a host folder into the new root, except for the `missing` paths and their ancestors. */
-function mirror(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
+function mirrorHostFolder(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
   return entriesOf(folder).flatMap((entry): FolderBinding[] => {
     const file = path.join(folder, entry.name);
     const target = path.join(root, file);
     if (missing.includes(file)) return [];
     if (missing.some((missingPath) => isWithin(missingPath, file)))
-      return entry.isDirectory() ? mirror(root, file, missing) : [];
+      return entry.isDirectory() ? mirrorHostFolder(root, file, missing) : [];
     if (entry.isSymbolicLink()) symlinkSync(readlinkSync(file), target);
     else makeMountPoint(target, entry.isDirectory());
     return entry.isSymbolicLink() ? [] : [[file, target]];
@@ -86,7 +86,7 @@ function mirror(root: string, folder: string, missing: readonly string[]): Folde
 /** Creates the new root, and returns what must be mounted in it, in this order. */
 function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBinding[] {
   const volumes = requested
-    .map((volume) => ({ ...volume, path: resolved(volume.path) }))
+    .map((volume) => ({ ...volume, path: resolveParentLinks(volume.path) }))
     .sort((a, b) => a.path.length - b.path.length);
   const isFolder = ({ source }: PlacedVolume): boolean => statSync(source).isDirectory();
   const missing = volumes.filter((volume) => {
@@ -98,7 +98,7 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
     else if (volume.path.startsWith("/tmp/")) makeMountPoint(volume.path, isFolder(volume));
     return !outer && !isCoverable(volume);
   });
-  const mirrored = mirror(
+  const mirrored = mirrorHostFolder(
     root,
     "/",
     missing.map((volume) => volume.path),
@@ -113,7 +113,7 @@ const escaped = (file: string): string =>
 
 /**
  * Creates the namespaces, with their files below `folder`. With `hostname`, also creates network and UTS namespaces.
- * Rejects as `hold` does.
+ * Rejects if the host does not allow namespaces.
  */
 export function openMounts(
   { unshare }: NamespaceTools,

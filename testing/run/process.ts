@@ -19,7 +19,7 @@ export interface UserProcess {
 const DESCENDANT_GRACE_MS = 10_000;
 
 /** Resolves the program's path, so that a wrong name is reported before a pod is replaced. */
-export function withProgram([name = "", ...args]: readonly string[]): readonly string[] {
+export function resolveProgram([name = "", ...args]: readonly string[]): readonly string[] {
   if (process.platform === "win32") return [name, ...args];
   const program = name.includes("/")
     ? findProgram(path.basename(name), path.resolve(path.dirname(name)))

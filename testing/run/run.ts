@@ -17,7 +17,7 @@ import {
   type RunSettings,
   type WorkloadRunOptions,
 } from "./environment.js";
-import { startProcess, type UserProcess, withProgram } from "./process.js";
+import { resolveProgram, startProcess, type UserProcess } from "./process.js";
 
 /** After this time without a pod, the user learns what the workload waits for. */
 const EXPLAIN_AFTER_MS = 5000;
@@ -184,7 +184,7 @@ export async function runWorkload(
     throw new UserError(
       `specify the workload as TYPE/NAME, such as deployment/manager, not ${JSON.stringify(workload)}`,
     );
-  const argv = withProgram(command);
+  const argv = resolveProgram(command);
   const api = await connect(kubeconfig);
   const namespace = options.namespace || api.namespace;
   const open = upgradeConnector(api.access);

@@ -35,7 +35,7 @@ const hostNamesFor = (folder: string, host = THIS_HOST): HostNames => new HostNa
  * Returns a function that resolves volume paths inside `folder` without escaping it. It rejects names that the host
  * cannot store verbatim, such as `KEY` next to `key` on macOS.
  */
-function pathsIn(folder: string, names: HostNames): (name: string) => string {
+function createPathResolver(folder: string, names: HostNames): (name: string) => string {
   return (name) => {
     const absolute = path.posix.resolve("/", name);
     const file = path.join(folder, absolute.slice(1));
@@ -59,7 +59,7 @@ export const entryExists = (file: string): boolean => lstatSync(file, { throwIfN
 export function writeVolume(folder: string, files: readonly RunFile[], host?: HostFileSystem): void {
   mkdirSync(folder, { recursive: true });
   const data = mkdtempSync(path.join(folder, "..20"));
-  const resolvePath = pathsIn(data, hostNamesFor(folder, host));
+  const resolvePath = createPathResolver(data, hostNamesFor(folder, host));
   for (const { path: name, mode, content } of files) {
     const file = resolvePath(name);
     mkdirSync(path.dirname(file), { recursive: true });
@@ -124,7 +124,7 @@ function mergeLinks(link: string, source: string): void {
 
 /** Creates symlinks to the volumes under `root`. */
 export function linkVolumes(root: string, volumes: readonly PlacedVolume[]): void {
-  const resolvePath = pathsIn(root, hostNamesFor(root));
+  const resolvePath = createPathResolver(root, hostNamesFor(root));
   for (const volume of [...volumes].sort((a, b) => b.path.length - a.path.length)) {
     const link = resolvePath(volume.path);
     mkdirSync(path.dirname(link), { recursive: true });

@@ -96,7 +96,7 @@ export function createTokens({
 }: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
   // signed synchronously, which no library does: a program that reads its token file cannot wait
-  const signed = (claims: object): string => {
+  const signToken = (claims: object): string => {
     const key = keys.signing();
     const text = `${encoded({ alg: key.algorithm, kid: key.id })}.${encoded(claims)}`;
     return `${text}.${key.sign(text).toString("base64url")}`;
@@ -119,7 +119,7 @@ export function createTokens({
       id,
       ...lifetime,
     });
-    return { token: signed(claims), credential: `JTI=${id}` };
+    return { token: signToken(claims), credential: `JTI=${id}` };
   };
   let documents: { readonly address: string; readonly texts: OpenIdDocuments } | undefined;
   return {
@@ -127,7 +127,7 @@ export function createTokens({
     audiences,
     authenticate: serviceAccountTokenAuthenticator({ issuers, audiences, keys: keys.public, find, now, track }),
     grant,
-    forSecret: (account, to) => signed(createSecretClaims(account, to)),
+    forSecret: (account, to) => signToken(createSecretClaims(account, to)),
     forPod({ metadata: { namespace = "", name = "", uid } }, audience, seconds) {
       const storedPod = find("pods", namespace, name);
       const account = storedPod && find("serviceaccounts", namespace, storedPod.spec.serviceAccountName ?? "");

@@ -158,9 +158,9 @@ export function serviceAccountTokenAuthenticator({
     const parsed = parseToken(token);
     if (!parsed) return undefined;
     // the cluster's own issuer may have the same name
-    const isOurs = issuers.includes(parsed.issuer);
-    const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isOurs && parsed.isBound);
-    if (!isOurs && !isSecretToken) return undefined;
+    const isKnownIssuer = issuers.includes(parsed.issuer);
+    const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
+    if (!isKnownIssuer && !isSecretToken) return undefined;
     return verify(token, parsed.header, (payload) =>
       isSecretToken ? secretToken(payload, token) : bound(parseClaims(payload)),
     ).then((signed) => {

@@ -22,7 +22,7 @@ export class ProtobufCursor extends BinaryReader {
   /**
    * Reads a varint of more than 32 bits as Go does; the library would drop the upper bits. `start` is where it began.
    */
-  wide(start: number): bigint {
+  readWideVarint(start: number): bigint {
     this.pos = start;
     return BigInt(this.uint64());
   }
@@ -35,7 +35,7 @@ export class ProtobufCursor extends BinaryReader {
     else {
       length = this.uint32();
       if (this.pos - start > 4) {
-        const all = BigInt.asIntN(64, this.wide(start));
+        const all = BigInt.asIntN(64, this.readWideVarint(start));
         if (all < 0n) throw new DecodeError("proto: negative length found during unmarshaling");
         if (all > BigInt(this.end - this.pos)) throw eof();
         length = Number(all);
@@ -46,7 +46,7 @@ export class ProtobufCursor extends BinaryReader {
   }
 
   /** Reads length-prefixed bytes. Throws DecodeError. */
-  block(): Buffer {
+  readLengthDelimited(): Buffer {
     const length = this.length();
     const start = this.pos;
     this.pos += length;
@@ -70,7 +70,7 @@ export class ProtobufCursor extends BinaryReader {
   }
 
   /** Runs `read` on a nested message; it reads until `end`. */
-  within<T>(read: () => T): T {
+  readNested<T>(read: () => T): T {
     const outer = this.end;
     const length = this.length();
     const end = this.pos + length;

@@ -23,7 +23,7 @@ function readTag(reader: ProtobufCursor): ProtobufTag {
   const start = reader.pos;
   const tag = reader.uint32();
   if (reader.pos - start < 5) return { start, no: tag >>> 3, wire: tag & 7, text: String(tag) };
-  const all = reader.wide(start);
+  const all = reader.readWideVarint(start);
   return { start, no: Number(BigInt.asIntN(32, all >> 3n)), wire: Number(all & 7n), text: String(all) };
 }
 
@@ -42,7 +42,7 @@ function skipField(reader: ProtobufCursor, start: number): void {
     const { wire } = readTag(reader);
     if (wire === WireType.Varint) reader.uint64();
     else if (wire === WireType.Bit64) reader.pos += 8;
-    else if (wire === WireType.LengthDelimited) reader.block();
+    else if (wire === WireType.LengthDelimited) reader.readLengthDelimited();
     else if (wire === WireType.StartGroup) depth++;
     else if (wire === WireType.EndGroup) {
       if (depth === 0) throw new DecodeError("proto: unexpected end of group");
@@ -80,7 +80,7 @@ function readScalar(reader: ProtobufCursor, name: GoScalar): unknown {
     case "string":
       return reader.text();
     case "bytes":
-      return reader.block().toString("base64");
+      return reader.readLengthDelimited().toString("base64");
     case "bool":
       return reader.bool();
     case "int32":
@@ -103,7 +103,7 @@ function exactInt(value: bigint | string | number): number | bigint {
 
 const SPECIALS: SpecialReader = {
   fields,
-  message: (reader, struct, into) => reader.within(() => readStruct(reader, struct, into)),
+  message: (reader, struct, into) => reader.readNested(() => readStruct(reader, struct, into)),
 };
 
 const getWireType = (type: TypeRef): WireType => (type.k === "scalar" ? WIRE[type.name] : WireType.LengthDelimited);
@@ -115,14 +115,14 @@ function readValue(reader: ProtobufCursor, type: TypeRef, before: unknown): unkn
       return readScalar(reader, type.name);
     case "struct": {
       const into = (before ?? {}) as DecodedFields;
-      reader.within(() => readStruct(reader, type.name, into));
+      reader.readNested(() => readStruct(reader, type.name, into));
       return into;
     }
     case "special":
-      return reader.within(() => readSpecial(type.name, reader, SPECIALS));
+      return reader.readNested(() => readSpecial(type.name, reader, SPECIALS));
     case "list": {
       const items = (before ?? []) as unknown[];
-      reader.within(() =>
+      reader.readNested(() =>
         fields(reader, "Items", (no, wire) => {
           if (no !== 1) return false;
           wire(getWireType(type.of), "Items");
@@ -183,14 +183,14 @@ const wrongWireTypeError = (wire: number, field: string): DecodeError =>
 function readField(reader: ProtobufCursor, field: MessageField, wire: number, out: DecodedFields): void {
   if ("message" in field) {
     if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
-    reader.within(() => readMessage(reader, field.message, out));
+    reader.readNested(() => readMessage(reader, field.message, out));
     return;
   }
   const { type, json } = field;
   if (type.k === "map") {
     if (wire !== WireType.LengthDelimited) throw wrongWireTypeError(wire, field.go);
     out[json] ??= {};
-    reader.within(() => readEntry(reader, type.of, out[json] as DecodedFields));
+    reader.readNested(() => readEntry(reader, type.of, out[json] as DecodedFields));
     return;
   }
   if (type.k === "list" && !type.message) {
@@ -199,7 +199,7 @@ function readField(reader: ProtobufCursor, field: MessageField, wire: number, ou
     const expected = getWireType(type.of);
     if (wire === expected) items.push(readValue(reader, type.of, undefined));
     else if (wire === WireType.LengthDelimited && type.of.k === "scalar") {
-      reader.within(() => {
+      reader.readNested(() => {
         while (reader.pos < reader.end) items.push(readValue(reader, type.of, undefined));
       });
     } else throw wrongWireTypeError(wire, field.go);

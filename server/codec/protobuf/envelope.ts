@@ -64,7 +64,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
     readFields(reader, "Unknown", (no, wire) => {
       if (no === 1) {
         wire(WireType.LengthDelimited, "TypeMeta");
-        reader.within(() =>
+        reader.readNested(() =>
           readFields(reader, "TypeMeta", (inner, check) => {
             if (inner !== 1 && inner !== 2) return false;
             check(WireType.LengthDelimited, inner === 1 ? "APIVersion" : "Kind");
@@ -74,10 +74,10 @@ export function unwrap(body: Buffer): RuntimeUnknown {
         );
       } else if (no === 2) {
         wire(WireType.LengthDelimited, "Raw");
-        found.raw = reader.block();
+        found.raw = reader.readLengthDelimited();
       } else if (no === 3 || no === 4) {
         wire(WireType.LengthDelimited, no === 3 ? "ContentEncoding" : "ContentType");
-        reader.block();
+        reader.readLengthDelimited();
       } else return false;
       return true;
     });

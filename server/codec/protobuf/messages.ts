@@ -38,14 +38,14 @@ export function getMessageDescriptor(struct: string): ProtobufMessage | undefine
   if (!message) {
     const fact = mustStruct(struct);
     if (!fact.proto) return undefined;
-    message = assemble(fact.go, fact.fields, 0);
+    message = buildDescriptor(fact.go, fact.fields, 0);
     messages.set(struct, message);
   }
   return message;
 }
 
 /** Builds a message descriptor. `depth` is the embedding depth of the fields. */
-function assemble(name: string, facts: readonly FieldFact[], depth: number): ProtobufMessage {
+function buildDescriptor(name: string, facts: readonly FieldFact[], depth: number): ProtobufMessage {
   const fields: MessageField[] = [];
   const embedded = new Map<number, FieldFact[]>();
   for (const fact of facts) {
@@ -64,7 +64,7 @@ function assemble(name: string, facts: readonly FieldFact[], depth: number): Pro
           (f) => f.inlineGo?.[depth] ?? (f.inlineProto?.length === depth + 1 ? bareName(f.inlineOf ?? "") : undefined),
         )
         .find((n) => n) ?? "";
-    fields.push({ no, go, message: assemble(go, inner, depth + 1) });
+    fields.push({ no, go, message: buildDescriptor(go, inner, depth + 1) });
   }
   fields.sort((a, b) => a.no - b.no);
   const byNumber: (MessageField | undefined)[] = [];

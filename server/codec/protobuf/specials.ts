@@ -37,7 +37,7 @@ function raw(writer: ProtobufSink, value: unknown): void {
 let last = { text: "", seconds: Number.NaN, nanos: 0 };
 
 /** The seconds and nanoseconds since 1970 of an RFC 3339 time in UTC; the seconds may be negative. */
-function timestamp(writer: ProtobufSink, text: string): void {
+function writeTimestamp(writer: ProtobufSink, text: string): void {
   if (text !== last.text) {
     const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
     const whole = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
@@ -56,7 +56,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
     case "Time":
     case "MicroTime":
       return (writer, value) => {
-        if (!isAbsent(value)) timestamp(writer, value as string);
+        if (!isAbsent(value)) writeTimestamp(writer, value as string);
       };
     case "Duration":
       return (writer, value) => {
@@ -212,7 +212,7 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       decoder.fields(reader, name, (no, wire) => {
         if (no !== 1) return false;
         wire(WireType.LengthDelimited, "Raw");
-        value = parseRaw(reader.block());
+        value = parseRaw(reader.readLengthDelimited());
         return true;
       });
       return value;

@@ -7,7 +7,7 @@ import { YamlToken } from "./token.js";
 export class BlockScalar {
   private readonly line: number;
   private readonly first = new Breaks();
-  private readonly more = new Breaks();
+  private readonly trailingBreaks = new Breaks();
   /** `+` keeps the empty lines at the end, `-` also removes the last line break. */
   private chomping = "";
   /** The indentation of the lines; 0 until the first line determines it. */
@@ -41,7 +41,7 @@ export class BlockScalar {
   }
 
   read(): YamlToken {
-    const { cursor, first, more } = this;
+    const { cursor, first, trailingBreaks } = this;
     const { text } = cursor;
     let value = "";
     this.readBreaks();
@@ -50,12 +50,12 @@ export class BlockScalar {
       if (cursor.column !== this.indent || c === END) {
         const last = first.take();
         if (this.chomping !== "-") value += last;
-        if (this.chomping === "+") value += more.take();
+        if (this.chomping === "+") value += trailingBreaks.take();
         return new YamlToken("text", this.line, value);
       }
       const blank = isBlank(c);
       const before = first.take();
-      const between = more.take();
+      const between = trailingBreaks.take();
       // lines are joined by a space, except for lines with more indentation
       if (!this.literal && !this.afterBlank && !blank && before === "\n") value += between || " ";
       else value += before + between;
@@ -80,7 +80,7 @@ export class BlockScalar {
       if (c === TAB && (this.indent === 0 || cursor.column < this.indent))
         cursor.fail("found a tab character where an indentation space is expected");
       if (!isBreak(c)) break;
-      this.more.read(cursor);
+      this.trailingBreaks.read(cursor);
     }
     if (this.indent === 0) this.indent = Math.max(widest, cursor.indent + 1, 1);
   }

@@ -65,7 +65,8 @@ export class YamlParser {
       return this.blockNode;
     }
     const { type, line } = this.next();
-    if (["version", "tag prefix", "document start", "document end", "end"].includes(type)) return this.empty(line);
+    if (["version", "tag prefix", "document start", "document end", "end"].includes(type))
+      return this.addEmptyNode(line);
     return this.blockNode;
   }
 
@@ -92,7 +93,7 @@ export class YamlParser {
   }
 
   /** Adds an empty node for an omitted value. */
-  private empty(line: number): YamlParserState {
+  private addEmptyNode(line: number): YamlParserState {
     this.nodes.add("plain", line, "");
     return this.pop();
   }
@@ -128,7 +129,7 @@ export class YamlParser {
       mark(nodes.begin(kind, line));
       return state;
     };
-    if (context === "beside key" && token.type === "-") return begin("sequence", this.entryBesideKey);
+    if (context === "beside key" && token.type === "-") return begin("sequence", this.indentlessSequenceEntry);
     switch (token.type) {
       case "plain":
       case "text":
@@ -163,7 +164,7 @@ export class YamlParser {
   }
 
   /** Parses a node, or adds an empty one if the token is in `none`. Continues in state `then`. */
-  private nodeUnless(
+  private parseNodeOrEmpty(
     none: readonly YamlTokenKind[],
     token: YamlToken,
     line: number,
@@ -171,7 +172,7 @@ export class YamlParser {
     context: NodeContext,
   ): YamlParserState {
     this.states.push(then);
-    return none.includes(token.type) ? this.empty(line) : this.node(context);
+    return none.includes(token.type) ? this.addEmptyNode(line) : this.node(context);
   }
 
   private endCollection(): YamlParserState {
@@ -182,23 +183,29 @@ export class YamlParser {
   private blockEntry(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === "-")
-      return this.nodeUnless(["-", "block end"], this.next(), token.line, this.blockEntry, "block");
+      return this.parseNodeOrEmpty(["-", "block end"], this.next(), token.line, this.blockEntry, "block");
     if (token.type !== "block end") this.fail("did not find expected '-' indicator", token);
     this.scanner.skip();
     return this.endCollection();
   }
 
   /** A list with the same indentation as its key. */
-  private entryBesideKey(): YamlParserState {
+  private indentlessSequenceEntry(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type !== "-") return this.endCollection();
-    return this.nodeUnless(["-", "?", ":", "block end"], this.next(), token.line, this.entryBesideKey, "block");
+    return this.parseNodeOrEmpty(
+      ["-", "?", ":", "block end"],
+      this.next(),
+      token.line,
+      this.indentlessSequenceEntry,
+      "block",
+    );
   }
 
   private blockKey(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === "?")
-      return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockValue, "beside key");
+      return this.parseNodeOrEmpty(["?", ":", "block end"], this.next(), token.line, this.blockValue, "beside key");
     if (token.type !== "block end") this.fail("did not find expected key", token);
     this.scanner.skip();
     return this.endCollection();
@@ -207,7 +214,7 @@ export class YamlParser {
   private blockValue(): YamlParserState {
     const token = this.scanner.peek();
     if (token.type === ":")
-      return this.nodeUnless(["?", ":", "block end"], this.next(), token.line, this.blockKey, "beside key");
+      return this.parseNodeOrEmpty(["?", ":", "block end"], this.next(), token.line, this.blockKey, "beside key");
     this.nodes.add("plain", token.line, "");
     return this.blockKey;
   }
@@ -235,7 +242,7 @@ export class YamlParser {
   private flowEntry(first: boolean): YamlParserState {
     const token = this.flowToken(first, "]");
     if (!token) return this.endCollection();
-    if (token.type !== "?") return this.nodeUnless([], token, token.line, this.nextFlowEntry, "flow");
+    if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.nextFlowEntry, "flow");
     // [a: b] is [{a: b}]
     this.nodes.begin("mapping", token.line);
     this.scanner.skip();
@@ -244,7 +251,8 @@ export class YamlParser {
 
   private pairKey(): YamlParserState {
     const token = this.scanner.peek();
-    if (![":", ",", "]"].includes(token.type)) return this.nodeUnless([], token, token.line, this.pairValue, "flow");
+    if (![":", ",", "]"].includes(token.type))
+      return this.parseNodeOrEmpty([], token, token.line, this.pairValue, "flow");
     // as in libyaml, an empty key consumes the token
     this.scanner.skip();
     this.nodes.add("plain", token.line, "");
@@ -255,7 +263,7 @@ export class YamlParser {
     let token = this.scanner.peek();
     if (token.type === ":") {
       token = this.next();
-      return this.nodeUnless([",", "]"], token, token.line, this.pairEnd, "flow");
+      return this.parseNodeOrEmpty([",", "]"], token, token.line, this.pairEnd, "flow");
     }
     this.nodes.add("plain", token.line, "");
     return this.pairEnd;
@@ -279,9 +287,9 @@ export class YamlParser {
     const token = this.flowToken(first, "}");
     if (!token) return this.endCollection();
     // {a} is {a: null}
-    if (token.type !== "?") return this.nodeUnless([], token, token.line, this.noFlowValue, "flow");
+    if (token.type !== "?") return this.parseNodeOrEmpty([], token, token.line, this.noFlowValue, "flow");
     const key = this.next();
-    return this.nodeUnless([":", ",", "}"], key, key.line, this.flowValue, "flow");
+    return this.parseNodeOrEmpty([":", ",", "}"], key, key.line, this.flowValue, "flow");
   }
 
   private noFlowValue(): YamlParserState {
@@ -293,6 +301,6 @@ export class YamlParser {
     let token = this.scanner.peek();
     if (token.type !== ":") return this.noFlowValue();
     token = this.next();
-    return this.nodeUnless([",", "}"], token, token.line, this.nextFlowKey, "flow");
+    return this.parseNodeOrEmpty([",", "}"], token, token.line, this.nextFlowKey, "flow");
   }
 }

@@ -10,7 +10,7 @@ export class PlainScalar {
   private readonly indent: number;
   private text = "";
   private gap = "";
-  private broken = false;
+  private sawLineBreak = false;
 
   constructor(private readonly cursor: YamlCursor) {
     this.line = cursor.line;
@@ -26,11 +26,11 @@ export class PlainScalar {
       if (end > cursor.at) this.add(text.slice(cursor.at, end));
       cursor.at = end;
       const c = text.charCodeAt(end);
-      if (c === NEWLINE && this.endsBelow()) return this.done();
+      if (c === NEWLINE && this.endsAtNextLine()) return this.done();
       if (!isBlank(c) && !isBreak(c)) return this.done();
       const { gap, broken } = readGap(cursor, false, this.indent);
       this.gap = gap;
-      this.broken = broken;
+      this.sawLineBreak = broken;
       if (cursor.flow === 0 && cursor.column < this.indent) return this.done();
     }
   }
@@ -38,12 +38,12 @@ export class PlainScalar {
   private add(words: string): void {
     this.text += this.gap + words;
     this.gap = "";
-    this.broken = false;
+    this.sawLineBreak = false;
   }
 
   private done(): YamlToken {
     // after a line break, a key is possible again
-    if (this.broken) this.cursor.keyAllowed = true;
+    if (this.sawLineBreak) this.cursor.keyAllowed = true;
     return new YamlToken("plain", this.line, this.text);
   }
 
@@ -51,7 +51,7 @@ export class PlainScalar {
    * The fast path for single-line scalars. If the next line is indented too little to continue the scalar, consumes the
    * line break and returns true.
    */
-  private endsBelow(): boolean {
+  private endsAtNextLine(): boolean {
     const { cursor } = this;
     const { text, at } = cursor;
     let next = at + 1;
@@ -60,7 +60,7 @@ export class PlainScalar {
     if (cursor.flow > 0 || next - at > this.indent || c === TAB || isBreak(c)) return false;
     cursor.newline();
     cursor.at = next;
-    this.broken = true;
+    this.sawLineBreak = true;
     return true;
   }
 

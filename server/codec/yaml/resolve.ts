@@ -3,7 +3,7 @@ import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
 import { canonicalBase64 } from "../specials.js";
-import { FLOAT, INFINITE, isTimestamp, wholeNumber, wordValue } from "../yaml-scalar.js";
+import { FLOAT, INFINITE, isTimestamp, parseKeyword, parseYamlInteger } from "../yaml-scalar.js";
 
 export type YamlScalar = string | number | boolean | null | NumberText;
 
@@ -16,12 +16,12 @@ const TAG_PREFIX = "tag:yaml.org,2002:";
 const HINTS = new Set([..."+-.0123456789yYnNtTfFoO~"].map((c) => c.charCodeAt(0)));
 
 /** Converts a number to its JSON representation. */
-function inJson(value: number): number | NumberText {
+function toJsonNumber(value: number): number | NumberText {
   return Number.isInteger(value) && !Number.isSafeInteger(value) ? new NumberText(String(value)) : value;
 }
 
 /** Parses signed binary literals such as `0b-1`, which Go's ParseInt accepts with an explicit base. */
-function oddBinary(text: string): number | undefined {
+function parseSignedBinary(text: string): number | undefined {
   const [, sign, digits] = /^0b([-+])([01]{1,52})$/.exec(text) ?? [];
   return digits === undefined ? undefined : Number.parseInt(digits, 2) * (sign === "-" ? -1 : 1);
 }
@@ -32,7 +32,7 @@ function oddBinary(text: string): number | undefined {
  */
 export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !HINTS.has(text.charCodeAt(0))) return text;
-  const word = wordValue(text);
+  const word = parseKeyword(text);
   if (word !== undefined) return word;
   const c = text.charCodeAt(0);
   if (c > 57) return text;
@@ -40,10 +40,10 @@ export function resolvePlain(text: string): YamlScalar {
   if (INFINITE.test(text)) return /nan$/i.test(text) ? Number.NaN : text.startsWith("-") ? -Infinity : Infinity;
   // after a dot Go accepts underscores only between digits
   const digits = c === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
-  const whole = wholeNumber(digits);
+  const whole = parseYamlInteger(digits);
   if (whole !== undefined) return Number.isSafeInteger(Number(whole)) ? Number(whole) : new NumberText(String(whole));
-  if (FLOAT.test(digits) && Number.isFinite(Number(digits))) return inJson(Number(digits));
-  return oddBinary(digits) ?? text;
+  if (FLOAT.test(digits) && Number.isFinite(Number(digits))) return toJsonNumber(Number(digits));
+  return parseSignedBinary(digits) ?? text;
 }
 
 type YamlTag = "null" | "bool" | "int" | "float" | "timestamp" | "str";
@@ -58,7 +58,7 @@ function kindOf(text: string, value: YamlScalar): YamlTag {
 /** Whether Go reads a number as a float, because it has a fraction or an exponent, such as `1.0`. */
 export const isFloat = (text: string): boolean => {
   const digits = text.replaceAll("_", "");
-  return wholeNumber(digits) === undefined && oddBinary(digits) === undefined;
+  return parseYamlInteger(digits) === undefined && parseSignedBinary(digits) === undefined;
 };
 
 /** The value of a scalar with a tag. Unknown tags make it a string. */

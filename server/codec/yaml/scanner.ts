@@ -50,7 +50,7 @@ export class YamlScanner extends YamlCursor {
   private advance(): void {
     try {
       this.fetch();
-      this.ensure();
+      this.fetchMoreTokens();
     } catch (error) {
       this.error = error as Error;
     }
@@ -59,7 +59,7 @@ export class YamlScanner extends YamlCursor {
   /**
    * Scans ahead until it is known whether the next token starts a simple key. Source: yaml_parser_fetch_more_tokens.
    */
-  private ensure(): void {
+  private fetchMoreTokens(): void {
     while (this.settled < this.tokens.length) {
       const { key } = this.tokens[this.settled];
       if (key !== undefined && key.number === this.discarded + this.settled && this.isValid(key)) return;
@@ -96,7 +96,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Scans a single-character indicator token. */
-  private indicator(type: YamlTokenKind): void {
+  private fetchIndicator(type: YamlTokenKind): void {
     this.push(type);
     this.at++;
   }
@@ -121,7 +121,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Opens a block collection if `column` is indented further than the enclosing collection. */
-  private roll(column: number, type: YamlTokenKind, line: number, number?: number): void {
+  private rollIndent(column: number, type: YamlTokenKind, line: number, number?: number): void {
     if (this.flow > 0 || this.indent >= column) return;
     this.indents.push(this.indent);
     this.indent = column;
@@ -131,13 +131,13 @@ export class YamlScanner extends YamlCursor {
     else this.insert(number, token);
   }
 
-  private unroll(column: number): void {
+  private unrollIndent(column: number): void {
     if (this.flow > 0) return;
     for (; this.indent > column; this.indent = this.indents.pop() as number) this.push("block end");
   }
 
   /** Skips blanks, comments and empty lines. */
-  private toToken(): void {
+  private skipToNextToken(): void {
     const { text } = this;
     for (;;) {
       let c = text.charCodeAt(this.at);
@@ -152,14 +152,14 @@ export class YamlScanner extends YamlCursor {
 
   /** Source: yaml_parser_fetch_next_token. */
   private fetch(): void {
-    this.toToken();
-    this.unroll(this.column);
+    this.skipToNextToken();
+    this.unrollIndent(this.column);
     const { text, at } = this;
     const c = text.charCodeAt(at);
     if (c === END) this.end();
-    else if (at === this.lineStart && c === 37) this.mark(() => this.add(readDirective(this)));
+    else if (at === this.lineStart && c === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
     else if (this.atDocumentMark())
-      this.mark(() => {
+      this.fetchDocumentToken(() => {
         this.push(c === DASH ? "document start" : "document end");
         this.at += 3;
       });
@@ -176,19 +176,19 @@ export class YamlScanner extends YamlCursor {
     else if (c === 123) this.open("{");
     else if (c === 93) this.close("]");
     else if (c === 125) this.close("}");
-    else if (c === 44) this.comma();
+    else if (c === 44) this.fetchComma();
     else if (c === DASH && blankFollows) this.entry();
     else if (c === QUESTION && (blankFollows || inFlow)) this.explicitKey();
-    else if (c === COLON && (blankFollows || inFlow)) this.colon();
+    else if (c === COLON && (blankFollows || inFlow)) this.fetchColon();
     else if (c === 42) this.nodeProperty(() => readAnchor(this, "alias"));
     else if (c === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
     else if (c === 33) this.nodeProperty(() => readTag(this));
     else if (c === 124 || c === 62) this.block(c === 124);
-    else this.value(c);
+    else this.fetchScalar(c);
   }
 
   /** Scans a scalar, which may turn out to be a key. */
-  private value(first: number): void {
+  private fetchScalar(first: number): void {
     this.saveKey();
     this.keyAllowed = false;
     this.add((first === QUOTE || first === APOSTROPHE ? new QuotedScalar(this, first) : new PlainScalar(this)).read());
@@ -200,10 +200,10 @@ export class YamlScanner extends YamlCursor {
     this.add(new BlockScalar(this, literal).read());
   }
 
-  private comma(): void {
+  private fetchComma(): void {
     this.removeKey();
     this.keyAllowed = true;
-    this.indicator(",");
+    this.fetchIndicator(",");
   }
 
   /** Scans an anchor, a tag or an alias. */
@@ -214,8 +214,8 @@ export class YamlScanner extends YamlCursor {
   }
 
   /** Scans a directive or a document marker. */
-  private mark(read: () => void): void {
-    this.unroll(-1);
+  private fetchDocumentToken(read: () => void): void {
+    this.unrollIndent(-1);
     this.removeKey();
     this.keyAllowed = false;
     read();
@@ -227,7 +227,7 @@ export class YamlScanner extends YamlCursor {
       this.line++;
       this.lineStart = this.at;
     }
-    this.mark(() => this.push("end"));
+    this.fetchDocumentToken(() => this.push("end"));
   }
 
   private open(type: "[" | "{"): void {
@@ -236,7 +236,7 @@ export class YamlScanner extends YamlCursor {
     this.flow++;
     if (this.flow > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
     this.keyAllowed = true;
-    this.indicator(type);
+    this.fetchIndicator(type);
   }
 
   private close(type: "]" | "}"): void {
@@ -250,44 +250,44 @@ export class YamlScanner extends YamlCursor {
       if (first) first.key = undefined;
     }
     this.keyAllowed = false;
-    this.indicator(type);
+    this.fetchIndicator(type);
   }
 
   private entry(): void {
     if (this.flow === 0) {
       if (!this.keyAllowed) this.fail("block sequence entries are not allowed in this context");
-      this.roll(this.column, "block sequence", this.line);
+      this.rollIndent(this.column, "block sequence", this.line);
     }
     this.removeKey();
     this.keyAllowed = true;
-    this.indicator("-");
+    this.fetchIndicator("-");
   }
 
   private explicitKey(): void {
     if (this.flow === 0) {
       if (!this.keyAllowed) this.fail("mapping keys are not allowed in this context");
-      this.roll(this.column, "block mapping", this.line);
+      this.rollIndent(this.column, "block mapping", this.line);
     }
     this.removeKey();
     this.keyAllowed = this.flow === 0;
-    this.indicator("?");
+    this.fetchIndicator("?");
   }
 
-  private colon(): void {
+  private fetchColon(): void {
     const key = this.keys[this.keys.length - 1];
     if (this.isValid(key)) {
       this.insert(key.number, new YamlToken("?", key.line, ""));
-      this.roll(key.column, "block mapping", key.line, key.number);
+      this.rollIndent(key.column, "block mapping", key.line, key.number);
       key.possible = false;
       this.keyAllowed = false;
     } else {
       if (this.flow === 0) {
         if (!this.keyAllowed) this.fail("mapping values are not allowed in this context");
-        this.roll(this.column, "block mapping", this.line);
+        this.rollIndent(this.column, "block mapping", this.line);
       }
       this.keyAllowed = this.flow === 0;
     }
-    this.indicator(":");
+    this.fetchIndicator(":");
   }
 }
 

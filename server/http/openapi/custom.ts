@@ -172,7 +172,10 @@ export function defineCustom(
   // all built-in kinds have the same descriptions for these two fields
   const typeMeta = (): OpenApiDocument =>
     Object.fromEntries(
-      ["apiVersion", "kind"].map((f) => [f, { ...described(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" }]),
+      ["apiVersion", "kind"].map((f) => [
+        f,
+        { ...optionalDescription(text.field("io.k8s.api.core.v1.Pod", f)), type: "string" },
+      ]),
     );
   const metadata = {
     metadata: reference(`${META}.ObjectMeta`, `Standard object's metadata. More info: ${CONVENTIONS}#metadata`),
@@ -192,7 +195,7 @@ export function defineCustom(
   const schema = structural?.props as OpenApiDocument | undefined;
   // publish no properties for an open schema, or kubectl would reject all unlisted fields
   const open = schema === undefined || (version === 2 && schema[PRESERVE] === true);
-  const published = open ? { type: "object" } : publish(schema, version, embedded);
+  const published = open ? { type: "object" } : toPublishedSchema(schema, version, embedded);
   if (!open)
     published.properties = sortKeys({
       ...(published.properties as OpenApiDocument | undefined),
@@ -214,7 +217,7 @@ export function defineCustom(
   });
 }
 
-const described = (description: string | undefined): OpenApiDocument => (description ? { description } : {});
+const optionalDescription = (description: string | undefined): OpenApiDocument => (description ? { description } : {});
 const PRESERVE = "x-kubernetes-preserve-unknown-fields";
 const EMBEDDED = "x-kubernetes-embedded-resource";
 
@@ -237,22 +240,25 @@ const ONLY_V3 = new Set(["allOf", "oneOf", "anyOf", "not", "nullable", "default"
  * Converts a structural schema for publishing. For v2, it drops what OpenAPI 2 or kubectl does not support. Source:
  * apiextensions pkg/controller/openapi/v2 ToStructuralOpenAPIV2.
  */
-function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
+function toPublishedSchema(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiDocument): OpenApiDocument {
   const out: OpenApiDocument = {};
   const publishAll = (map: unknown): OpenApiDocument =>
     Object.fromEntries(
-      Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [k, publish(v, version, native)]),
+      Object.entries(map as Record<string, OpenApiDocument>).map(([k, v]) => [
+        k,
+        toPublishedSchema(v, version, native),
+      ]),
     );
   for (const [key, value] of Object.entries(schema)) {
     if (!(KEYWORDS.has(key) || key.startsWith("x-kubernetes-")) || (version === 2 && ONLY_V3.has(key))) continue;
     if (key === "properties") out[key] = publishAll(value);
     else if ((key === "items" || key === "additionalProperties") && typeof value === "object" && value !== null)
-      out[key] = publish(value as OpenApiDocument, version, native);
+      out[key] = toPublishedSchema(value as OpenApiDocument, version, native);
     else out[key] = value;
   }
   if (version === 3 && schema["x-kubernetes-int-or-string"] === true && !schema.anyOf && !schema.allOf)
     out.anyOf = [{ type: "integer" }, { type: "string" }];
-  if (version === 2) narrow(schema, out);
+  if (version === 2) restrictForV2(schema, out);
   if (schema[EMBEDDED] === true && !(version === 2 && schema[PRESERVE] === true)) {
     out.properties = sortKeys({ ...(out.properties as OpenApiDocument | undefined), ...native() });
     out.required = [...new Set([...((out.required as string[] | undefined) ?? []), "kind", "apiVersion"])];
@@ -260,7 +266,7 @@ function publish(schema: OpenApiDocument, version: 2 | 3, native: () => OpenApiD
   return inOrder(out);
 }
 
-function narrow(schema: OpenApiDocument, out: OpenApiDocument): void {
+function restrictForV2(schema: OpenApiDocument, out: OpenApiDocument): void {
   if (schema.nullable === true || schema[PRESERVE] === true) {
     delete out.items;
     delete out.properties;

@@ -18,19 +18,19 @@ interface VersionedDefinition {
   readonly v2: OpenApiDocument;
   readonly v3: OpenApiDocument;
 }
-const same = (doc: OpenApiDocument): VersionedDefinition => ({ v2: doc, v3: doc });
+const sameInBothVersions = (doc: OpenApiDocument): VersionedDefinition => ({ v2: doc, v3: doc });
 
 /**
  * Definitions of types whose JSON differs from their Go struct. v2 has no oneOf: a value of two possible types is a
  * string there.
  */
 const SPECIAL_DEFINITIONS: Readonly<Record<string, VersionedDefinition>> = {
-  [`${META}.Time`]: same({ type: "string", format: "date-time" }),
-  [`${META}.MicroTime`]: same({ type: "string", format: "date-time" }),
-  [`${META}.Duration`]: same({ type: "string" }),
-  [`${META}.FieldsV1`]: same({ type: "object" }),
-  [`${META}.Patch`]: same({ type: "object" }),
-  "io.k8s.apimachinery.pkg.runtime.RawExtension": same({ type: "object" }),
+  [`${META}.Time`]: sameInBothVersions({ type: "string", format: "date-time" }),
+  [`${META}.MicroTime`]: sameInBothVersions({ type: "string", format: "date-time" }),
+  [`${META}.Duration`]: sameInBothVersions({ type: "string" }),
+  [`${META}.FieldsV1`]: sameInBothVersions({ type: "object" }),
+  [`${META}.Patch`]: sameInBothVersions({ type: "object" }),
+  "io.k8s.apimachinery.pkg.runtime.RawExtension": sameInBothVersions({ type: "object" }),
   "io.k8s.apimachinery.pkg.api.resource.Quantity": {
     v2: { type: "string" },
     v3: { oneOf: [{ type: "string" }, { type: "number" }] },
@@ -154,7 +154,7 @@ export class Schemas {
   private property(struct: string, field: FieldFact): OpenApiDocument {
     const description = this.text.field(struct, field.name);
     const { $ref, type, format, items, additionalProperties, ...rest } = this.type(field.type);
-    const named = (item: unknown) =>
+    const withItemEnum = (item: unknown) =>
       item && field.itemEnum ? { ...(item as OpenApiDocument), enum: field.itemEnum } : item;
     const fallback =
       field.default !== undefined ? field.default : field.type.k === "struct" && !field.pointer ? {} : undefined;
@@ -167,9 +167,9 @@ export class Schemas {
       format: field.format ?? format,
       default: this.scope.version === 3 ? fallback : undefined,
       enum: field.enum,
-      items: named(items),
+      items: withItemEnum(items),
       allOf: wrap ? [{ $ref }] : undefined,
-      additionalProperties: named(additionalProperties),
+      additionalProperties: withItemEnum(additionalProperties),
       ...rest,
       $ref: wrap ? undefined : $ref,
       "x-kubernetes-embedded-resource": field.embeddedResource,

@@ -80,14 +80,14 @@ export function mergeTolerations(first: readonly Toleration[], second: readonly 
 
 function isSuperset(ss: Toleration, t: Toleration): boolean {
   if (semanticEqual(t, ss)) return true;
-  const of = (x: Toleration) => ({
+  const normalize = (x: Toleration) => ({
     key: x.key ?? "",
     operator: x.operator ?? "",
     value: x.value ?? "",
     effect: x.effect ?? "",
     seconds: x.tolerationSeconds,
   });
-  const [wide, narrow] = [of(ss), of(t)];
+  const [wide, narrow] = [normalize(ss), normalize(t)];
   // an empty key with Exists matches all keys
   if (narrow.key !== wide.key && (wide.key !== "" || wide.operator !== "Exists")) return false;
   if (narrow.effect !== wide.effect && wide.effect !== "") return false;

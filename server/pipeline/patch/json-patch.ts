@@ -137,9 +137,9 @@ const decodeToken = (token: string): string => token.replaceAll("~1", "/").repla
 
 /** The document while it is patched: objects and lists are copied at the first write to them. */
 class JsonPatcher {
-  private readonly own = new WeakSet<object>();
+  private readonly mutableCopies = new WeakSet<object>();
   /** The number of bytes in the copies so far. */
-  private copied = 0;
+  private copiedBytes = 0;
   constructor(public root: PatchContainer) {}
 
   run(op: Readonly<Record<string, unknown>>): void {
@@ -147,14 +147,15 @@ class JsonPatcher {
       case "add": {
         const path = pointer(op.path, `add operation failed to decode path: ${MISSING}`);
         const [container, key] =
-          this.locate(path, true) ?? fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
+          this.findParent(path, true) ??
+          fail(`add operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in add for path: '${path}'`, () => add(container, key, value(op)));
         break;
       }
       case "remove": {
         const path = pointer(op.path, `remove operation failed to decode path: ${MISSING}`);
         const [container, key] =
-          this.locate(path, true) ??
+          this.findParent(path, true) ??
           fail(`remove operation does not apply: doc is missing path: "${path}": ${MISSING}`);
         withErrorContext(`error in remove for path: '${path}'`, () => remove(container, key));
         break;
@@ -165,7 +166,7 @@ class JsonPatcher {
       case "move": {
         const source = pointer(op.from, `move operation failed to decode from: ${NO_FROM}`);
         const [from, key] =
-          this.locate(source, true) ??
+          this.findParent(source, true) ??
           fail(`move operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
         const moved = withErrorContext(`error in move for path: '${key}'`, () => {
           const found = get(from, key);
@@ -174,7 +175,7 @@ class JsonPatcher {
         });
         const path = pointer(op.path, `move operation failed to decode path: ${NO_PATH}`);
         const [to, target] =
-          this.locate(path, true) ??
+          this.findParent(path, true) ??
           fail(`move operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
         withErrorContext(`error in move for path: '${path}'`, () => add(to, target, moved ?? null));
         break;
@@ -193,17 +194,17 @@ class JsonPatcher {
   private copy(op: Readonly<Record<string, unknown>>): void {
     const source = pointer(op.from, `copy operation failed to decode from: ${NO_FROM}`);
     const [from, key] =
-      this.locate(source, false) ??
+      this.findParent(source, false) ??
       fail(`copy operation does not apply: doc is missing from path: ${source}: ${MISSING}`);
     const copied = withErrorContext(`error in copy for from: '${source}'`, () => get(from, key));
     const path = pointer(op.path, `copy operation failed to decode path: ${MISSING}`);
     const [to, target] =
-      this.locate(path, true) ??
+      this.findParent(path, true) ??
       fail(`copy operation does not apply: doc is missing destination path: ${path}: ${MISSING}`);
-    this.copied += stringify(copied ?? null).length;
-    if (this.copied > MAX_COPIED_BYTES)
+    this.copiedBytes += stringify(copied ?? null).length;
+    if (this.copiedBytes > MAX_COPIED_BYTES)
       throw new JsonPatchError(
-        `Unable to complete the copy, the accumulated size increase of copy is ${this.copied}, exceeding the limit ${MAX_COPIED_BYTES}`,
+        `Unable to complete the copy, the accumulated size increase of copy is ${this.copiedBytes}, exceeding the limit ${MAX_COPIED_BYTES}`,
       );
     withErrorContext("error while adding value during copy", () => add(to, target, cloneJson(copied) ?? null));
   }
@@ -217,7 +218,7 @@ class JsonPatcher {
       return;
     }
     const [container, key] =
-      this.locate(path, true) ?? fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
+      this.findParent(path, true) ?? fail(`replace operation does not apply: doc is missing path: ${path}: ${MISSING}`);
     try {
       get(container, key);
     } catch (error) {
@@ -225,7 +226,7 @@ class JsonPatcher {
         ? new JsonPatchError(`replace operation does not apply: doc is missing key: ${path}: ${MISSING}`)
         : error;
     }
-    if (Array.isArray(container)) container[index(container, key)] = value(op);
+    if (Array.isArray(container)) container[resolveIndex(container, key)] = value(op);
     else define(container, key, value(op));
   }
 
@@ -233,7 +234,7 @@ class JsonPatcher {
     let actual: unknown = this.root;
     if (path !== "") {
       const [container, key] =
-        this.locate(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
+        this.findParent(path, false) ?? fail(`test operation does not apply: is missing path: ${path}: ${MISSING}`);
       actual = withErrorContext(`error in test for path: '${path}'`, () => get(container, key));
     }
     if (!sameJson(actual ?? null, op.value ?? null))
@@ -244,10 +245,10 @@ class JsonPatcher {
    * Resolves a JSON pointer to its parent container and last token, or undefined. As upstream, text before the first
    * slash is ignored.
    */
-  private locate(path: string, write: boolean): [PatchContainer, string] | undefined {
+  private findParent(path: string, write: boolean): [PatchContainer, string] | undefined {
     const tokens = path.split("/");
     if (tokens.length < 2) return undefined;
-    if (write) this.root = this.writable(this.root);
+    if (write) this.root = this.copyOnWrite(this.root);
     let at = this.root;
     for (let i = 1; i < tokens.length - 1; i++) {
       const key = decodeToken(tokens[i]);
@@ -257,9 +258,9 @@ class JsonPatcher {
         at = next as PatchContainer;
         continue;
       }
-      const copy = this.writable(next as PatchContainer);
+      const copy = this.copyOnWrite(next as PatchContainer);
       if (copy !== next) {
-        if (Array.isArray(at)) at[index(at, key)] = copy;
+        if (Array.isArray(at)) at[resolveIndex(at, key)] = copy;
         else define(at, key, copy);
       }
       at = copy;
@@ -267,10 +268,10 @@ class JsonPatcher {
     return [at, decodeToken(tokens[tokens.length - 1])];
   }
 
-  private writable(container: PatchContainer): PatchContainer {
-    if (this.own.has(container)) return container;
+  private copyOnWrite(container: PatchContainer): PatchContainer {
+    if (this.mutableCopies.has(container)) return container;
     const copy = Array.isArray(container) ? container.slice() : { ...container };
-    this.own.add(copy);
+    this.mutableCopies.add(copy);
     return copy;
   }
 }
@@ -305,7 +306,7 @@ function atoi(key: string): number {
 }
 
 /** The index of an existing element; negative ones count from the end. */
-function index(list: readonly unknown[], key: string): number {
+function resolveIndex(list: readonly unknown[], key: string): number {
   const input = atoi(key);
   const i = input < 0 ? input + list.length : input;
   return i < 0 || i >= list.length ? fail(`Unable to access invalid index: ${input}: ${NO_INDEX}`) : i;
@@ -313,7 +314,7 @@ function index(list: readonly unknown[], key: string): number {
 
 function get(container: PatchContainer, key: string): unknown {
   return Array.isArray(container)
-    ? container[index(container, key)]
+    ? container[resolveIndex(container, key)]
     : Object.hasOwn(container, key)
       ? container[key]
       : undefined;
@@ -346,7 +347,7 @@ function add(container: PatchContainer, key: string, v: unknown): void {
 
 function remove(container: PatchContainer, key: string): void {
   if (Array.isArray(container)) {
-    container.splice(index(container, key), 1);
+    container.splice(resolveIndex(container, key), 1);
     return;
   }
   // a member with the value undefined does not exist

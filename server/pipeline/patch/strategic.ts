@@ -58,7 +58,7 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
   }
   const patch = { ...patchIn };
   const out = retainKeys(original, patch);
-  orderedLists(out, patch, schema);
+  applyElementOrder(out, patch, schema);
 
   for (const [patchKey, v] of Object.entries(patch)) {
     const deletion = patchKey.startsWith(DELETE_PRIMITIVES);
@@ -117,7 +117,7 @@ function listName(key: string, prefix: string, what: string): string {
  * Applies each `$setElementOrder/x` directive together with list `x`, and removes both from the patch. Source:
  * mergePatchIntoOriginal.
  */
-function orderedLists(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
+function applyElementOrder(out: PatchDocument, patch: PatchDocument, schema: PatchSchema): void {
   for (const key of Object.keys(patch)) {
     if (!key.startsWith(ELEMENT_ORDER)) continue;
     const order = patch[key];
@@ -180,7 +180,7 @@ function mergeList(
     return normalizeOrder(ours, theirs, patch, original, { mergeKey: meta.mergeKey, kind });
   }
   if (meta.mergeKey === "") throw bareError(`cannot merge lists without merge key for ${kindName(meta.type)}`);
-  const [live, patchItems] = specialItems(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
+  const [live, patchItems] = applyItemDirectives(original as PatchDocument[], patch as PatchDocument[], meta.mergeKey);
   const merged = live.slice();
   const positions = new Map<unknown, number>();
   live.forEach((item, i) => {
@@ -203,7 +203,7 @@ function mergeList(
 }
 
 /** Applies `$patch: delete` and `$patch: replace` items. Returns the remaining list and patch items. */
-function specialItems(
+function applyItemDirectives(
   original: PatchDocument[],
   patch: PatchDocument[],
   mergeKey: string,

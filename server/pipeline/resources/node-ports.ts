@@ -27,7 +27,7 @@ const DRY_RUN_PORT = 32768;
 export class PortOperation {
   private readonly taken: Set<number>;
   private readonly allocated = new Set<number>();
-  private latest = DRY_RUN_PORT;
+  private dryRunPort = DRY_RUN_PORT;
 
   constructor(
     private readonly range: PortRange,
@@ -68,13 +68,13 @@ export class PortOperation {
   }
 
   private allocateDryRun(): number {
-    const latest = this.allocated.size > 0 ? this.latest : DRY_RUN_PORT;
+    const latest = this.allocated.size > 0 ? this.dryRunPort : DRY_RUN_PORT;
     for (let port = latest + 1; port < 100; port++) if (this.allocate(port) === undefined) return port;
     return this.take(latest + 1);
   }
 
   private take(port: number): number {
-    this.latest = Math.max(this.allocated.size > 0 ? this.latest : 0, port);
+    this.dryRunPort = Math.max(this.allocated.size > 0 ? this.dryRunPort : 0, port);
     this.allocated.add(port);
     return port;
   }

@@ -49,7 +49,7 @@ export class SpdyConnection implements SpdyTransport {
       clock,
     );
     const reader = new FrameReader({
-      control: (frame) => this.control(frame),
+      control: (frame) => this.handleControlFrame(frame),
       data: (id, bytes, isLast) => this.streams.get(id)?.receive(bytes, isLast),
     });
     wire.on("error", () => this.onDisconnect());
@@ -112,10 +112,10 @@ export class SpdyConnection implements SpdyTransport {
     else this.wire.write(frame);
   }
 
-  private control(frame: SpdyFrame): void {
+  private handleControlFrame(frame: SpdyFrame): void {
     switch (frame.type) {
       case "stream":
-        this.begin(frame.id, frame.headers, frame.isLast);
+        this.acceptStream(frame.id, frame.headers, frame.isLast);
         break;
       case "reset": {
         const stream = this.streams.get(frame.id);
@@ -141,7 +141,7 @@ export class SpdyConnection implements SpdyTransport {
     return this.handler.accepts(headers) ? undefined : RESET.cancel;
   }
 
-  private begin(id: number, headers: SpdyHeaders, isLast: boolean): void {
+  private acceptStream(id: number, headers: SpdyHeaders, isLast: boolean): void {
     const resetStatus = this.resetStatusFor(id, headers);
     if (resetStatus !== undefined) {
       this.sendControl(resetFrame(id, resetStatus));

@@ -29,7 +29,7 @@ interface FrameHandler {
 export class FrameReader {
   private rest: Buffer = Buffer.alloc(0);
   /** The data frame that is not complete yet. */
-  private open: { id: number; left: number; isLast: boolean } | undefined;
+  private partialFrame: { id: number; left: number; isLast: boolean } | undefined;
   private readonly headers = new HeaderReader();
 
   constructor(private readonly handler: FrameHandler) {}
@@ -37,13 +37,13 @@ export class FrameReader {
   take(bytes: Buffer): void {
     let all = this.rest.length > 0 ? Buffer.concat([this.rest, bytes]) : bytes;
     this.rest = Buffer.alloc(0);
-    while (all.length > 0 || this.open?.left === 0) {
-      if (this.open) {
-        const part = all.subarray(0, this.open.left);
+    while (all.length > 0 || this.partialFrame?.left === 0) {
+      if (this.partialFrame) {
+        const part = all.subarray(0, this.partialFrame.left);
         all = all.subarray(part.length);
-        this.open.left -= part.length;
-        const { id, left, isLast } = this.open;
-        if (left === 0) this.open = undefined;
+        this.partialFrame.left -= part.length;
+        const { id, left, isLast } = this.partialFrame;
+        if (left === 0) this.partialFrame = undefined;
         this.handler.data(id, part, left === 0 && isLast);
         continue;
       }
@@ -53,7 +53,7 @@ export class FrameReader {
       const length = all.readUIntBE(5, 3);
       if (first < CONTROL) {
         if (first === 0) throw new SpdyError("data of no stream");
-        this.open = { id: first, left: length, isLast: (flags & FLAG_FIN) !== 0 };
+        this.partialFrame = { id: first, left: length, isLast: (flags & FLAG_FIN) !== 0 };
         all = all.subarray(HEAD_BYTES);
         continue;
       }

@@ -22,7 +22,7 @@ export class HeaderReader {
   private window: Buffer | undefined;
 
   read(block: Buffer): SpdyHeaders {
-    const body = this.window ? block : this.begin(block);
+    const body = this.window ? block : this.readZlibHeader(block);
     let text: Buffer;
     try {
       text = inflateRawSync(body, {
@@ -38,7 +38,7 @@ export class HeaderReader {
   }
 
   /** Reads the zlib stream header. Source: RFC 1950. */
-  private begin(block: Buffer): Buffer {
+  private readZlibHeader(block: Buffer): Buffer {
     if (block.length < 6 || (block[0] & 15) !== 8 || block.readUInt16BE(0) % 31 !== 0)
       throw new SpdyError("headers: no zlib stream");
     const hasDictionary = (block[1] & 32) !== 0;

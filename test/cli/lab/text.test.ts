@@ -1,6 +1,6 @@
 import { stripVTControlCharacters } from "node:util";
 import { describe, expect, it } from "vitest";
-import { readable } from "../../../cli/lab/text.js";
+import { renderMarkdown } from "../../../cli/lab/text.js";
 import { wrap } from "../../../cli/lab/wrap.js";
 import { sanitizeLine } from "../../../cli/print.js";
 
@@ -17,6 +17,6 @@ describe("lab text in a terminal", () => {
     ["a here-document", "```sh\ncat <<END\na\nEND\n```\n```sh\nls\n```", ["cat <<END", "a", "END", "    ls"]],
     ["a YAML block", "```yaml\nspec:\n  a: 1\n```", ["spec:", "  a: 1"]],
   ])("renders %s so that it can be copied", (_name, markdown, lines) => {
-    expect(readable(markdown).map((line) => stripVTControlCharacters(sanitizeLine(line)))).toEqual(lines);
+    expect(renderMarkdown(markdown).map((line) => stripVTControlCharacters(sanitizeLine(line)))).toEqual(lines);
   });
 });

@@ -3,7 +3,7 @@ import os from "node:os";
 import path from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { removeLeftovers } from "../../../testing/envtest/leftovers.js";
-import { servingCertificates } from "../../../testing/envtest/serving-certs.js";
+import { findServingCertFolders } from "../../../testing/envtest/serving-certs.js";
 
 let dir: string;
 beforeEach(() => {
@@ -40,7 +40,7 @@ describe("finding envtest's webhook certificate folder", () => {
       utimesSync(path.join(dir, name), new Date(SEEN + after), new Date(SEEN + after));
     }
     expect(
-      (await servingCertificates(SEEN, SEEN + age, [path.join(dir, "k8s_test_framework_7")], dir)).map((folder) =>
+      (await findServingCertFolders(SEEN, SEEN + age, [path.join(dir, "k8s_test_framework_7")], dir)).map((folder) =>
         path.basename(folder),
       ),
     ).toEqual(expected);

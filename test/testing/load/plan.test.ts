@@ -3,8 +3,8 @@ import os from "node:os";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { seededRandom } from "../../../cluster/random.js";
-import { describeLoad, readDescription } from "../../../testing/load/description.js";
-import { type LoadStep, planLoad, spread } from "../../../testing/load/plan.js";
+import { parseLoadDescription, readDescription } from "../../../testing/load/description.js";
+import { distributeSelections, type LoadStep, planLoad } from "../../../testing/load/plan.js";
 import { type LoadRate, requestTimes } from "../../../testing/load/rate.js";
 import { compileTemplate } from "../../../testing/load/template.js";
 
@@ -16,7 +16,7 @@ const DEPLOYMENT = {
   spec: { replicas: "{{2..6}}" },
 };
 const planOf = async (more: object, batchSize?: number): Promise<LoadStep[]> => [
-  ...planLoad(await describeLoad(more, AT), batchSize),
+  ...planLoad(await parseLoadDescription(more, AT), batchSize),
 ];
 const told = ({ at, verb, name, namespace, body }: LoadStep): string =>
   JSON.stringify([at, verb, name, namespace, body]);
@@ -67,7 +67,7 @@ describe("a load plan", () => {
       { template: { apiVersion: "v1", kind: "Secret" } },
       { count: 1_000_000, update: "99999%", template: DEPLOYMENT },
     ];
-    const [first, second] = planLoad(await describeLoad({ objects }, AT));
+    const [first, second] = planLoad(await parseLoadDescription({ objects }, AT));
     expect([first.name, second.name]).toEqual(["secret-1", "web-1"]);
   });
   it("scales to between 50 and 150 percent of the original replicas", async () => {
@@ -125,7 +125,7 @@ describe("a load plan", () => {
       [2.5, 4, 10],
       [0, 4, 0],
     ]) {
-      const times = spread(share, { from: 0, to: count }, seededRandom(3));
+      const times = distributeSelections(share, { from: 0, to: count }, seededRandom(3));
       expect(times.reduce((a, b) => a + b, 0)).toBe(sum);
       expect(Math.max(...times) - Math.min(...times)).toBeLessThanOrEqual(1);
     }
@@ -233,6 +233,6 @@ describe("an invalid load description", () => {
     ],
     ["an upper-case name", { name: "Shop", objects: [entry] }, "name: must be at most 50 lowercase letters"],
   ])("is rejected for %s", async (_name, given, message) => {
-    await expect(describeLoad(given, AT)).rejects.toThrow(message);
+    await expect(parseLoadDescription(given, AT)).rejects.toThrow(message);
   });
 });

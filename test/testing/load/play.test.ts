@@ -7,7 +7,7 @@ import { formatSummary } from "../../../cli/load/summary.js";
 import { type ClusterApi, connect } from "../../../client/remote/cluster-api.js";
 import { createTransport, type RestTransport } from "../../../client/remote/transport.js";
 import { type AuditEvent, type Cluster, startCluster } from "../../../cluster/index.js";
-import { describeLoad } from "../../../testing/load/description.js";
+import { parseLoadDescription } from "../../../testing/load/description.js";
 import { removeOwned } from "../../../testing/load/owned.js";
 import { play } from "../../../testing/load/player.js";
 import { watchPods } from "../../../testing/load/pod-watch.js";
@@ -83,7 +83,7 @@ describe("mockube load on a cluster", () => {
     (await cluster.list(resource, { namespace })).map(({ metadata }) => metadata.name).sort();
 
   it("sends the described requests, and counts requests and pods", async () => {
-    const source = await describedSource(await describeLoad(DESCRIPTION, { folder, name: "" }), target);
+    const source = await describedSource(await parseLoadDescription(DESCRIPTION, { folder, name: "" }), target);
     const summary = await run(source);
     expect(summary.errors).toEqual([]);
     expect(countsOf(summary)).toEqual([
@@ -99,7 +99,7 @@ describe("mockube load on a cluster", () => {
   });
 
   it("refuses to start on the leftovers of an earlier run without --clean", async () => {
-    const description = await describeLoad(DESCRIPTION, { folder, name: "" });
+    const description = await parseLoadDescription(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, { ...target, isCleaned: false })).rejects.toThrow(
       /an earlier run of shop left namespaces\/shop-1 behind: --clean/,
     );
@@ -110,7 +110,7 @@ describe("mockube load on a cluster", () => {
 
   it("refuses a namespace that it did not create, and rolls back its own", async () => {
     await cluster.apply({ apiVersion: "v1", kind: "Namespace", metadata: { name: "shop-2" } });
-    const description = await describeLoad(DESCRIPTION, { folder, name: "" });
+    const description = await parseLoadDescription(DESCRIPTION, { folder, name: "" });
     await expect(describedSource(description, target)).rejects.toThrow(
       "namespace shop-2 exists and was not created by mockube load",
     );
@@ -130,7 +130,10 @@ describe("mockube load on a cluster", () => {
     const { metadata } = (await cluster.apply(role))[0];
     const template = { ...role, metadata: { name: "writer" } };
     const objects = [{ count: 2, update: "100%", delete: "100%", template }];
-    const source = await describedSource(await describeLoad({ rate: 500, objects }, { folder, name: "roles" }), target);
+    const source = await describedSource(
+      await parseLoadDescription({ rate: 500, objects }, { folder, name: "roles" }),
+      target,
+    );
     const summary = await run(source);
     expect(countsOf(summary)).toEqual([
       "1 delete clusterroles, 0",
@@ -189,7 +192,7 @@ describe("mockube load on a cluster", () => {
   it("passes on the server's warning about a misspelt field, once", async () => {
     const template = { apiVersion: "v1", kind: "ConfigMap", date: { a: "b" } };
     const source = await describedSource(
-      await describeLoad({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }),
+      await parseLoadDescription({ name: "typo", rate: 500, objects: [{ count: 3, template }] }, { folder, name: "" }),
       target,
     );
     const warnings: string[] = [];

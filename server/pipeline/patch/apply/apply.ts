@@ -29,8 +29,8 @@ import {
   sameEntries,
   stripMeta,
   trackUpdate,
+  truncateToSeconds,
   type WriteContext,
-  wholeSeconds,
   withManagedFields,
 } from "./managers.js";
 import { MergeError } from "./merge.js";
@@ -85,10 +85,10 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
   const kind = bareName(context.schema.name);
   if (gvkText(patchObject) !== gvkText({ apiVersion: context.apiVersion, kind }))
     throw badRequest(`invalid object type: ${gvkText(patchObject)}`);
-  const state = start(context, type, kind);
+  const state = initialApplyState(context, type, kind);
   let result: ApiObject | undefined;
   try {
-    result = attempt(context, type, state, context.force === true);
+    result = tryApply(context, type, state, context.force === true);
   } catch (error) {
     if (!(error instanceof FieldConflictsError)) throw error;
     if (context.manager !== "kubectl") throw conflictError(error.list);
@@ -98,7 +98,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     if (!allowed) throw conflictError(error.list);
     const rest = error.list.filter((c) => !has(allowed, c.path));
     if (rest.length) throw conflictError(rest);
-    result = attempt(context, type, state, true);
+    result = tryApply(context, type, state, true);
   }
   return finish(context, type, state, result);
 }
@@ -109,7 +109,7 @@ interface ApplyState {
 }
 
 /** Normalizes the live object and decodes its managers. If it has none, one manager is created to own all fields. */
-function start(context: ApplyContext, type: MergeType, kind: string): ApplyState {
+function initialApplyState(context: ApplyContext, type: MergeType, kind: string): ApplyState {
   const toGoView = (object: ApiObject): ApiObject => (type.go ? (goView(type, object) as ApiObject) : object);
   const live = toGoView(context.live ?? createEmptyObject(context.apiVersion, kind));
   let managed: ManagedFields;
@@ -161,7 +161,7 @@ function unknownFieldPredicate({
  * Merges the configuration and updates ownership once. Returns undefined when the object does not change. If it fails,
  * `state.managed` is unchanged.
  */
-function attempt(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
+function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, force: boolean): ApiObject | undefined {
   const { patchObject, apiVersion } = context;
   if (hasManagedFields(patchObject)) throw badRequest("metadata.managedFields must be nil");
   const plain = withoutViews(type);
@@ -215,7 +215,7 @@ function attempt(context: ApplyContext, type: MergeType, state: ApplyState, forc
     const set = stripMeta(own.set);
     if (set.members.size === 0 && set.children.size === 0) managed.delete(id);
     // the manager's time changes with every apply that changes the object
-    else managed.set(id, { ...own, set, time: next ? wholeSeconds(context.nowIso) : own.time });
+    else managed.set(id, { ...own, set, time: next ? truncateToSeconds(context.nowIso) : own.time });
   }
   state.managed = managed;
   return next;

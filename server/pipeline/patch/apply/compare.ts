@@ -4,7 +4,15 @@ import { getOwnValue } from "../../../codec/specials.js";
 import { EMPTY, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
 import { fieldElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
-import { formOf, isOpen, itemElement, type PatchDocument, pick, sameValue, type ValueForm } from "./values.js";
+import {
+  allowsSeveralForms,
+  formOf,
+  formOrDefault,
+  itemElement,
+  type PatchDocument,
+  sameValue,
+  type ValueForm,
+} from "./values.js";
 
 export interface Comparison {
   readonly removed: FieldSet;
@@ -60,13 +68,13 @@ class FieldComparison {
   value(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): void {
     if (lhs === rhs) return;
     let leaf = inLeaf;
-    if (rhs === undefined) leaf = this.form(type, pick(type, lhs), lhs, rhs, leaf);
-    else if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
-      leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
+    if (rhs === undefined) leaf = this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
+    else if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
+      leaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, leaf);
     else {
       // the value changed between scalar, list and map, so treat it as a removal plus an addition
-      this.form(type, pick(type, lhs), lhs, rhs, leaf);
-      leaf = this.form(type, pick(type, rhs), lhs, rhs, leaf);
+      this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
+      leaf = this.compareAs(type, formOrDefault(type, rhs), lhs, rhs, leaf);
     }
     if (leaf) return;
     if (lhs === undefined) this.insertAdded();
@@ -74,30 +82,30 @@ class FieldComparison {
   }
 
   /** Returns whether the value counts as a leaf. */
-  private form(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
-    if (form === "map") {
+  private compareAs(type: MergeType, compareAs: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
+    if (compareAs === "map") {
       const map = type.map as MapType;
       const l = isObject(lhs) ? lhs : undefined;
       const r = isObject(rhs) ? rhs : undefined;
-      if (lhs === undefined && r && !inLeaf && isFlat(map))
-        return this.fresh(r) ? inLeaf : this.leaf(type, lhs, rhs, inLeaf);
+      if (lhs === undefined && r && !inLeaf && isScalarMap(map))
+        return this.addScalarMap(r) ? inLeaf : this.compareLeaf(type, lhs, rhs, inLeaf);
       // two empty maps are a leaf, which distinguishes null from {}
-      if (map.atomic || (isEmptyMap(map, l) && isEmptyMap(map, r))) return this.leaf(type, lhs, rhs, inLeaf);
-      this.map(map, l, r, inLeaf);
+      if (map.atomic || (isEmptyMap(map, l) && isEmptyMap(map, r))) return this.compareLeaf(type, lhs, rhs, inLeaf);
+      this.compareMap(map, l, r, inLeaf);
       return inLeaf;
     }
-    if (form === "list") {
+    if (compareAs === "list") {
       const list = type.list as ListType;
       const l = Array.isArray(lhs) ? lhs : undefined;
       const r = Array.isArray(rhs) ? rhs : undefined;
-      if (list.atomic || (!l?.length && !r?.length)) return this.leaf(type, lhs, rhs, inLeaf);
-      this.list(list, l ?? [], r ?? [], inLeaf);
+      if (list.atomic || (!l?.length && !r?.length)) return this.compareLeaf(type, lhs, rhs, inLeaf);
+      this.compareList(list, l ?? [], r ?? [], inLeaf);
       return inLeaf;
     }
-    return this.leaf(type, lhs, rhs, inLeaf);
+    return this.compareLeaf(type, lhs, rhs, inLeaf);
   }
 
-  private leaf(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
+  private compareLeaf(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
     if (inLeaf) return true;
     if (lhs === undefined) this.insertAdded();
     else if (rhs === undefined) this.insertRemoved();
@@ -106,7 +114,7 @@ class FieldComparison {
   }
 
   /** Marks all keys of a new scalar map as added. Returns false if the map is empty. */
-  private fresh(rhs: PatchDocument): boolean {
+  private addScalarMap(rhs: PatchDocument): boolean {
     const names = new Set<string>();
     for (const name in rhs) if (rhs[name] !== undefined) names.add(fieldElement(name));
     if (names.size === 0) return false;
@@ -115,18 +123,26 @@ class FieldComparison {
     return true;
   }
 
-  private map(map: MapType, lhs: PatchDocument | undefined, rhs: PatchDocument | undefined, inLeaf: boolean): void {
-    if (lhs) for (const name in lhs) this.field(map, name, lhs, rhs, inLeaf);
-    if (rhs) for (const name in rhs) if (getOwnValue(lhs, name) === undefined) this.field(map, name, lhs, rhs, inLeaf);
-    if (!map.always) return;
+  private compareMap(
+    compareMap: MapType,
+    lhs: PatchDocument | undefined,
+    rhs: PatchDocument | undefined,
+    inLeaf: boolean,
+  ): void {
+    if (lhs) for (const name in lhs) this.compareField(compareMap, name, lhs, rhs, inLeaf);
+    if (rhs)
+      for (const name in rhs)
+        if (getOwnValue(lhs, name) === undefined) this.compareField(compareMap, name, lhs, rhs, inLeaf);
+    if (!compareMap.always) return;
     // a struct that is added or removed as a whole includes the fields that Go always writes
     if (lhs === undefined || rhs === undefined) {
-      for (const f of map.always)
-        if (lhs?.[f.name] === undefined && rhs?.[f.name] === undefined) this.field(map, f.name, lhs, rhs, inLeaf);
+      for (const f of compareMap.always)
+        if (lhs?.[f.name] === undefined && rhs?.[f.name] === undefined)
+          this.compareField(compareMap, f.name, lhs, rhs, inLeaf);
     }
   }
 
-  private field(
+  private compareField(
     map: MapType,
     name: string,
     lhs: PatchDocument | undefined,
@@ -149,17 +165,17 @@ class FieldComparison {
     this.path.pop();
   }
 
-  private list(list: ListType, lhs: readonly unknown[], rhs: readonly unknown[], inLeaf: boolean): void {
+  private compareList(compareList: ListType, lhs: readonly unknown[], rhs: readonly unknown[], inLeaf: boolean): void {
     // most lists are unchanged, and comparing them is faster than computing item keys
-    if (lhs.length === rhs.length && sameItems(list.of, lhs, rhs)) return;
-    const left = index(list, lhs);
-    const right = index(list, rhs);
-    for (const [pe, l] of left) this.item(list, pe, l, right.get(pe) ?? NONE, inLeaf);
-    for (const [pe, r] of right) if (!left.has(pe)) this.item(list, pe, NONE, r, inLeaf);
+    if (lhs.length === rhs.length && sameItems(compareList.of, lhs, rhs)) return;
+    const left = groupItemsByKey(compareList, lhs);
+    const right = groupItemsByKey(compareList, rhs);
+    for (const [pe, l] of left) this.compareItem(compareList, pe, l, right.get(pe) ?? NONE, inLeaf);
+    for (const [pe, r] of right) if (!left.has(pe)) this.compareItem(compareList, pe, NONE, r, inLeaf);
   }
 
   /** Compares the items that share one key. Duplicates are compared and owned as a unit. */
-  private item(list: ListType, pe: string, l: readonly unknown[], r: readonly unknown[], inLeaf: boolean): void {
+  private compareItem(list: ListType, pe: string, l: readonly unknown[], r: readonly unknown[], inLeaf: boolean): void {
     this.path.push(pe);
     if (l.length <= 1 && r.length <= 1) {
       this.value(list.of, l[0], r[0], inLeaf);
@@ -179,7 +195,7 @@ class FieldComparison {
 const NONE: readonly unknown[] = [];
 
 /** Whether a map has arbitrary keys and scalar values. */
-const isFlat = ({ atomic, fields, of, always }: MapType): boolean =>
+const isScalarMap = ({ atomic, fields, of, always }: MapType): boolean =>
   !atomic && fields.size === 0 && !always?.length && of !== undefined && !of.map && !of.list;
 
 function sameItems(of: MergeType, a: readonly unknown[], b: readonly unknown[]): boolean {
@@ -199,7 +215,7 @@ function isEmptyMap(map: MapType, v: PatchDocument | undefined): boolean {
 }
 
 /** Groups list items by key, in order of first appearance. Items without a key are skipped. */
-function index(list: ListType, items: readonly unknown[]): Map<string, unknown[]> {
+function groupItemsByKey(list: ListType, items: readonly unknown[]): Map<string, unknown[]> {
   const out = new Map<string, unknown[]>();
   for (const item of items) {
     let pe: string;

@@ -83,7 +83,7 @@ export function has(set: FieldSet, path: FieldSetPath): boolean {
 }
 
 /** Returns the subtree under a path element, or EMPTY. */
-export const below = (set: FieldSet, pe: string): FieldSet => set.children.get(pe) ?? EMPTY;
+export const subtree = (set: FieldSet, pe: string): FieldSet => set.children.get(pe) ?? EMPTY;
 
 function sameMembers(a: ReadonlySet<string>, b: ReadonlySet<string>): boolean {
   if (a.size !== b.size) return false;

@@ -87,7 +87,7 @@ export function createFieldFilter(context: WriteContext): FieldFilter {
 }
 
 /** Truncates an RFC 3339 time to seconds, the precision of metav1.Time. */
-export const wholeSeconds = (iso: string): string => (iso.includes(".") ? iso.replace(/\.\d+/, "") : iso);
+export const truncateToSeconds = (iso: string): string => (iso.includes(".") ? iso.replace(/\.\d+/, "") : iso);
 
 /** Lazily computes the diff in each other manager's API version. */
 export function otherVersions(
@@ -208,7 +208,7 @@ export function trackUpdate(
 ): void {
   const filter = createFieldFilter(context);
   reconcileManaged(context, type, live, managed);
-  const take = (): FieldSet => {
+  const acquireChangedFields = (): FieldSet => {
     const changes = compare(type, live, next, isManagedFields);
     return stripMeta(
       updateOwnershipAfterWrite(
@@ -222,7 +222,7 @@ export function trackUpdate(
   };
   const { schema, subresource: of = "" } = context;
   const fresh = !context.live && managed.size === 0;
-  const taken = fresh ? cachedFieldSet(schema, of, next, take) : take();
+  const taken = fresh ? cachedFieldSet(schema, of, next, acquireChangedFields) : acquireChangedFields();
   if (!isEmpty(taken)) {
     const manager = context.manager || "unknown";
     const subresource = context.subresource ?? "";
@@ -235,7 +235,7 @@ export function trackUpdate(
       apiVersion: context.apiVersion,
       subresource,
       set: previous ? cachedUnion(previous.set, taken) : taken,
-      time: wholeSeconds(context.nowIso),
+      time: truncateToSeconds(context.nowIso),
     });
   }
   capUpdateManagers(managed);

@@ -9,7 +9,15 @@ import { define } from "../../../../api/machinery/exact.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
-import { fieldType, formOf, isOpen, itemElement, type PatchDocument, pick, type ValueForm } from "./values.js";
+import {
+  allowsSeveralForms,
+  fieldType,
+  formOf,
+  formOrDefault,
+  itemElement,
+  type PatchDocument,
+  type ValueForm,
+} from "./values.js";
 import { checkScalar, type TypeValidationError } from "./walks.js";
 
 /** A configuration that cannot be merged. */
@@ -50,12 +58,12 @@ class MergeWalker {
   readonly errors: TypeValidationError[] = [];
 
   mergeValue(type: MergeType, lhs: unknown, rhs: unknown, path: string): MergeResult {
-    if (rhs === undefined) return this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
-    if (lhs === undefined || !isOpen(type) || formOf(type, lhs) === formOf(type, rhs))
-      return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
+    if (rhs === undefined) return this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
+    if (lhs === undefined || !allowsSeveralForms(type) || formOf(type, lhs) === formOf(type, rhs))
+      return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
     // the value changed between scalar, list and map, so only the new value is kept
-    this.mergeForm(type, pick(type, lhs), lhs, rhs, path);
-    return this.mergeForm(type, pick(type, rhs), lhs, rhs, path);
+    this.mergeForm(type, formOrDefault(type, lhs), lhs, rhs, path);
+    return this.mergeForm(type, formOrDefault(type, rhs), lhs, rhs, path);
   }
 
   private mergeForm(type: MergeType, form: ValueForm, lhs: unknown, rhs: unknown, path: string): MergeResult {

@@ -8,7 +8,7 @@ import { DEDUCED, type MapType, type MergeType } from "./types.js";
 /** The set for the current type; the same set when nothing changes. */
 export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
   const atomicPaths: string[][] = [];
-  walk(type, set, [], false, atomicPaths);
+  collectNewlyAtomic(type, set, [], false, atomicPaths);
   if (atomicPaths.length === 0) return set;
   const paths = new FieldSetBuilder();
   for (const path of atomicPaths) paths.insert(path);
@@ -16,7 +16,7 @@ export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
 }
 
 /** Collects partially owned paths that have become atomic. `leaf` means that the path is owned without any children. */
-function walk(
+function collectNewlyAtomic(
   type: MergeType,
   set: FieldSet | undefined,
   path: string[],
@@ -24,7 +24,7 @@ function walk(
   atomicPaths: string[][],
 ): void {
   if (type.map) {
-    if (isFree(type.map)) return;
+    if (isUntypedMap(type.map)) return;
     if (!leaf && type.map.atomic) {
       if (set && !isEmpty(set)) atomicPaths.push(path.slice());
       return;
@@ -53,7 +53,7 @@ function descend(
     if (!type) return;
     const child = set.children.get(pe);
     path.push(pe);
-    walk(type, child, path, member && !child, atomicPaths);
+    collectNewlyAtomic(type, child, path, member && !child, atomicPaths);
     path.pop();
   };
   for (const pe of set.children.keys()) if (!set.members.has(pe)) visit(pe, false);
@@ -61,4 +61,5 @@ function descend(
 }
 
 /** Whether a map has free keys whose types are deduced from the values. */
-const isFree = (map: MapType): boolean => map.fields.size === 0 && (map.of === DEDUCED || map.of?.scalar === "untyped");
+const isUntypedMap = (map: MapType): boolean =>
+  map.fields.size === 0 && (map.of === DEDUCED || map.of?.scalar === "untyped");

@@ -23,11 +23,11 @@ export function formOf(type: MergeType, v: unknown): ValueForm | undefined {
  * Classifies a value as scalar, list or map, falling back to the first that its type allows. Source: typed/helpers.go
  * handleAtom.
  */
-export const pick = (type: MergeType, v: unknown): ValueForm =>
+export const formOrDefault = (type: MergeType, v: unknown): ValueForm =>
   formOf(type, v) ?? (type.map ? "map" : type.scalar ? "scalar" : "list");
 
 /** Whether a type allows more than one of scalar, list and map. */
-export const isOpen = (type: MergeType): boolean =>
+export const allowsSeveralForms = (type: MergeType): boolean =>
   (type.map ? 1 : 0) + (type.scalar ? 1 : 0) + (type.list ? 1 : 0) > 1;
 
 /** Thrown for a list item without a usable key. The message is sent to the client. */

@@ -3,10 +3,10 @@
 import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
 import { define } from "../../../../api/machinery/exact.js";
-import { below, type FieldSet, FieldSetBuilder, isEmpty } from "./field-set.js";
+import { type FieldSet, FieldSetBuilder, isEmpty, subtree } from "./field-set.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
-import { fieldType, itemElement, type PatchDocument, pick } from "./values.js";
+import { fieldType, formOrDefault, itemElement, type PatchDocument } from "./values.js";
 
 /** The paths of all fields in a value. The value must be valid. Source: typed/tofieldset.go. */
 export function toFieldSet(type: MergeType, v: unknown): FieldSet {
@@ -16,7 +16,7 @@ export function toFieldSet(type: MergeType, v: unknown): FieldSet {
 }
 
 function collect(type: MergeType, v: unknown, path: string[], out: FieldSetBuilder): void {
-  switch (pick(type, v)) {
+  switch (formOrDefault(type, v)) {
     case "scalar":
       out.insert(path);
       return;
@@ -92,7 +92,7 @@ export function validate(
 }
 
 function check(type: MergeType, v: unknown, path: string, rules: TypeRules, out: TypeValidationError[]): void {
-  switch (pick(type, v)) {
+  switch (formOrDefault(type, v)) {
     case "scalar": {
       const message = checkScalar(type.scalar as MergeScalar, v);
       if (message) out.push({ path, message });
@@ -173,7 +173,7 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
  * typed/remove.go.
  */
 export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unknown {
-  switch (pick(type, v)) {
+  switch (formOrDefault(type, v)) {
     case "scalar":
       return v;
     case "list": {
@@ -185,7 +185,7 @@ export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unk
       for (const item of v) {
         const pe = itemElement(list, item);
         if (removed.members.has(pe)) continue;
-        const inner = below(removed, pe);
+        const inner = subtree(removed, pe);
         out.push(isEmpty(inner) ? item : removeItems(list.of, item, inner));
       }
       return out.length ? out : null;
@@ -199,7 +199,7 @@ export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unk
         if (child === undefined) continue;
         const pe = fieldElement(name);
         if (removed.members.has(pe)) continue;
-        const inner = below(removed, pe);
+        const inner = subtree(removed, pe);
         const of = fieldType(map, name);
         define(out, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
       }
