@@ -74,7 +74,7 @@ function programOf(file: string): PodProgram {
       const { default: exported } = (await load(url)) as { readonly default?: unknown };
       if (typeof exported === "function") return (exported as PodProgram)(process, pod);
       // loaded here, so that --help does not wait for it
-      if (isWeb(exported)) return (await import("../containers/own/run.js")).serving(exported)(process, pod);
+      if (isWeb(exported)) return (await import("../containers/own/run.js")).wrapWebProgram(exported)(process, pod);
       throw new TypeError(
         `the default export of ${fileURLToPath(file)} is neither a function nor an object with a fetch function`,
       );

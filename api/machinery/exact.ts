@@ -60,17 +60,17 @@ const isIndex = (key: string): boolean => /^(0|[1-9]\d*)$/.test(key);
  * Serializes a value losslessly, with map keys in Go's order. Recursion is safe, because deeply nested values are
  * `RawText`.
  */
-export function exactText(value: unknown): string {
+export function stringifyLossless(value: unknown): string {
   if (typeof value === "bigint") return String(value);
   if (value === null || typeof value !== "object") return JSON.stringify(value) ?? "null";
   if (value instanceof RawText || value instanceof NumberText) return value.text;
-  if (Array.isArray(value)) return `[${value.map(exactText).join(",")}]`;
+  if (Array.isArray(value)) return `[${value.map(stringifyLossless).join(",")}]`;
   const kept = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
     ([, item]) => item !== undefined,
   );
   // JavaScript puts keys that look like indexes first; only maps have them, and Go sorts the keys of maps
   if (!(value instanceof ExactEntries) && kept.some(([key]) => isIndex(key))) kept.sort(([a], [b]) => byBytes(a, b));
-  return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${exactText(item)}`).join(",")}}`;
+  return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }
 
 /** Serializes a value, and reports whether JSON.parse would lose information. */
@@ -83,11 +83,11 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
   } catch (error) {
     // JSON.stringify throws a TypeError for a bigint
     if (error !== INEXACT && !(error instanceof TypeError)) throw error;
-    return { text: exactText(value), lossy: true };
+    return { text: stringifyLossless(value), lossy: true };
   } finally {
     writing = outer;
   }
-  return { text: /"\d+":/.test(text) ? exactText(value) : text, lossy: false };
+  return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };
 }
 
 /** JSON text without whitespace between tokens. */
@@ -97,7 +97,7 @@ export function compact(text: string): string {
 }
 
 /** Sets a key as an own property, even `__proto__`. */
-export function define(out: Record<string, unknown>, key: string, value: unknown): void {
+export function setOwnProperty(out: Record<string, unknown>, key: string, value: unknown): void {
   if (key === "__proto__")
     Object.defineProperty(out, key, { value, enumerable: true, configurable: true, writable: true });
   else out[key] = value;
@@ -109,6 +109,6 @@ export function cloneJson<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)
     return value;
   const out: Record<string, unknown> = {};
-  for (const key in value) define(out, key, cloneJson(value[key]));
+  for (const key in value) setOwnProperty(out, key, cloneJson(value[key]));
   return out as T;
 }

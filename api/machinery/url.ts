@@ -151,11 +151,11 @@ const ESCAPED = new RegExp(`[^${PATH}]+`, "gu");
 const isEncoded = new RegExp(`^[${PATH}!'()*[\\]%]*$`);
 
 /** Percent-encodes every byte. */
-export const percent = (text: string): string =>
+export const percentEncode = (text: string): string =>
   Array.from(Buffer.from(text), (byte) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`).join("");
 
 /** Escapes a path for a URL. Source: net/url escape with encodePath. */
-export const escapePath = (path: string): string => path.replace(ESCAPED, percent);
+export const escapePath = (path: string): string => path.replace(ESCAPED, percentEncode);
 
 /** The path with its original escapes, if they are valid. Source: net/url EscapedPath. */
 export const escapedPath = ({ path, rawPath }: GoURL): string =>

@@ -20,7 +20,7 @@ import { builtInLabs, findLab, inLanguage, textsAt } from "../../labs/engine/for
 import { createLab } from "../../labs/engine/new.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import { playAll } from "../../labs/engine/play.js";
-import { type LabSession, stepAt, whyOf } from "../../labs/engine/steps.js";
+import { explainFailure, type LabSession, stepAt } from "../../labs/engine/steps.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
 import { bold, linesOf, print, printJson } from "../print.js";
 import { resolveKubeconfig, type TargetFlags } from "../target.js";
@@ -52,7 +52,7 @@ export async function connectToLab(flags: TargetFlags, command: Command): Promis
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const failure of failures)
-    print(...failureText(failure, textsAt(session.lab, session.progress), await whyOf(session, failure)));
+    print(...failureText(failure, textsAt(session.lab, session.progress), await explainFailure(session, failure)));
   if (failures.length > 0) throw new UserError(phrasesFor(session.progress).notDone);
   print(...whyText(session));
 }

@@ -1,6 +1,6 @@
 import type { ApiObject } from "../../api/kinds/object.js";
 import { oneLine } from "../../api/kinds/text.js";
-import { exactText } from "../../api/machinery/exact.js";
+import { stringifyLossless } from "../../api/machinery/exact.js";
 
 const MAX_FIELD_LENGTH = 2000;
 /** Limits how much of a spec is printed, because the test usually wrote the spec itself. */
@@ -18,7 +18,7 @@ export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiOb
   const shown = { metadata: { generation, deletionTimestamp, finalizers, labels, annotations }, ...fields };
   return Object.entries(shown)
     .map(([name, value]) => {
-      const text = oneLine(`${name}: ${exactText(isSecret && name === "data" ? hideValues(value) : value)}`);
+      const text = oneLine(`${name}: ${stringifyLossless(isSecret && name === "data" ? hideValues(value) : value)}`);
       const max = name === "spec" ? MAX_SPEC_LENGTH : MAX_FIELD_LENGTH;
       return `  ${text.length > max ? `${text.slice(0, max)} …` : text}`;
     })

@@ -1,4 +1,4 @@
-import { define, NumberText, RawText } from "../../api/machinery/exact.js";
+import { NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.js";
 
 /**
  * A copy of a caller's value as it would arrive over HTTP, except that bigints stay. Objects of @kubernetes/client-node
@@ -10,6 +10,6 @@ export function toPlainJson(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toPlainJson);
   if ("toJSON" in value && typeof value.toJSON === "function") return toPlainJson(value.toJSON());
   const copy: Record<string, unknown> = {};
-  for (const [key, item] of Object.entries(value)) if (item !== undefined) define(copy, key, toPlainJson(item));
+  for (const [key, item] of Object.entries(value)) if (item !== undefined) setOwnProperty(copy, key, toPlainJson(item));
   return copy;
 }

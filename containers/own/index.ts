@@ -5,13 +5,13 @@ import { ALL_PACKAGES } from "../images/packages.js";
 import { incomplete } from "../images/present.js";
 import { installed, layers } from "../images/system.js";
 import type { Program } from "../program.js";
-import { serving, wrapPodProgram } from "./run.js";
+import { wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
 function image(name: string, program: PodProgram | WebProgram): Image {
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
-  const run = wrapPodProgram(typeof program === "function" ? program : serving(program));
+  const run = wrapPodProgram(typeof program === "function" ? program : wrapWebProgram(program));
   const main: Program = (process) => {
     process.trace?.supervisor.handOver();
     return run(process);

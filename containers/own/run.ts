@@ -21,7 +21,7 @@ export const wrapPodProgram =
     }
   };
 
-export const serving =
+export const wrapWebProgram =
   (program: WebProgram): PodProgram =>
   async (process, { signal }) => {
     const close = serveHttp(process, program.port ?? "others", async ({ method, target, headers, body }, child) => {

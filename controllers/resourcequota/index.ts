@@ -7,7 +7,7 @@ import {
   changesCharge,
   type Evaluator,
   evaluatorOf,
-  type QuotaFacts,
+  type QuotaEvaluationContext,
 } from "../../api/kinds/core/resourcequota/usage/index.js";
 import { addLists, equalLists, maskList, type ResourceList, subtractLists } from "../../api/kinds/resource-list.js";
 import {
@@ -152,7 +152,7 @@ class Quotas implements RunningController {
     return ref ? this.ctx.informers.informer(ref).list(namespace) : [];
   };
 
-  private facts(): QuotaFacts {
+  private facts(): QuotaEvaluationContext {
     return {
       now: this.ctx.clock.now(),
       deviceClasses: () => this.ctx.informers.informer(DEVICE_CLASSES).list(),

@@ -30,7 +30,7 @@ export async function clearClusterState(folder: string, isRemoved = (_name: stri
 }
 
 /** Like `clearClusterState`, for a folder that the user has chosen, which may hold other files, or no lab at all. */
-export async function forgetLab(folder: string): Promise<void> {
+export async function clearLabState(folder: string): Promise<void> {
   if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
     await clearClusterState(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));
 }

@@ -8,7 +8,7 @@ import { checkStep, finishExam, goTo, nextHint, nextStep, restartStep, solutions
 import { minutesLeft } from "./exam.js";
 import { inLanguage, type Lab, labReference, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { type LabSession, localized, stepAt, whyOf } from "./steps.js";
+import { explainFailure, type LabSession, localized, stepAt } from "./steps.js";
 
 interface LabRouteOptions {
   /** The lab and its current progress. */
@@ -63,7 +63,10 @@ async function describeCheck(session: LabSession, failures: readonly CheckFailur
   const texts = textsAt(session.lab, localized(session));
   const missing: CheckResult["missing"][number][] = [];
   for (const failure of failures) {
-    const [text, why] = [texts?.missing.get(failure.check.name) ?? failure.check.name, await whyOf(session, failure)];
+    const [text, why] = [
+      texts?.missing.get(failure.check.name) ?? failure.check.name,
+      await explainFailure(session, failure),
+    ];
     missing.push({ text, ...(failure.found ? { found: failure.found } : {}), ...(why ? { why } : {}) });
   }
   return { missing, ...(missing.length === 0 && texts?.why ? { why: texts.why } : {}) };

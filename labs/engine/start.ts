@@ -56,7 +56,7 @@ async function createBin(folder: string, executable: string): Promise<string> {
 
 /** Throws while the lab is running, because its cluster would lose its files. */
 async function discardProgress(folder: string): Promise<void> {
-  const [{ forgetLab }, { StorageError }] = await Promise.all([
+  const [{ clearLabState: forgetLab }, { StorageError }] = await Promise.all([
     import("./forget.js"),
     import("../../storage/index.js"),
   ]);

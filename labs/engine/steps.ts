@@ -83,7 +83,7 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
 }
 
 /** What `mockube why` says about the object of a check. Undefined if it waits for nothing. */
-export async function whyOf(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
+export async function explainFailure(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
   const { api } = session;
   const request = check.get ? parseGetArgs(check.get) : undefined;
   if (!request?.name) return undefined;

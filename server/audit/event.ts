@@ -1,6 +1,6 @@
 import type { Event } from "../../api/kinds/schema/api/audit.v1.js";
 import type { UserInfo as AuditUser } from "../../api/kinds/schema/api/authentication.v1.js";
-import { exactText } from "../../api/machinery/exact.js";
+import { stringifyLossless } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { escaped, goJson } from "../../api/machinery/go-json.js";
 import { parseExactly } from "../codec/json.js";
@@ -96,7 +96,7 @@ export function withoutManagedFields(text: string): string {
   const value = parseExactly(text) as ManagedObject;
   for (const item of [value, ...(value.items ?? []), ...(value.rows ?? []).map(({ object }) => object)])
     delete item?.metadata?.managedFields;
-  return escaped(exactText(value));
+  return escaped(stringifyLossless(value));
 }
 
 interface ManagedObject {

@@ -8,7 +8,7 @@ import { coerceEmbedded } from "../../api/kinds/apiextensions/objects/embedded.j
 import { prune } from "../../api/kinds/apiextensions/objects/prune.js";
 import type { ApiObject, ObjectMeta } from "../../api/kinds/object.js";
 import type { CustomSchema } from "../../api/kinds/schema/schema.js";
-import { define } from "../../api/machinery/exact.js";
+import { setOwnProperty } from "../../api/machinery/exact.js";
 import { DecodeError } from "./errors.js";
 import { countKeysDeep, duplicateFields, type ExactJson, NumberText, RawText, toPlainJson } from "./json.js";
 import { fastDecodeState, structDecoder } from "./plan.js";
@@ -99,13 +99,13 @@ export function withSortedKeys<T>(value: T): T {
       const item = withSortedKeys(value[key]);
       if (item === value[key]) continue;
       out ??= { ...value };
-      define(out as Record<string, unknown>, key, item);
+      setOwnProperty(out as Record<string, unknown>, key, item);
     }
     return out ?? value;
   }
   const out: Record<string, unknown> = {};
   for (const key of Object.keys(value).sort())
-    define(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
+    setOwnProperty(out, key, withSortedKeys((value as Record<string, unknown>)[key]));
   return out as T;
 }
 

@@ -3,7 +3,7 @@
  * previous text is shared instead of parsed again, so the results must not be modified. For pods, this takes half the
  * time of JSON.parse and less than a third of the memory.
  */
-import { define } from "../../api/machinery/exact.js";
+import { setOwnProperty } from "../../api/machinery/exact.js";
 
 /** A value in the previous text. The next text's value at the same position overwrites it. */
 class ParsedValueNode {
@@ -102,7 +102,7 @@ export class IncrementalJsonParser {
     this.#at++;
     if (count < known) shorten(object, count);
     const result: Record<string, unknown> = {};
-    for (let i = 0; i < count; i++) define(result, keys[i], values[i]);
+    for (let i = 0; i < count; i++) setOwnProperty(result, keys[i], values[i]);
     return result;
   }
 

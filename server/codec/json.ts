@@ -3,7 +3,7 @@
  * syntax errors. `countJsonKeys` cheaply detects input that needs the slower `parseExactly`.
  */
 
-import { ExactEntries as AnyEntries, compact, define, NumberText, RawText } from "../../api/machinery/exact.js";
+import { ExactEntries as AnyEntries, compact, NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.js";
 import { quote } from "../../api/machinery/field.js";
 import { DecodeError } from "./errors.js";
 
@@ -366,7 +366,7 @@ export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boo
   if (value instanceof JsonEntries)
     return Object.fromEntries(value.list.map(([key, item]) => [key, toPlainJson(item, keep)]));
   const out: Record<string, unknown> = {};
-  for (const key in value) define(out, key, toPlainJson(value[key], keep));
+  for (const key in value) setOwnProperty(out, key, toPlainJson(value[key], keep));
   return out;
 }
 

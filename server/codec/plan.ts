@@ -7,7 +7,7 @@
 import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { ZERO_TIME } from "../../api/kinds/time.js";
-import { define } from "../../api/machinery/exact.js";
+import { setOwnProperty } from "../../api/machinery/exact.js";
 import { type ExactJson, JsonEntries, NumberText, RawText } from "./json.js";
 import { canonicalBase64, InvalidSpecialValue, jsonTypeName, READERS, SPECIAL_ZERO } from "./specials.js";
 import { DecodeTracker, TypeMismatchError } from "./tracker.js";
@@ -291,14 +291,14 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
         read.set(key, item(each, tracker));
         tracker.path = path;
       }
-      for (const key of keys.sort(byBytes)) define(out, key, read.get(key) ?? zero());
+      for (const key of keys.sort(byBytes)) setOwnProperty(out, key, read.get(key) ?? zero());
       return out;
     }
     if (!ascending(keys)) keys.sort(byBytes);
     for (const key of keys) {
       const each = (value as Record<string, ExactJson>)[key];
       const read = each === undefined ? undefined : item(each, undefined);
-      define(out, key, read === undefined ? zero() : read);
+      setOwnProperty(out, key, read === undefined ? zero() : read);
     }
     return out;
   };
@@ -478,7 +478,11 @@ function overlay(type: TypeRef, pointer: boolean | undefined, first: ExactJson, 
   const { slots, index } = getStructPlan(type.name);
   for (const [key, value] of Object.entries(second)) {
     const slot = slots[index.get(key) ?? -1];
-    define(out, key, slot && key in first ? overlay(slot.field.type, slot.field.pointer, first[key], value) : value);
+    setOwnProperty(
+      out,
+      key,
+      slot && key in first ? overlay(slot.field.type, slot.field.pointer, first[key], value) : value,
+    );
   }
   return out;
 }

@@ -3,7 +3,7 @@
 import type { GoSpecial } from "../../api/kinds/schema/types.js";
 import { canonicalMicroTime, canonicalTime, formatDuration, parseDuration } from "../../api/kinds/time.js";
 import { expectedMessage } from "../../api/machinery/engine-errors.js";
-import { define, exactText } from "../../api/machinery/exact.js";
+import { setOwnProperty, stringifyLossless } from "../../api/machinery/exact.js";
 import { canonicalQuantity } from "../../api/machinery/quantity.js";
 import { type ExactJson, JsonEntries, NumberText, RawText, toPlainJson } from "./json.js";
 import type { TypeMismatch } from "./tracker.js";
@@ -58,7 +58,8 @@ export function sortedDeep(value: unknown): unknown {
   if (value === null || typeof value !== "object" || value instanceof RawText || value instanceof NumberText)
     return value;
   const out: Record<string, unknown> = {};
-  for (const key of Object.keys(value).sort()) define(out, key, sortedDeep((value as Record<string, unknown>)[key]));
+  for (const key of Object.keys(value).sort())
+    setOwnProperty(out, key, sortedDeep((value as Record<string, unknown>)[key]));
   return out;
 }
 
@@ -77,7 +78,7 @@ function isPlain(value: ExactJson): boolean {
 
 /** The unchanged value of a free-form field. */
 const decodeRaw = (value: ExactJson): unknown =>
-  isPlain(value) ? value : value instanceof RawText ? value : new RawText(exactText(value));
+  isPlain(value) ? value : value instanceof RawText ? value : new RawText(stringifyLossless(value));
 
 /** Caches the FieldsV1 values that are known to be plain JSON. */
 export const plainFields = new WeakSet<object>();

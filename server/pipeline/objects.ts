@@ -2,7 +2,7 @@ import { sameJson } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, type Kind, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta, Unstructured } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
-import { cloneJson, define, RawText } from "../../api/machinery/exact.js";
+import { cloneJson, RawText, setOwnProperty } from "../../api/machinery/exact.js";
 import { isShrinkableEntry } from "../../storage/entry.js";
 import type { EncodedValue, KeyValue, MemoFormat as ParsedForm } from "../../storage/store.js";
 import { canonical } from "../codec/canonical.js";
@@ -244,9 +244,9 @@ export function toServedVersion(
 export function copyToEdit<T extends ApiObject>(object: T): T {
   const input = object.metadata as Readonly<Record<string, unknown>>;
   const metadata: Record<string, unknown> = {};
-  for (const key in input) define(metadata, key, key === "managedFields" ? input[key] : cloneJson(input[key]));
+  for (const key in input) setOwnProperty(metadata, key, key === "managedFields" ? input[key] : cloneJson(input[key]));
   const copy: Record<string, unknown> = {};
-  for (const key in object) define(copy, key, key === "metadata" ? metadata : cloneJson(object[key]));
+  for (const key in object) setOwnProperty(copy, key, key === "metadata" ? metadata : cloneJson(object[key]));
   return copy as T;
 }
 

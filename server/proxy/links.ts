@@ -3,7 +3,7 @@
  * Transport.rewriteURL.
  */
 import path from "node:path";
-import { escapedPath, escapePath, type GoURL, parseURL, percent } from "../../api/machinery/url.js";
+import { escapedPath, escapePath, type GoURL, parseURL, percentEncode } from "../../api/machinery/url.js";
 
 /** The origin of a response. */
 export interface ProxyOrigin {
@@ -29,7 +29,7 @@ function formatUrl(url: GoURL, input: string): string {
   const own = escapedPath(url);
   const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(own);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";
-  const tail = fragment.join("#").replace(FRAGMENT, percent);
+  const tail = fragment.join("#").replace(FRAGMENT, percentEncode);
   return `${url.scheme ? `${url.scheme}:` : ""}${authority}${isAmbiguous ? "./" : ""}${own}${query}${tail && `#${tail}`}`;
 }
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { commandsFor } from "../../cli/commands.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
 import { STOPPED } from "../../kubelet/node/status.js";
-import { forgetLab } from "../../labs/engine/forget.js";
+import { clearLabState } from "../../labs/engine/forget.js";
 
 let home: string;
 let cluster: Cluster;
@@ -94,6 +94,6 @@ it.each([
     if (/\w\./.test(name)) writeFileSync(path.join(folder, name), "");
     else mkdirSync(path.join(folder, name));
   }
-  await forgetLab(folder);
+  await clearLabState(folder);
   expect([...kept, ...removed].filter((name) => existsSync(path.join(folder, name)))).toEqual(kept);
 });

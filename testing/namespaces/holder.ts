@@ -17,7 +17,7 @@ export interface NamespaceHolder {
 /**
  * Resolves when the command has printed a line. Rejects with its output if the machine does not allow these namespaces.
  */
-export async function hold([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
+export async function startNamespaceHolder([program, ...args]: readonly string[]): Promise<NamespaceHolder> {
   // detached, because Ctrl-C in the terminal is for mockube only
   const child = spawn(program, args, {
     cwd: "/",

@@ -16,7 +16,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import path from "node:path";
-import { hold, type NamespaceHolder } from "../namespaces/holder.js";
+import { type NamespaceHolder, startNamespaceHolder } from "../namespaces/holder.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { isWithin } from "./plan.js";
 import { entryExists, type PlacedVolume } from "./volumes.js";
@@ -127,7 +127,7 @@ export function openMounts(
     ([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`,
   );
   writeFileSync(list, lines.join(""));
-  return hold([
+  return startNamespaceHolder([
     unshare,
     "--map-root-user",
     "--mount",

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { type RunContainer, splice } from "../../cluster/run/messages.js";
-import { hold } from "../namespaces/holder.js";
+import { startNamespaceHolder } from "../namespaces/holder.js";
 import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
@@ -82,7 +82,7 @@ export async function openPodNetwork(
   cluster: ClusterSide,
 ): Promise<PodNetwork> {
   const enter = [tools.nsenter, `--target=${owner}`, "--user", "--preserve-credentials", tools.unshare, "--net"];
-  const gateway = await hold([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
+  const gateway = await startNamespaceHolder([...enter, "sh", "-euc", SETUP, "sh", String(owner), address]);
   const broker = createSocketBroker(tools, Number(gateway.line), BROKER_IDLE_MS);
   const podBroker = createSocketBroker(tools, owner);
   const resolver = mounts

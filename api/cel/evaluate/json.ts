@@ -2,7 +2,7 @@
  * Converts JSON without a schema to CEL values, and back. Source: cel-go common/types NativeToValue, for the output of
  * apimachinery's decoder.
  */
-import { define, NumberText, RawText } from "../../machinery/exact.js";
+import { NumberText, RawText, setOwnProperty } from "../../machinery/exact.js";
 import { int64 } from "../../machinery/int64.js";
 import { isMap, mapEntries } from "./maps.js";
 import { durationText } from "./text.js";
@@ -40,7 +40,7 @@ function mapValue(map: Readonly<Record<string, unknown>>, known: unknown): CelVa
     if (value === map[key] && value !== undefined) continue;
     copy ??= { ...map } as Record<string, CelValue>;
     if (value === undefined) delete copy[key];
-    else define(copy, key, value);
+    else setOwnProperty(copy, key, value);
   }
   return copy ?? (map as Record<string, CelValue>);
 }

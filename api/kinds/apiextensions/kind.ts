@@ -2,7 +2,7 @@
  * Builds a Kind from a version of a CRD, with the same hooks as a built-in kind. Sources: apiextensions-apiserver
  * pkg/apiserver/customresource_handler.go, pkg/registry/customresource/{strategy,status_strategy}.go.
  */
-import { cloneJson, define } from "../../machinery/exact.js";
+import { cloneJson, setOwnProperty } from "../../machinery/exact.js";
 import { goPlain, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
 import type { Conversion, Kind, ScaleSubresource, StoredAs, Verb, Versions, ViewSubresource } from "../kind.js";
@@ -169,7 +169,7 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
   prepareForUpdate(object, old) {
     const { managedFields } = object.metadata;
     for (const key of new Set([...Object.keys(object), ...Object.keys(old)]))
-      if (key !== "status") define(object, key, old[key]);
+      if (key !== "status") setOwnProperty(object, key, old[key]);
     object.metadata = { ...old.metadata, managedFields };
     // a removed status gets its defaults again, which upstream adds when it reads the object from storage
     if (object.status === undefined) readBack?.(object);
@@ -217,10 +217,10 @@ function scaleOf(
     setReplicas(object, replicas) {
       let at: JsonMap = object;
       for (const part of replicasPath.slice(0, -1)) {
-        if (!isMap(at[part])) define(at, part, {});
+        if (!isMap(at[part])) setOwnProperty(at, part, {});
         at = at[part] as JsonMap;
       }
-      define(at, replicasPath[replicasPath.length - 1], replicas);
+      setOwnProperty(at, replicasPath[replicasPath.length - 1], replicas);
     },
     getStatusReplicas: (object) => number(object, statusReplicasPath) ?? 0,
     getSelector: (object) => {

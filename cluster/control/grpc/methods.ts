@@ -1,7 +1,7 @@
 /** The methods of `mockube.v1.Control`. Each calls an HTTP route; the entries here say where the names differ. */
 import type { Control } from "../../../api/grpc/generated/mockube/v1/control_pb.js";
 import type { GrpcJson } from "../../../api/grpc/json.js";
-import { exactText } from "../../../api/machinery/exact.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
 import type { AuditEvent } from "../../../server/audit/index.js";
 import { FAULT_OPTION_TYPES, parseDelay } from "../../../server/faults/options.js";
 
@@ -68,8 +68,8 @@ export const METHODS: Readonly<Record<Capitalize<keyof typeof Control.method>, C
   DeleteSnapshot: { route: "DELETE snapshots" },
   Load: { route: "POST load", body: "manifests" },
   Wait: { route: "POST wait", names: { until: "for" }, answer: (object) => ({ object: JSON.stringify(object) }) },
-  GetObject: { route: "POST objects/get", answer: (object) => ({ object: exactText(object) }) },
-  ListObjects: { route: "POST objects/list", answer: ({ items }) => ({ objects: items.map(exactText) }) },
+  GetObject: { route: "POST objects/get", answer: (object) => ({ object: stringifyLossless(object) }) },
+  ListObjects: { route: "POST objects/list", answer: ({ items }) => ({ objects: items.map(stringifyLossless) }) },
   DeleteObject: { route: "POST objects/delete" },
   GetLogs: { route: "POST logs" },
   Exec: { route: "POST exec", body: "stdin" },

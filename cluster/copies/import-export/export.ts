@@ -1,7 +1,7 @@
 import { isKind } from "../../../api/kinds/conventions.js";
 import { groupOf } from "../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
-import { exactText } from "../../../api/machinery/exact.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { jsonToYaml } from "../../../server/codec/yaml.js";
 import { ApiResponseError, type JsonApiClient } from "./api-client.js";
 import {
@@ -66,7 +66,7 @@ export async function exportTo(
       if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, lookup))) continue;
       const clean = toPortable(object, lookup.exists);
       if (options.all || !isEmptyDefaultObject(clean))
-        files.set(exportFilePath(resource, clean), jsonToYaml(exactText(clean)));
+        files.set(exportFilePath(resource, clean), jsonToYaml(stringifyLossless(clean)));
     }
   }
   const shouldKeep = (relativePath: string): boolean => missing.some(({ what }) => fileBelongsTo(what, relativePath));

@@ -2,7 +2,7 @@
  * The namespaces of one learner. Two idle processes keep them alive; when they end, the kernel ends all commands there
  * and removes all mounts.
  */
-import { hold } from "../../../testing/namespaces/holder.js";
+import { startNamespaceHolder } from "../../../testing/namespaces/holder.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
 
@@ -65,7 +65,7 @@ export async function openNamespaces(
   { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">,
 ): Promise<SandboxNamespaces> {
   const namespaces = ["--map-root-user", "--mount", "--net", "--pid", "--ipc", "--uts", "--fork", "--kill-child"];
-  const { line, ended, close } = await hold([
+  const { line, ended, close } = await startNamespaceHolder([
     unshare,
     ...namespaces,
     "sh",

@@ -2,7 +2,7 @@
 
 import { WireType } from "@bufbuild/protobuf/wire";
 import type { GoScalar, TypeRef } from "../../../api/kinds/schema/types.js";
-import { define } from "../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { eof, ProtobufCursor } from "./cursor.js";
 import { getMessageDescriptor, type MessageField, type ProtobufMessage } from "./messages.js";
@@ -147,7 +147,7 @@ function readEntry(reader: ProtobufCursor, of: TypeRef, into: DecodedFields): vo
     else if (no === 2) value = readValue(reader, of, value);
     else skipField(reader, start);
   }
-  define(into, key, value === undefined ? zeroValue(of) : value);
+  setOwnProperty(into, key, value === undefined ? zeroValue(of) : value);
 }
 
 /** The value of a map entry that has none. */

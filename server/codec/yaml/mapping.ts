@@ -1,5 +1,5 @@
 /** Builds a YAML mapping with JSON string keys, sorted as Go sorts map keys. */
-import { define } from "../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { DecodeError } from "../errors.js";
 import { NumberText } from "../json.js";
@@ -68,13 +68,13 @@ export class Mapping {
       this.types ??= new Map();
       this.types.set(name, type);
     }
-    define(this.fields, name, value);
+    setOwnProperty(this.fields, name, value);
   }
 
   inOrder(): YamlFields {
     if (this.sorted) return this.fields;
     const out: YamlFields = {};
-    for (const key of Object.keys(this.fields).sort()) define(out, key, this.fields[key]);
+    for (const key of Object.keys(this.fields).sort()) setOwnProperty(out, key, this.fields[key]);
     return out;
   }
 }

@@ -2,7 +2,7 @@
  * Builds the value of a document: follows aliases and merges maps. Source: go.yaml.in/yaml/v2 decode.go, and
  * sigs.k8s.io/yaml, which converts it to JSON.
  */
-import { exactText } from "../../../api/machinery/exact.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../errors.js";
 import { MAX_PARSED_DEPTH, RawText } from "../json.js";
 import { Mapping, toYamlKey, type YamlKey } from "./mapping.js";
@@ -182,7 +182,7 @@ function flatText(value: unknown): string {
   for (const [i, [key, item]] of entries.entries()) {
     if (i > 0) text += ",";
     if (!isList) text += `${JSON.stringify(key)}:`;
-    text += item instanceof RawText ? item.text : exactText(item);
+    text += item instanceof RawText ? item.text : stringifyLossless(item);
   }
   return text + (isList ? "]" : "}");
 }

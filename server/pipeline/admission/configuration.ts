@@ -3,7 +3,7 @@
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
 import type { AdmissionConfiguration } from "../../../api/kinds/schema/api/apiserver.v1.js";
 import { type BuiltInSchema, builtIn } from "../../../api/kinds/schema/schema.js";
-import { exactText } from "../../../api/machinery/exact.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { apiVersionText } from "../../codec/body.js";
 import { createNotRegisteredError, readDocument } from "../../codec/document.js";
 import { DecodeError } from "../../codec/errors.js";
@@ -53,7 +53,7 @@ export async function readConfiguration(
   const settingsOf = async (name: string): Promise<string> => {
     const { configuration, path } =
       (isPluginEnabled(name, flags) && plugins?.find((plugin) => plugin.name === name)) || {};
-    if (configuration !== undefined && configuration !== null) return exactText(configuration);
+    if (configuration !== undefined && configuration !== null) return stringifyLossless(configuration);
     return path ? read(path) : "";
   };
   for (const name of CONFIGURABLE)

@@ -1,4 +1,8 @@
-import { chargeQuotas, evaluatorOf, type QuotaFacts } from "../../../api/kinds/core/resourcequota/usage/index.js";
+import {
+  chargeQuotas,
+  evaluatorOf,
+  type QuotaEvaluationContext,
+} from "../../../api/kinds/core/resourcequota/usage/index.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import { equalLists } from "../../../api/kinds/resource-list.js";
 import { DEVICE_CLASSES, PODS, RESOURCE_CLAIMS, RESOURCE_QUOTAS } from "../../../api/kinds/resources.js";
@@ -57,7 +61,7 @@ export const resourceQuota: AdmissionPlugin = {
   },
 };
 
-const createQuotaFacts = (services: DecisionServices): QuotaFacts => ({
+const createQuotaFacts = (services: DecisionServices): QuotaEvaluationContext => ({
   now: services.now(),
   deviceClasses: () => lookupObjects(services, DEVICE_CLASSES),
   pod: (namespace, name) => lookupObject(services, PODS, name, namespace),

@@ -1,6 +1,6 @@
 import { isObject, jsonKind, sameJson } from "../../../api/kinds/go-fmt.js";
 import { expectedMessage } from "../../../api/machinery/engine-errors.js";
-import { cloneJson, define } from "../../../api/machinery/exact.js";
+import { cloneJson, setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { stringify } from "../../codec/encode.js";
 import { findFloatOverflow, nestsTooDeep } from "../../codec/json.js";
@@ -227,7 +227,7 @@ class JsonPatcher {
         : error;
     }
     if (Array.isArray(container)) container[resolveIndex(container, key)] = value(op);
-    else define(container, key, value(op));
+    else setOwnProperty(container, key, value(op));
   }
 
   private test(path: string, op: Readonly<Record<string, unknown>>): void {
@@ -261,7 +261,7 @@ class JsonPatcher {
       const copy = this.copyOnWrite(next as PatchContainer);
       if (copy !== next) {
         if (Array.isArray(at)) at[resolveIndex(at, key)] = copy;
-        else define(at, key, copy);
+        else setOwnProperty(at, key, copy);
       }
       at = copy;
     }
@@ -332,7 +332,7 @@ function find(container: PatchContainer, key: string): unknown {
 
 function add(container: PatchContainer, key: string, v: unknown): void {
   if (!Array.isArray(container)) {
-    define(container, key, v);
+    setOwnProperty(container, key, v);
     return;
   }
   if (key === "-") {

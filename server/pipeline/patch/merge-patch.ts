@@ -1,5 +1,5 @@
 import { isObject, jsonKind } from "../../../api/kinds/go-fmt.js";
-import { define } from "../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { badRequest } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
 import { checkNumbers, type PatchDecoding, patchValue } from "./json-patch.js";
@@ -46,8 +46,8 @@ function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
     }
     const current = Object.hasOwn(out, key) ? out[key] : undefined;
     // upstream keeps the nulls in a list that replaces a map, and drops all others
-    if (isObject(current)) define(out, key, isObject(v) ? merge(current, v) : v);
-    else define(out, key, withoutNulls(v));
+    if (isObject(current)) setOwnProperty(out, key, isObject(v) ? merge(current, v) : v);
+    else setOwnProperty(out, key, withoutNulls(v));
   }
   return out;
 }
@@ -58,6 +58,6 @@ export function withoutNulls(v: unknown): unknown {
   if (!isObject(v)) return v;
   const out: PatchDocument = {};
   for (const [key, item] of Object.entries(v))
-    if (item !== null && item !== undefined) define(out, key, withoutNulls(item));
+    if (item !== null && item !== undefined) setOwnProperty(out, key, withoutNulls(item));
   return out;
 }

@@ -2,7 +2,7 @@ import { goPlain, goTypeOf, isObject, jsonKind } from "../../../api/kinds/go-fmt
 import { fieldsOf, structFact } from "../../../api/kinds/schema/index.js";
 import type { BuiltInSchema } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../../api/kinds/schema/types.js";
-import { define } from "../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../api/machinery/exact.js";
 import { quote } from "../../../api/machinery/field.js";
 import { badRequest, bareError } from "../../errors.js";
 import type { PatchDocument } from "./apply/values.js";
@@ -74,12 +74,12 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
     }
     if (isObject(v)) {
       const meta = lookup(schema, key);
-      define(out, key, meta.strategy === "replace" ? v : mergeMap(current as PatchDocument, v, meta.type));
+      setOwnProperty(out, key, meta.strategy === "replace" ? v : mergeMap(current as PatchDocument, v, meta.type));
     } else if (Array.isArray(v)) {
       const meta = lookupList(schema, key);
       out[key] = mergeList(current as PatchItem[], v, meta, deletion);
     } else {
-      define(out, key, v);
+      setOwnProperty(out, key, v);
     }
   }
   return out;
@@ -87,7 +87,7 @@ function mergeMap(original: PatchDocument, patchIn: PatchDocument, schema: Patch
 
 function set(out: PatchDocument, key: string, v: unknown): void {
   if (v === undefined) delete out[key];
-  else define(out, key, v);
+  else setOwnProperty(out, key, v);
 }
 
 /**
@@ -151,7 +151,7 @@ function removeDirectives(v: unknown): unknown {
   const out: PatchDocument = {};
   for (const [key, item] of Object.entries(v)) {
     const kept = removeDirectives(item);
-    if (kept !== undefined) define(out, key, kept);
+    if (kept !== undefined) setOwnProperty(out, key, kept);
   }
   return out;
 }

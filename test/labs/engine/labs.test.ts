@@ -12,7 +12,7 @@ import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js"
 import { playAll, playLab } from "../../../labs/engine/play.js";
 import { firstStep } from "../../../labs/engine/progress.js";
 import { shellFor } from "../../../labs/engine/shell.js";
-import { type LabSession, whyOf } from "../../../labs/engine/steps.js";
+import { explainFailure, type LabSession } from "../../../labs/engine/steps.js";
 import { parseLabTexts } from "../../../labs/engine/texts.js";
 import { buildOnce, mockube } from "../../cli/mockube.js";
 import { ROOT } from "../../repository/files.js";
@@ -204,7 +204,7 @@ describe("the `get` of a check", () => {
     });
     const session = { api: { namespace: "mine", ask }, progress: { language: "ko" } } as unknown as LabSession;
     for (const got of ["deployment/client -n shop", "pod web-0", "pods"])
-      await whyOf(session, { check: { name: "ready", get: got }, found: "" });
+      await explainFailure(session, { check: { name: "ready", get: got }, found: "" });
     expect(asked).toEqual(
       ["deployment%2Fclient&namespace=shop", "pod%2Fweb-0&namespace=mine"].map(
         (query) => `/mockube/why?object=${query}&language=ko`,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { exactText } from "../../../api/machinery/exact.js";
+import { stringifyLossless } from "../../../api/machinery/exact.js";
 import { DecodeError } from "../../../server/codec/errors.js";
 import { yamlToJson } from "../../../server/codec/yaml.js";
 
@@ -122,7 +122,9 @@ const REFUSED: [name: string, yaml: string | Uint8Array, message: string][] = [
 ];
 
 describe("YAML parsing", () => {
-  it.each(READ)("parses %s", async (_name, yaml, json) => expect(exactText((await yamlToJson(yaml)).value)).toBe(json));
+  it.each(READ)("parses %s", async (_name, yaml, json) =>
+    expect(stringifyLossless((await yamlToJson(yaml)).value)).toBe(json),
+  );
   it.each(REFUSED)("rejects %s", async (_name, yaml, message) =>
     expect(yamlToJson(yaml)).rejects.toThrow(new DecodeError(message)),
   );
@@ -169,6 +171,6 @@ describe("large YAML", () => {
     ["flow", `${"[".repeat(9000)}1${"]".repeat(9000)}`],
     ["block", `${"- ".repeat(9000)}1`],
   ])("parses 9,000 levels of nesting in %s style", async (_, yaml) =>
-    expect(exactText((await yamlToJson(yaml)).value)).toBe(`${"[".repeat(9000)}1${"]".repeat(9000)}`),
+    expect(stringifyLossless((await yamlToJson(yaml)).value)).toBe(`${"[".repeat(9000)}1${"]".repeat(9000)}`),
   );
 });

@@ -1,4 +1,4 @@
-import { cloneJson, define } from "../../../machinery/exact.js";
+import { cloneJson, setOwnProperty } from "../../../machinery/exact.js";
 import { compiled } from "../../schema/schema.js";
 import type { Structural } from "../structural.js";
 import { hasDefault } from "./prune.js";
@@ -46,12 +46,12 @@ export function applyDefaults(value: unknown, schema: Structural | undefined): v
   }
   if (!isMap(value)) return;
   for (const [name, property] of plan.propertyDefaults)
-    if (!has(value, name) || isNonNullableNull(value[name], property)) define(value, name, defaultOf(property));
+    if (!has(value, name) || isNonNullableNull(value[name], property)) setOwnProperty(value, name, defaultOf(property));
   for (const key in value) {
     const property = properties.get(key);
     if (property) applyDefaults(value[key], property);
     else if (typeof additional === "object") {
-      if (isNonNullableNull(value[key], additional)) define(value, key, defaultOf(additional));
+      if (isNonNullableNull(value[key], additional)) setOwnProperty(value, key, defaultOf(additional));
       applyDefaults(value[key], additional);
     }
   }

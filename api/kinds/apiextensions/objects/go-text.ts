@@ -1,5 +1,5 @@
 /** How field.Error prints the values of custom objects. */
-import { define, NumberText } from "../../../machinery/exact.js";
+import { NumberText, setOwnProperty } from "../../../machinery/exact.js";
 import { PrintedValue, quote } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { goPlain } from "../../go-fmt.js";
@@ -10,7 +10,7 @@ export function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isMap(value)) return value;
   const out: JsonMap = {};
-  for (const key of Object.keys(value).sort()) define(out, key, sorted(value[key]));
+  for (const key of Object.keys(value).sort()) setOwnProperty(out, key, sorted(value[key]));
   return out;
 }
 

@@ -1,5 +1,5 @@
 /** Lists that are sets or maps contain no duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype. */
-import { define } from "../../../machinery/exact.js";
+import { setOwnProperty } from "../../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, MAX_FIELD_ERRORS } from "../../../machinery/field.js";
 import { type Structural, someNode } from "../structural.js";
 import { canonicalJson, printValue } from "./go-text.js";
@@ -66,7 +66,8 @@ function validateMapList(items: readonly unknown[], keys: readonly string[], pat
   }
   const keysOf = (item: unknown): JsonMap => {
     const out: JsonMap = {};
-    for (const key of keys) if (item !== null && has(item as JsonMap, key)) define(out, key, (item as JsonMap)[key]);
+    for (const key of keys)
+      if (item !== null && has(item as JsonMap, key)) setOwnProperty(out, key, (item as JsonMap)[key]);
     return out;
   };
   const [only = "", ...others] = keys;

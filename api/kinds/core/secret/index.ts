@@ -1,5 +1,5 @@
 /** Secret. Sources: pkg/registry/core/secret, pkg/apis/core/v1 conversion (stringData) and defaults. */
-import { define } from "../../../machinery/exact.js";
+import { setOwnProperty } from "../../../machinery/exact.js";
 import { builtInKind } from "../../builtin.js";
 import type { Kind } from "../../kind.js";
 import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
@@ -28,7 +28,7 @@ function defaults(object: Secret): void {
   if (plain && Object.keys(plain).length > 0) {
     object.data ??= {};
     for (const [key, value] of Object.entries(plain))
-      define(object.data, key, Buffer.from(value, "utf8").toString("base64"));
+      setOwnProperty(object.data, key, Buffer.from(value, "utf8").toString("base64"));
   }
   delete object.stringData;
 }

@@ -5,7 +5,7 @@
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
-import { define } from "../../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../../api/machinery/exact.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeType } from "./types.js";
@@ -95,14 +95,14 @@ class MergeWalker {
       const of = fieldType(map, name);
       if (rv === undefined || !of) {
         // nothing to merge in: the walk would only copy
-        define(out, name, lv);
+        setOwnProperty(out, name, lv);
         any = true;
         continue;
       }
       const merged = this.mergeValue(of, lv, rv, path + printElement(fieldElement(name))).out;
       if (merged === undefined) continue;
       if (merged !== lv) same = false;
-      define(out, name, merged);
+      setOwnProperty(out, name, merged);
       any = true;
     }
     if (same && l) return { out: l, leaf: false };

@@ -1,7 +1,7 @@
 /** Helpers for classifying, identifying and comparing typed values. */
 
 import { isObject, sameJson } from "../../../../api/kinds/go-fmt.js";
-import { define, RawText } from "../../../../api/machinery/exact.js";
+import { RawText, setOwnProperty } from "../../../../api/machinery/exact.js";
 import { quote } from "../../../../api/machinery/field.js";
 import { getOwnValue } from "../../../codec/specials.js";
 import { keyElement, valueElement } from "./fieldsv1.js";
@@ -131,7 +131,7 @@ export function goView(type: MergeType | undefined, v: unknown): unknown {
     if (seen === raw) continue;
     out ??= { ...object };
     if (seen === undefined) delete out[name];
-    else define(out, name, seen);
+    else setOwnProperty(out, name, seen);
   }
   for (const field of map.always ?? NO_FIELDS) {
     if (object[field.name] !== undefined) continue;

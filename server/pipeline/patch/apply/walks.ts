@@ -2,7 +2,7 @@
 
 import { goPlain, goSyntax, goTypeOf, isObject } from "../../../../api/kinds/go-fmt.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
-import { define } from "../../../../api/machinery/exact.js";
+import { setOwnProperty } from "../../../../api/machinery/exact.js";
 import { type FieldSet, FieldSetBuilder, isEmpty, subtree } from "./field-set.js";
 import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
@@ -201,7 +201,7 @@ export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unk
         if (removed.members.has(pe)) continue;
         const inner = subtree(removed, pe);
         const of = fieldType(map, name);
-        define(out, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
+        setOwnProperty(out, name, isEmpty(inner) || !of ? child : removeItems(of, child, inner));
       }
       return Object.keys(out).length ? out : null;
     }

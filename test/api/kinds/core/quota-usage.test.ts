@@ -3,14 +3,14 @@ import {
   calculateUsage,
   changesCharge,
   evaluatorOf,
-  type QuotaFacts,
+  type QuotaEvaluationContext,
 } from "../../../../api/kinds/core/resourcequota/usage/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.UTC(2026, 0, 2);
 const object = (spec: object, rest: object = {}): Fixture =>
   ({ metadata: { name: "o", namespace: "ns", uid: "u", ...rest }, spec }) as Fixture;
-const facts = (more: Partial<QuotaFacts> = {}): QuotaFacts => ({
+const facts = (more: Partial<QuotaEvaluationContext> = {}): QuotaEvaluationContext => ({
   now: NOW,
   deviceClasses: () => [],
   pod: () => undefined,

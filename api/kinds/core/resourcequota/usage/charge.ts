@@ -16,7 +16,7 @@ import {
   withoutZeros,
 } from "../../../resource-list.js";
 import type { ResourceQuota } from "../../../schema/api/core.v1.js";
-import { coveredBy, type QuotaEvaluator, type QuotaFacts, type QuotaRequest } from "./evaluator.js";
+import { coveredBy, type QuotaEvaluationContext, type QuotaEvaluator, type QuotaRequest } from "./evaluator.js";
 
 /** A denied request. The message follows `is forbidden: `. */
 interface QuotaDenial {
@@ -39,7 +39,7 @@ export function chargeQuotas(
   evaluator: QuotaEvaluator,
   quotas: readonly ResourceQuota[],
   request: QuotaRequest,
-  facts: QuotaFacts,
+  facts: QuotaEvaluationContext,
 ): Charge[] | QuotaDenial {
   if (!evaluator.handles(request)) return [];
   const { object, old } = request;

@@ -19,7 +19,7 @@ export interface QuotaRequest<T extends ApiObject = ApiObject> {
 }
 
 /** The cluster state that quota evaluators can read. */
-export interface QuotaFacts {
+export interface QuotaEvaluationContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   deviceClasses(): readonly DeviceClass[];
@@ -33,12 +33,12 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   /** Whether the request can change quota usage. */
   handles(request: QuotaRequest<T>): boolean;
   /** The resources of a quota that this evaluator measures. */
-  matching(names: readonly string[], facts: QuotaFacts): string[];
+  matching(names: readonly string[], facts: QuotaEvaluationContext): string[];
   /** Returns an error message if the object lacks a value that the quota requires. */
   missing?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
   inScope?(scope: ScopeRequirement, object: T): boolean;
-  usage(object: T, facts: QuotaFacts): ResourceList;
+  usage(object: T, facts: QuotaEvaluationContext): ResourceList;
 }
 
 /** Returns an object count quota name, such as `count/pods` or `count/deployments.apps`. */

@@ -6,7 +6,7 @@ import { resourceClaimEvaluator } from "./resourceclaims.js";
 import { serviceEvaluator } from "./services.js";
 
 export { chargeQuotas } from "./charge.js";
-export type { QuotaEvaluator as Evaluator, QuotaFacts } from "./evaluator.js";
+export type { QuotaEvaluationContext, QuotaEvaluator as Evaluator } from "./evaluator.js";
 export { calculateUsage } from "./measure.js";
 export { changesCharge } from "./replenish.js";
 

@@ -7,7 +7,7 @@ import { addQuantity, formatQuantity, parseQuantity, type Quantity } from "../..
 import type { ApiObject } from "../../../object.js";
 import type { ResourceList } from "../../../resource-list.js";
 import type { ResourceQuotaSpec } from "../../../schema/api/core.v1.js";
-import { coveredBy, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
+import { coveredBy, type QuotaEvaluationContext, type QuotaEvaluator } from "./evaluator.js";
 
 const ZERO = parseQuantity("0");
 
@@ -21,7 +21,7 @@ export interface QuotaResource {
 export function calculateUsage(
   spec: Partial<ResourceQuotaSpec>,
   resources: readonly QuotaResource[],
-  facts: QuotaFacts,
+  facts: QuotaEvaluationContext,
 ): ResourceList {
   const hard = Object.keys(spec.hard ?? {});
   // Sums are formatted once, at the end: a namespace may have thousands of pods.

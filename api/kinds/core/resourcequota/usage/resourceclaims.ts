@@ -17,7 +17,7 @@ import type {
   ExactDeviceRequest,
   ResourceClaim,
 } from "../../../schema/api/resource.v1.js";
-import { objectCountName, type QuotaEvaluator, type QuotaFacts } from "./evaluator.js";
+import { objectCountName, type QuotaEvaluationContext, type QuotaEvaluator } from "./evaluator.js";
 import { isExtendedQuotaName, podUsage } from "./pods.js";
 
 const GROUP = "resource.k8s.io";
@@ -33,11 +33,11 @@ const MAX_DEVICES = 32;
 const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
 
 /** The extended resource of a device class; "" for none. */
-const extendedResourceOf = (facts: QuotaFacts, className: string): string =>
+const extendedResourceOf = (facts: QuotaEvaluationContext, className: string): string =>
   facts.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
 
 /** Whether a device class provides a resource, by its own name or by the implicit one. */
-const isDeviceResource = (facts: QuotaFacts, resource: string): boolean =>
+const isDeviceResource = (facts: QuotaEvaluationContext, resource: string): boolean =>
   facts
     .deviceClasses()
     .some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
@@ -61,7 +61,7 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
  * Returns the usage already charged to the pod for whose extended resource this claim was created. Verifies that the
  * claim belongs to the pod.
  */
-function chargedToPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
+function chargedToPod(claim: ResourceClaim, facts: QuotaEvaluationContext): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
   const owner = ownerReferences?.find((ref) => ref.controller);
   if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
@@ -82,7 +82,7 @@ function chargedToPod(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
   return podClaims.some(earlier) ? {} : podUsage(pod, facts.now);
 }
 
-function usage(claim: ResourceClaim, facts: QuotaFacts): ResourceList {
+function usage(claim: ResourceClaim, facts: QuotaEvaluationContext): ResourceList {
   const out: Record<string, string> = { [COUNT]: "1" };
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
