@@ -49,7 +49,7 @@ const usageOf = (pod: Pod, container: ContainerSpec, load?: number): ComputeUsag
   memory: amountOf(pod, container, "memory"),
 });
 
-/** Usage of the pod's running containers by name, with sidecars. `load` (nanocores) goes to the first of them. */
+/** The usage of running containers and sidecars by name. `load` (nanocores) goes to the first container in the spec. */
 export function usageOfContainers(pod: Pod, load?: number): ReadonlyMap<string, ComputeUsage> {
   const running = new Set(statusesOf(pod).flatMap(({ name, state }) => (state?.running ? [name] : [])));
   const all = [...(pod.spec?.containers ?? []), ...(pod.spec?.initContainers ?? [])];

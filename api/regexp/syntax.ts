@@ -105,7 +105,7 @@ class RegExpParser {
 
   run(): RegExpNode {
     const { text } = this;
-    /** The start of the repetition that ended at the current position. */
+    /** The offset of the previous token if it was a repetition operator. */
     let repeated = -1;
     while (this.at < text.length) {
       const from = this.at;

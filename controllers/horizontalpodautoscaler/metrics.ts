@@ -58,7 +58,7 @@ function calculatorInput(
   return { ...context, resource, samples: samplesOf(metrics, resource, container) };
 }
 
-/** Formats memory as metrics-server does. */
+/** Formats a value in thousandths as a quantity. Memory is formatted as metrics-server does. */
 const amount = (resource: string, milli: number): string =>
   formatQuantity({ unscaled: BigInt(milli), scale: -3, format: resource === "memory" ? "BinarySI" : "DecimalSI" });
 

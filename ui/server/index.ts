@@ -28,7 +28,7 @@ interface ClusterSite extends PageSite {
   stop(): void;
 }
 
-/** The routes for a cluster. Its history is recorded from the first request for it. */
+/** Creates a cluster's routes. Recording starts at the first history request. */
 export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
   let stream: HistoryStream | undefined;
   return {

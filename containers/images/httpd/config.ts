@@ -78,7 +78,7 @@ export function listenersOf(files: ProcessFiles): readonly Listener[] {
       contextOf(identity);
     } catch (error) {
       if (!(error instanceof TlsError)) throw error;
-      // the reason is only in its log
+      // the real httpd writes the reason only to its error log
       throw new HttpdConfigError("AH00016: Configuration Failed\n");
     }
     return { port, root, identity };

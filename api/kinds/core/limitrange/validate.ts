@@ -17,7 +17,7 @@ function validateType(type: string, path: string): FieldError[] {
   return out;
 }
 
-/** Compares the lists of one item for one resource. */
+/** Checks that an item's min, max, defaults and ratio are consistent for one resource. */
 function validateResource(
   name: string,
   lists: Readonly<Record<"min" | "max" | "default" | "defaultRequest" | "maxLimitRequestRatio", WritableResourceList>>,

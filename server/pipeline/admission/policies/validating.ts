@@ -51,7 +51,7 @@ export function validatingPolicies(store: Store): AdmissionPlugin {
   };
 }
 
-/** The 403 of a policy, or the code and reason that the policy sets. */
+/** Creates the error for a denied request. The default is 422 Invalid, unless the policy sets another reason. */
 function policyDeniedError(
   attributes: AdmissionAttributes,
   policyLabel: string,

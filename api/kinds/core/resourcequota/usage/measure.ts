@@ -17,7 +17,7 @@ export interface QuotaResource {
   objects(): readonly ApiObject[];
 }
 
-/** The usage by name, for the names in `hard` that an evaluator measures. */
+/** Computes the usage of each resource in `spec.hard` that has an evaluator. */
 export function calculateUsage(
   spec: Partial<ResourceQuotaSpec>,
   resources: readonly QuotaResource[],

@@ -8,7 +8,7 @@ import type { ViSettings } from "./settings.js";
 
 export interface ViKey {
   readonly name: string;
-  /** For the key `paste`. */
+  /** The pasted text, if the key is `paste`. */
   readonly text?: string | undefined;
 }
 
