@@ -24,7 +24,7 @@ import {
   unwrapOptional,
 } from "./types.js";
 
-/** The fields of message types: undefined for an unknown type. */
+/** Looks up the fields of a message type. Returns undefined for an unknown type. */
 export type TypeProvider = (name: string) => { readonly field: (name: string) => CelType | undefined } | undefined;
 
 /** The variables and types that expressions may use. */
@@ -69,13 +69,13 @@ export class Checker {
     this.scopes = [env.variables];
   }
 
-  /** The type of the whole expression. */
+  /** Type-checks an expression and returns its type. */
   run(root: Expr): CelType {
     this.check(root);
     return this.typeOf(root);
   }
 
-  /** The type of a node after all type parameters are resolved. */
+  /** Returns the type of a node after all type parameters are resolved. */
   typeOf(e: Expr): CelType {
     return substitute(this.unifier.bindings, this.rawType(e), true);
   }
@@ -101,7 +101,7 @@ export class Checker {
     return ERROR;
   }
 
-  /** The type of the variable that a name resolves to. A leading dot means the outermost scope. */
+  /** Returns the type of the variable that a name resolves to. A leading dot means the outermost scope. */
   private lookup(e: Expr, name: string): CelType | undefined {
     const found = this.declared(name);
     if (found) this.names.set(e, name.replace(/^\./, ""));
@@ -124,7 +124,7 @@ export class Checker {
   }
 
   private check(e: Expr): void {
-    // Macros use a node twice: it is checked once, but its errors count twice.
+    // A macro can use the same node twice. Check the node only once, but count its errors for each use.
     const before = this.source.errorCount;
     if (this.types.has(e) && (!this.failed.has(e) || before > MAX_REPORTED)) return;
     this.types.set(e, this.typeFor(e));
@@ -189,7 +189,7 @@ export class Checker {
       const overloads = this.overloads(e.name);
       return overloads ? this.resolve(e, e.name, overloads, undefined) : this.undeclared(e.at, e.name);
     }
-    // `a.b.c()` is the function `a.b.c` when there is one, else `c` of the value `a.b`.
+    // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(e.target);
     const qualified = prefix === undefined ? undefined : this.overloads(`${prefix}.${e.name}`);
     if (qualified) return this.resolve(e, `${prefix}.${e.name}`.replace(/^\./, ""), qualified, undefined);
@@ -238,13 +238,13 @@ export class Checker {
     return ERROR;
   }
 
-  /** The common type of two values in a list or map. Another check reports mixed types in literals. */
+  /** Returns the common type of two values in a list or map. Another check reports mixed types in literals. */
   private join(previous: CelType | undefined, current: CelType): CelType {
     if (!previous) return current;
     return this.isAssignable([previous], [current]) ? mostGeneral(previous, current) : DYN;
   }
 
-  /** The type that an optional element (`?x`) adds. */
+  /** Returns the type that an optional element (`?x`) adds. */
   private optionalValue(e: Expr, type: CelType): CelType {
     const [value, wasOptional] = unwrapOptional(type);
     if (!wasOptional && !isDyn(value)) this.mismatch(e.at, optionalType(value), value);
@@ -295,7 +295,7 @@ export class Checker {
     return type;
   }
 
-  /** Types of the variables of a loop over `range`. */
+  /** Returns the types of the variables in a loop over `range`. */
   private loopTypes(range: Expr, hasTwoVariables: boolean): CelType[] {
     const type = substitute(this.unifier.bindings, this.rawType(range), false);
     const [first = DYN, second = DYN] = type.params;

@@ -263,7 +263,7 @@ export const PATCH_FUNCTIONS: ReadonlySet<string> = new Set(["jsonpatch.escapeKe
 
 const overloads = new Map<string, readonly Overload[]>();
 
-/** The overloads of a function. Its signatures are parsed on first use. */
+/** Returns the overloads of a function. Its signatures are parsed on first use. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
   const known = overloads.get(name);
   if (known) return known;
@@ -279,7 +279,7 @@ export const TYPE_NAMES: Readonly<Record<string, CelType>> = {
   bool: typeType(simpleType("bool")),
   bytes: typeType(simpleType("bytes")),
   double: typeType(simpleType("double")),
-  // Kubernetes' own names for these two types
+  // Kubernetes adds the short type names `duration` and `timestamp`.
   duration: typeType(simpleType("duration")),
   timestamp: typeType(simpleType("timestamp")),
   "net.CIDR": typeType(simpleType("net.CIDR")),

@@ -1,4 +1,7 @@
-/** Checks calls such as `'%d'.format([…])` whose two parts are literals. Source: cel-go ext/formatting.go. */
+/**
+ * Checks `format` calls whose format string and argument list are both literals, such as `'%d'.format([1])`. Source:
+ * cel-go ext/formatting.go.
+ */
 import { quote } from "../machinery/field.js";
 import type { Expr } from "./ast.js";
 import type { Checker } from "./checker.js";
@@ -43,7 +46,10 @@ class FormatStringError extends Error {
   }
 }
 
-/** The first part of an argument that a clause does not accept; `%s` also checks the parts of lists and maps. */
+/**
+ * Finds the first subexpression whose type is not in `kinds`. With `deep`, which `%s` uses, it also searches lists and
+ * maps.
+ */
 function findUnsupported(e: Expr, kinds: readonly TypeKind[], deep: boolean, checker: Checker): Expr | undefined {
   const { kind } = checker.typeOf(e);
   if (kind !== "dyn" && !kinds.includes(kind)) return e;
@@ -57,7 +63,7 @@ function findUnsupported(e: Expr, kinds: readonly TypeKind[], deep: boolean, che
   return undefined;
 }
 
-/** Reads a clause after its percent sign; returns its length. */
+/** Checks the formatting clause that follows a percent sign, and returns the clause's length. */
 function clause(text: string, arg: Expr, checker: Checker): number {
   const failed = (reason: string): FormatStringError =>
     new FormatStringError(`could not parse formatting clause: ${reason}`);
@@ -82,7 +88,7 @@ function clause(text: string, arg: Expr, checker: Checker): number {
   return i + 1;
 }
 
-/** The number of arguments that the text needs. */
+/** Counts the arguments that a format string consumes. */
 function countArguments(text: string, args: readonly Expr[], checker: Checker): number {
   let count = 0;
   for (let i = 0; i < text.length; ) {

@@ -1,6 +1,6 @@
 /**
- * CEL as Kubernetes compiles it: parsing, type check, checks of literals. Errors have the text of cel-go.
- * `evaluate/program.ts` runs compiled expressions, `cost/estimate.ts` estimates their cost. Source: apiserver
+ * Compiles CEL as Kubernetes does: parses an expression, checks its types and validates its literals. Error messages
+ * match cel-go. See `evaluate/program.ts` for evaluation and `cost/estimate.ts` for cost estimates. Source: apiserver
  * pkg/cel/environment (base.go, for new expressions of 1.36), pkg/admission/plugin/cel/compile.go.
  */
 import type { Expr } from "./ast.js";
@@ -21,7 +21,7 @@ export { type CelType as Type, typeText } from "./types.js";
  */
 interface EnvironmentOptions {
   readonly variables: Readonly<Record<string, string>>;
-  /** Message types by name; a function when the names are not known in advance. */
+  /** Message types by name. Use `dynamicTypes` if the names are not known in advance. */
   readonly types?: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly dynamicTypes?: TypeProvider;
   /** Whether `jsonpatch.escapeKey` is available. */

@@ -5,7 +5,7 @@
  */
 import type { CelSource } from "./source.js";
 
-/** In the order of the grammar, which is also the order in errors. */
+/** Token types in grammar order, which is also the order in which errors list them. */
 export const TOKENS = [
   "==", "!=", "in", "<", "<=", ">=", ">", "&&", "||", "[", "]", "{", "}", "(", ")", ".", ",", "-", "!", "?", ":", "+", "*", "/", "%", "true", "false",
   "null", "NUM_FLOAT", "NUM_INT", "NUM_UINT", "STRING", "BYTES", "IDENTIFIER", "ESC_IDENTIFIER", "EOF",
@@ -14,7 +14,7 @@ export type CelTokenKind = (typeof TOKENS)[number];
 
 export interface CelToken {
   readonly type: CelTokenKind;
-  /** Empty at the end of the text, and for a token that error recovery added. */
+  /** The token's source text. Empty for EOF and for tokens that error recovery inserted. */
   readonly text: string;
   readonly at: number;
 }
@@ -59,7 +59,7 @@ function endOfString(source: CelSource, start: number, raw: boolean): number {
   return long ? start + 2 : ~i;
 }
 
-/** The position within an escape sequence at which it becomes invalid. */
+/** Returns the position within an escape sequence at which it becomes invalid. */
 function badEscape(rest: string, at: number): number {
   const hex = /^[xXuU][0-9a-fA-F]*/.exec(rest)?.[0] ?? /^[0-3][0-7]?/.exec(rest)?.[0] ?? "";
   return at + hex.length;
@@ -71,7 +71,7 @@ function readString(source: CelSource, at: number): { end: number; bytes: boolea
   return { end: endOfString(source, at + prefix.length, /[rR]/.test(prefix)), bytes: /^[bB]/.test(prefix) };
 }
 
-/** All tokens, including the end token. */
+/** Splits the source into tokens, ending with EOF. */
 export function tokenize(source: CelSource): CelToken[] {
   const out: CelToken[] = [];
   const { chars } = source;

@@ -39,7 +39,7 @@ export function textValue(literal: string, bytes: boolean): { readonly value: st
 
 const INT_MAX = 2n ** 63n;
 
-/** The value of an int or uint literal without its suffix; undefined when it does not fit. */
+/** Parses an int or uint literal, given without its suffix. Returns undefined on overflow. */
 export function integer(text: string, negative: boolean, unsigned: boolean): bigint | undefined {
   const value = BigInt(text);
   if (unsigned) return value < 2n * INT_MAX ? value : undefined;

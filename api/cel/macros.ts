@@ -17,7 +17,7 @@ interface MacroCall {
 /** The result of a macro; undefined when the call does not match it. */
 type MacroExpansion = Expr | { readonly at: number; readonly error: string } | undefined;
 
-/** Macros by name, number of arguments and style. */
+/** Macros keyed by `name/argumentCount/isMethod`. */
 export type MacroSet = ReadonlyMap<string, (call: MacroCall) => MacroExpansion>;
 
 const ACCU = "@result";
@@ -58,7 +58,7 @@ class Builder {
       result,
     };
   }
-  /** Gives a value a name: a loop over an empty list whose accumulator has this name. */
+  /** Binds a value to a name, by building a loop over an empty list with that name as its accumulator. */
   bind(name: string, value: Expr, result: Expr): Expr {
     return this.loop({
       range: this.list(),
@@ -93,7 +93,7 @@ function quantify(b: Builder, kind: QuantifierMacro, range: Expr, vars: readonly
   return b.loop({ range, vars, init: b.literal("bool", all), condition, step, result: b.accu() });
 }
 
-/** Builds a loop that collects elements. Those that `filter` rejects leave the accumulator unchanged. */
+/** Builds a loop that collects elements. Elements that `filter` rejects leave the accumulator unchanged. */
 function collect(
   b: Builder,
   over: Pick<MacroLoop, "range" | "vars" | "init">,
@@ -104,7 +104,7 @@ function collect(
   return b.loop({ ...over, condition: b.literal("bool", true), step, result: b.accu() });
 }
 
-/** The single loop variable, or the error. */
+/** Returns the single loop variable, or the error. */
 function variable(e: Expr, message: string): string | { readonly at: number; readonly error: string } {
   if (e.kind !== "ident") return { at: e.at, error: message };
   return RESERVED_ACCUS.has(e.name)
@@ -166,7 +166,7 @@ function filter({ at, target, args }: MacroCall): MacroExpansion {
   );
 }
 
-/** transformList, transformMap and transformMapEntry. */
+/** Creates the `transformList`, `transformMap` or `transformMapEntry` macro. */
 function transform(into: "list" | "map" | "entry"): (call: MacroCall) => MacroExpansion {
   return ({ at, target, args }) => {
     const names = twoVariables(args[0], args[1]);
@@ -257,6 +257,6 @@ export const MACROS: MacroSet = new Map<string, (call: MacroCall) => MacroExpans
 /** `cel.bind`, which only some environments have. */
 export const BIND_MACRO: MacroSet = new Map([["bind/3/true", bind]]);
 
-/** The expansion of a call; undefined when no macro has its name. */
+/** Expands a call, or returns undefined if it matches no macro. */
 export const expandMacro = (macros: MacroSet, call: MacroCall): MacroExpansion =>
   macros.get(`${call.name}/${call.args.length}/${call.target !== undefined}`)?.(call);

@@ -1,6 +1,6 @@
 /**
- * Parses expressions, rule by rule of CEL's grammar. Choices follow ANTLR's prediction, and the states of the grammar
- * have ANTLR's numbers, so that syntax errors are those of cel-go. Source: cel-go parser/gen/CEL.g4, parser/parser.go.
+ * A recursive descent parser for CEL. It follows ANTLR's predictions and state numbers, so that its syntax errors match
+ * cel-go's. Source: cel-go parser/gen/CEL.g4, parser/parser.go.
  */
 import { type Expr, OPERATORS } from "./ast.js";
 import type { CelToken, CelTokenKind } from "./lexer.js";
@@ -66,7 +66,7 @@ class CelParser extends PrimaryParser {
     }
   }
 
-  /** conditionalOr and conditionalAnd: a chain of terms, as a balanced tree. */
+  /** Parses a chain of `||` or `&&` terms into a balanced tree (the rules conditionalOr and conditionalAnd). */
   private logical(op: "||" | "&&", state: number, follow: TokenSet): Expr {
     const or = op === "||";
     this.enterRule(op, state, follow);
@@ -240,7 +240,7 @@ class CelParser extends PrimaryParser {
 
 const MAX_CODE_POINTS = 100_000;
 
-/** The syntax tree of an expression; errors go to `source`. */
+/** Parses an expression into a syntax tree, and reports errors to `source`. */
 export function parse(source: CelSource, macros: MacroSet): Expr {
   if (source.chars.length <= MAX_CODE_POINTS) return new CelParser(source, macros).start();
   source.report(

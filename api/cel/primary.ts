@@ -38,7 +38,7 @@ const RESERVED = new Set(
 export const isNumber = (type: CelTokenKind): boolean => type === "NUM_INT" || type === "NUM_FLOAT";
 
 export abstract class PrimaryParser extends Recovery {
-  /** The errors in parsed parts; they are not reported when the parser gives up. */
+  /** Errors found in subexpressions that parsed. They are discarded if parsing is aborted. */
   protected readonly errors: [number, string][] = [];
 
   constructor(
@@ -105,7 +105,7 @@ export abstract class PrimaryParser extends Recovery {
     );
   }
 
-  /** Which alternative of `primary` follows: a name, a call, or a message. */
+  /** Looks ahead to decide whether an identifier, a call or a message literal follows. */
   private predictAlternative(): "ident" | "call" | "message" {
     const first = this.peek() === "." ? 2 : 1;
     if (this.peek(first) !== "IDENTIFIER") throw this.noViableAlternative(first);
@@ -188,7 +188,7 @@ export abstract class PrimaryParser extends Recovery {
     return { kind: "list", at: open.at, elements, optional };
   }
 
-  /** An optional trailing comma, and the closing bracket. */
+  /** Consumes an optional trailing comma and the closing bracket. */
   private close(sync: number, comma: number, state: number, bracket: "]" | "}"): void {
     this.sync(sync, next(",", bracket));
     if (this.peek() === ",") this.match(comma, ",", next(bracket));

@@ -1,6 +1,6 @@
 /**
- * ANTLR's error recovery: it drops one token, adds one, or skips tokens up to one that may follow. After a report it
- * stays silent until a token fits again. Source: antlr4 runtime error_strategy.go.
+ * Implements ANTLR's error recovery, which deletes a token, inserts a token, or skips ahead to a valid token. After an
+ * error, further errors are suppressed until a token matches. Source: antlr4 runtime error_strategy.go.
  */
 
 import { type CelToken, type CelTokenKind, TOKENS } from "./lexer.js";
@@ -36,7 +36,7 @@ const MAX_RECOVERIES = 30;
 const MAX_LOOKAHEAD = 256;
 const MAX_SYNTAX_ERRORS = 100;
 
-/** No alternative of a rule fits: the parser leaves the rule, and its caller continues after the skipped tokens. */
+/** Thrown when no alternative of a rule matches. The parser skips tokens and resumes in the calling rule. */
 class Mismatch extends Error {
   constructor(
     readonly offending: CelToken,
@@ -63,7 +63,7 @@ export class Recovery {
   private readonly follows: TokenSet[] = [];
   private readonly callers: [name: string, place: number][] = [];
   private readonly depths = new Map<string, number>();
-  /** The state of the grammar, by a number of mockube's own; only its identity matters. */
+  /** The current grammar state. The number is only compared for equality. */
   protected state = 0;
   private recovering = false;
   private lastErrorIndex = -1;
@@ -76,7 +76,7 @@ export class Recovery {
     private readonly tokens: readonly CelToken[],
   ) {}
 
-  /** Runs `read`; false when the parser gave up. */
+  /** Runs `read`, and returns false if parsing was aborted. */
   protected attempt(read: () => void): boolean {
     try {
       read();
@@ -99,7 +99,7 @@ export class Recovery {
     if (this.index < this.tokens.length - 1) this.index++;
   }
 
-  /** Enters a rule, after which the caller may continue with `follow`; pair it with `exitRule`. */
+  /** Enters a grammar rule. `follow` holds the tokens that may come after it. Must be paired with `exitRule`. */
   protected enterRule(name: string, state: number, follow: TokenSet): void {
     const depth = (this.depths.get(name) ?? 0) + 1;
     this.depths.set(name, depth);
@@ -116,7 +116,7 @@ export class Recovery {
     this.state = state;
   }
 
-  /** Handles an error in a rule: after a Mismatch it skips tokens and continues. */
+  /** Reports a Mismatch and skips tokens to recover. Rethrows other errors. */
   protected skip(e: unknown): void {
     if (!(e instanceof Mismatch)) throw e;
     if (!this.recovering) {
@@ -148,7 +148,7 @@ export class Recovery {
   }
 
   private syntaxError(token: CelToken, text: string): void {
-    // A reserved word in place of a name has the error of an older grammar, which did not know these words.
+    // For `true`, `false` or `null` used as a name, cel-go keeps the error message of its older grammar.
     const reserved = text.replace(
       /^no viable alternative at input '.(true|false|null)'/,
       "mismatched input '$1' expecting IDENTIFIER",
@@ -160,7 +160,7 @@ export class Recovery {
     this.source.report(token.at, `Syntax error: ${reserved}`);
   }
 
-  /** The tokens that may come next, including those after the rules that may end here. */
+  /** Returns the tokens that may come next, including those after the rules that may end here. */
   private expected(local: TokenSet): Set<CelTokenKind> {
     const out = new Set(local);
     for (let i = this.follows.length - 1; out.delete("epsilon") && i >= 0; i--)
@@ -190,7 +190,7 @@ export class Recovery {
 
   private recover(): void {
     this.countRecovery();
-    // An error at the same state and token again: one token must be skipped, or recovery would never end.
+    // If the error repeats at the same state and token, skip a token to avoid an infinite loop.
     if (this.lastErrorIndex === this.index && this.lastErrorStates.has(this.state)) this.consume();
     this.lastErrorIndex = this.index;
     this.lastErrorStates.add(this.state);

@@ -40,13 +40,13 @@ export class CelSource {
     this.dropped.push([start, end]);
   }
 
-  /** The text between two offsets, without the ranges that the lexer dropped. */
+  /** Returns the text between two offsets, without the ranges that the lexer dropped. */
   sliceWithoutDropped(start: number, end: number): string {
     const isDropped = (i: number): boolean => this.dropped.some(([from, to]) => i >= from && i < to);
     return this.chars.filter((_, i) => i >= start && i < end && !isDropped(i)).join("");
   }
 
-  /** Adds an error at an offset; one without an offset comes first. */
+  /** Records an error at an offset. Errors without an offset are printed first. */
   report(offset: number | undefined, message: string): void {
     this.count++;
     if (this.count > MAX_REPORTED) return;
@@ -88,7 +88,7 @@ export class CelSource {
     return `${head}\n | ${snippet.replaceAll("\t", " ")}\n | ${caret}${isWide(chars[Math.max(issue.column, 0)]) ? "\uff3e" : "^"}`;
   }
 
-  /** All errors, sorted by position. */
+  /** Formats all errors, sorted by position. */
   toString(): string {
     const sorted = [...this.issues].sort((a, b) => a.line - b.line || a.column - b.column);
     const lines = sorted.map((issue) => this.show(issue));

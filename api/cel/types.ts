@@ -42,10 +42,10 @@ export const typeType = (of: CelType): CelType => ({ kind: "type", name: "type",
 export const optionalType = (of: CelType): CelType => ({ kind: "opaque", name: "optional_type", params: [of] });
 export const structType = (name: string): CelType => simple("struct", name);
 export const paramType = (name: string): CelType => simple("param", name);
-/** The type of a literal, or a type with a single word as its name. */
+/** Returns the primitive type with this name, or else a message type. */
 export const simpleType = (word: string): CelType => SIMPLE[word] ?? structType(word);
 
-/** The text of a type in errors. Source: checker/format.go FormatCELType. */
+/** Formats a type for the type checker's errors. Source: checker/format.go FormatCELType. */
 export function formatType(t: CelType): string {
   switch (t.kind) {
     case "any":
@@ -58,7 +58,7 @@ export function formatType(t: CelType): string {
   }
 }
 
-/** The text of a whole expression's type. Source: types.Type String. */
+/** Formats an expression's result type. Source: types.Type String. */
 export function typeText(t: CelType): string {
   if (t.kind === "param") return `<${t.name}>`;
   return t.params.length === 0 ? t.name : `${t.name}(${t.params.map(typeText).join(", ")})`;
@@ -75,7 +75,7 @@ export const isExact = (a: CelType, b: CelType): boolean =>
     a.params.length === b.params.length &&
     a.params.every((p, i) => isExact(p, b.params[i])));
 
-/** The type inside an optional, and whether the type was optional. */
+/** Returns the type inside an optional, and whether the type was optional. */
 export const unwrapOptional = (t: CelType): [CelType, boolean] =>
   t.kind === "opaque" && t.name === "optional_type" ? [t.params[0] ?? DYN, true] : [t, false];
 
@@ -92,7 +92,7 @@ export class Unifier {
     this.bindings.set(name, type);
   }
 
-  /** Whether each type in `a` can be assigned to the one in `b`; binds parameters for this. */
+  /** Unifies the types in `a` and `b` pairwise, binding type parameters. Returns whether all pairs are assignable. */
   assign(a: readonly CelType[], b: readonly CelType[]): boolean {
     this.undo.length = 0;
     if (a.length === b.length && a.every((t, i) => isAssignable(this, t, b[i]))) return true;
@@ -129,7 +129,7 @@ function isEqualOrLessSpecific(a: CelType, b: CelType): boolean {
   return isExact(a, b);
 }
 
-/** The more general of two types that fit each other. */
+/** Returns the more general of two types that fit each other. */
 export const mostGeneral = (a: CelType, b: CelType): CelType => (isEqualOrLessSpecific(a, b) ? a : b);
 
 /** Whether parameter `t` does not occur in `within`: a type cannot contain itself. */

@@ -15,7 +15,7 @@ import { type CelType, formatType, unwrapOptional } from "./types.js";
 /** A node, and whether it is an argument of `format` or within one. */
 type ExprVisit = readonly [e: Expr, formatted: boolean];
 
-/** All nodes, parents first, in the order of the text. Shared nodes come once. */
+/** Lists all nodes in pre-order, visiting shared nodes once. */
 function nodes(root: Expr): ExprVisit[] {
   const out: ExprVisit[] = [];
   const seen = new Set<Expr>();

@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { Health, HealthCheckResponse_ServingStatus as ServingStatus } from "./generated/grpc/health/v1/health_pb.js";
 import { type GrpcService, implement } from "./service.js";
 
-/** `grpc.health.v1.Health`: for an unknown service, Check returns an error and Watch a status. */
+/** Implements `grpc.health.v1.Health`. For an unknown service, Check fails, whereas Watch reports a status. */
 export function healthService(names: readonly string[], serving: () => boolean): GrpcService {
   const statusOf = (service: string): ServingStatus => {
     if (service !== "" && !names.includes(service)) return ServingStatus.SERVICE_UNKNOWN;

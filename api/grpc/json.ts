@@ -1,5 +1,6 @@
 /**
- * Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are texts.
+ * Implements services with JSON instead of protobuf messages. In protobuf's JSON format, times and durations are
+ * strings.
  */
 import { once } from "node:events";
 import { type DescService, fromJson, type JsonValue, type Message, toJson } from "@bufbuild/protobuf";
@@ -26,7 +27,7 @@ interface GrpcCaller {
   readonly gone: AbortSignal;
 }
 
-/** Returns the response of a method, or several for a streaming one. */
+/** Handles a call. A streaming method returns an async iterable of responses. */
 export type JsonMethod = (fields: GrpcFields, caller: GrpcCaller) => Promise<GrpcJson | AsyncIterable<GrpcJson>>;
 
 type GrpcErrorStatus = Pick<StatusObject, "code" | "details">;
@@ -70,7 +71,7 @@ export function jsonService(
       const streaming: handleServerStreamingCall<Message, Message> = async (call) => {
         try {
           const responses = await invoke(call);
-          // tells the client that the call has begun
+          // Send the headers now, so that the client knows the stream has started.
           call.sendMetadata(new Metadata());
           if (isStream(responses))
             for await (const response of responses) if (!call.write(message(response))) await once(call, "drain");

@@ -50,7 +50,7 @@ const fileResponse = (file: FileDescriptorProto | undefined, what: string): Refl
     ? { case: "fileDescriptorResponse", value: { fileDescriptorProto: [toBinary(FileDescriptorProtoSchema, file)] } }
     : failure(status.NOT_FOUND, `${what} not found`);
 
-/** `services` lists all of the server's services, including the reflection services. */
+/** Creates the reflection services. `services` must list every service, including the reflection services. */
 export function reflectionServices(services: readonly DescService[]): GrpcService[] {
   const names = services.map(({ typeName }) => typeName).sort();
   const files = [

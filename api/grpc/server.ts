@@ -8,7 +8,7 @@ import { type GrpcService, serviceDefinition } from "./service.js";
 
 export { type handleUnaryCall, status } from "@grpc/grpc-js";
 
-/** All fields are in PEM. */
+/** PEM-encoded TLS credentials. */
 export interface GrpcTls {
   readonly key: string;
   readonly cert: string;
@@ -20,12 +20,12 @@ interface GrpcOptions {
   readonly services: readonly GrpcService[];
   /** Whether the health service reports SERVING. */
   readonly serving: () => boolean;
-  /** Undefined for plaintext. */
+  /** The TLS credentials, or undefined to serve plaintext. */
   readonly tls: GrpcTls | undefined;
 }
 
 function serverOf({ services, serving }: GrpcOptions): Server {
-  // errors are returned to the caller, and the library would also print them on stderr
+  // Silence grpc-js, which would otherwise print errors that we already return to the caller.
   setLogVerbosity(logVerbosity.NONE);
   const server = new Server();
   const descriptors = [...services.map(({ descriptor }) => descriptor), Health, ...REFLECTION_SERVICES];

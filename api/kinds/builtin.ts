@@ -10,7 +10,7 @@ function pluralOf(singular: string): string {
   return singular.endsWith("y") ? `${singular.slice(0, -1)}ies` : `${singular}s`;
 }
 
-/** The names and the schema of a built-in kind. They all follow from its apiVersion and its kind. */
+/** Derives a built-in kind's resource names and schema from its apiVersion and kind. */
 export function builtInKind(apiVersion: string, kind: string): KindNames {
   const [version, group = ""] = apiVersion.split("/").reverse() as [string, string?];
   const singular = kind.toLowerCase();

@@ -19,16 +19,16 @@ const kindKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.ki
  * replaces the lists rather than modifying them.
  */
 export class KindCatalogue {
-  /** The kinds that every cluster begins with: made once, and never changed. */
+  /** The immutable default catalogue, which is built once and shared by all clusters. */
   static #initial: KindCatalogue | undefined;
   /**
-   * Catalogues with the built-in kinds that clusters add at their start, shared by all clusters and forks that add the
-   * same list.
+   * Caches the default catalogue extended by a list of kinds, so that clusters and forks that add the same list share
+   * the result.
    */
   static readonly #extended = new WeakMap<readonly Kind[], KindCatalogue>();
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;
-  /** The kind that was found last for each name of a resource. */
+  /** Caches the last result of `find` for each resource name. */
   readonly #recent = new Map<string, Kind>();
   readonly #listeners = new Set<(change: KindChange) => void>();
   #lists: Lists | undefined;
@@ -58,7 +58,7 @@ export class KindCatalogue {
     return this.#derived.all;
   }
 
-  /** Each stored resource once: in its storage version or, where that is not served, in the preferred version. */
+  /** One kind per stored resource: the storage version if it is served, otherwise the preferred version. */
   get stored(): readonly Kind[] {
     return this.#derived.stored;
   }
@@ -78,7 +78,7 @@ export class KindCatalogue {
     return kind;
   }
 
-  /** The kind of a built-in resource that every Kubernetes version serves. */
+  /** Returns the kind of a built-in resource that every Kubernetes version serves. */
   require<T extends ApiObject>({ group, version, resource }: TypedResource<T>): Kind<T> {
     const kind = this.find(group, version, resource);
     if (!kind) throw new Error(`${resource} are not served`);

@@ -11,9 +11,9 @@ interface FieldTerm {
 export interface FieldSelector {
   readonly terms: readonly FieldTerm[];
   readonly empty: boolean;
-  /** `get` returns a field's value as text, "" when absent. */
+  /** Whether all terms match. `get` returns a field's string value, or "" if it is absent. */
   matches(get: (field: string) => string): boolean;
-  /** The only value that the selector allows for a field, if there is one. */
+  /** Returns the only value that the selector allows for a field, if there is one. */
   exact(field: string): string | undefined;
   toString(): string;
 }
@@ -21,7 +21,7 @@ export interface FieldSelector {
 /** A field selector that cannot be parsed; the message is upstream's. */
 export class FieldSelectorError extends Error {}
 
-/** Splits at commas without a backslash before them; the backslashes stay. */
+/** Splits a selector at unescaped commas, keeping the escape sequences. */
 function splitTerms(text: string): string[] {
   const out: string[] = [];
   let start = 0;
@@ -61,7 +61,7 @@ const escapeValue = (s: string): string => s.replace(/[\\,=]/g, "\\$&");
 
 function parseTerm(selector: string, term: string): FieldTerm {
   for (let i = 0; i < term.length; i++) {
-    // Longest first, so that "==" leaves no "=" in the value.
+    // Try longer operators first, so that "==" is not parsed as "=".
     const op = ["!=", "==", "="].find((candidate) => term.startsWith(candidate, i));
     if (op) return { field: term.slice(0, i), value: unescapeValue(term.slice(i + op.length)), not: op === "!=" };
   }

@@ -6,16 +6,14 @@ import { type FieldError, quote } from "../machinery/field.js";
 const isMap = (v: unknown): v is Record<string, unknown> =>
   typeof v === "object" && v !== null && !Array.isArray(v) && !(v instanceof RawText) && !(v instanceof NumberText);
 
-/**
- * Whether Go holds a number as an int64; larger integers are bigints here, and numbers written as floats stay floats.
- */
+/** Whether Go would decode a number as an int64. Numbers written with a fraction or exponent are floats. */
 export function isInt(v: unknown): boolean {
   if (!(v instanceof NumberText)) return typeof v === "bigint" || Number.isSafeInteger(v);
   const { whole } = v;
   return whole !== undefined && BigInt.asIntN(64, whole) === whole;
 }
 
-/** A float64 in fmt's `%v`: with an exponent from 1e+06 and below 1e-04. */
+/** Formats a float like Go's `%v`, with an exponent below 1e-04 and from 1e+06 upward. */
 export function goFloat(v: number): string {
   if (v === 0) return Object.is(v, -0) ? "-0" : "0";
   const [digits, exponent] = v.toExponential().split("e") as [string, string];
@@ -24,14 +22,14 @@ export function goFloat(v: number): string {
   return `${digits}e${size < 0 ? "-" : "+"}${String(Math.abs(size)).padStart(2, "0")}`;
 }
 
-/** A non-string scalar, which `%v` and `%#v` print the same way. */
+/** Formats a non-string scalar, for which Go's `%v` and `%#v` agree. */
 function goScalar(v: unknown): string {
   if (v instanceof RawText) return v.text;
   if (v instanceof NumberText) return isInt(v) ? String(BigInt(v.text)) : goFloat(v.value);
   return typeof v === "number" && !isInt(v) ? goFloat(v) : String(v === 0 ? 0 : v);
 }
 
-/** A decoded JSON value in fmt's `%v`: `map[a:1 b:[x y]]`, keys sorted, `<nil>` for null. */
+/** Formats a JSON value like Go's `%v`, as in `map[a:1 b:[x y]]`. */
 export function goPlain(v: unknown): string {
   if (v === null || v === undefined) return "<nil>";
   if (Array.isArray(v)) return `[${v.map(goPlain).join(" ")}]`;
@@ -44,7 +42,7 @@ export function goPlain(v: unknown): string {
   return goScalar(v);
 }
 
-/** A decoded JSON value in fmt's `%#v`. */
+/** Formats a JSON value like Go's `%#v`. */
 export function goSyntax(v: unknown): string {
   if (v === null || v === undefined) return "interface {}(nil)";
   if (Array.isArray(v)) return `[]interface {}{${v.map(goSyntax).join(", ")}}`;
@@ -57,7 +55,7 @@ export function goSyntax(v: unknown): string {
   return typeof v === "string" ? quote(v) : goScalar(v);
 }
 
-/** The Go type of a decoded JSON value (integers are int64), as reflection prints it; undefined for null. */
+/** Returns the Go type of a decoded JSON value (integers are int64), as reflection prints it, or undefined for null. */
 export function goTypeOf(v: unknown): string | undefined {
   if (v === null || v === undefined) return undefined;
   if (Array.isArray(v) || (v instanceof RawText && v.isArray)) return "[]interface {}";
@@ -67,7 +65,7 @@ export function goTypeOf(v: unknown): string | undefined {
   return typeof v === "boolean" ? "bool" : "string";
 }
 
-/** The name of a value's type in errors of encoding/json: `cannot unmarshal array into …`. */
+/** Returns the name of a value's type in errors of encoding/json, such as `cannot unmarshal array into …`. */
 export function jsonKind(v: unknown): string {
   if (v === null) return "null";
   if (Array.isArray(v) || (v instanceof RawText && v.isArray)) return "array";

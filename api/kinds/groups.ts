@@ -7,7 +7,7 @@ export interface ApiGroup {
 }
 
 /**
- * v2 before v1, v1 before v1beta1, v1beta1 before v1alpha1. Source: apimachinery pkg/version
+ * Orders API versions by Kubernetes priority, for example v2, v1, v1beta1, v1alpha1. Source: apimachinery pkg/version
  * CompareKubeAwareVersionStrings.
  */
 export function compareVersions(a: string, b: string): number {
@@ -22,8 +22,8 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /**
- * The server's own groups come first, by priority: the legacy group, then the one of APIServices. Other groups follow,
- * sorted by name.
+ * Returns a group's sort key. Built-in groups sort by priority, starting with the core group and
+ * apiregistration.k8s.io. Other groups share the last key and sort by name.
  */
 function sortKey(group: string): number {
   const priority = group === "apiregistration.k8s.io" ? 17999 : (builtInPriority(group, "")?.group ?? 0);

@@ -30,7 +30,7 @@ export interface TableColumn {
   readonly name: string;
   readonly type: "string" | "integer" | "number" | "boolean" | "date";
   readonly format?: string;
-  /** 0: always shown, 1: only with `-o wide`. */
+  /** 0 if the column is always shown, or 1 if it appears only with `-o wide`. */
   readonly priority?: number;
   readonly description?: string;
 }
@@ -44,11 +44,11 @@ export interface PrintContext {
 /** The table of a kind in `kubectl get`. Source: pkg/printers/internalversion. */
 export interface Printer<T extends ApiObject = ApiObject> {
   readonly columns: readonly TableColumn[];
-  /** The order of a list's rows, when they are not sorted by name. */
+  /** Compares two rows, for lists that are not sorted by name. */
   order?(a: T, b: T): number;
   /**
-   * Cells in the order of `columns`; a row may have conditions (a finished pod has
-   * `{type:"Completed",status:"True",reason,message}`).
+   * Builds a row, with cells in the order of `columns`. A row may also have conditions, such as Completed for a
+   * finished pod.
    */
   row(
     object: T,
@@ -63,7 +63,7 @@ export interface PrepareContext {
   readonly user: string;
   /** The cluster's Kubernetes version, set only on creates. Defaults to the newest. */
   readonly release?: Release;
-  /** Further data about the user, on creates only. */
+  /** The user's UID. Like `groups` and `extra`, it is set only on creates. */
   readonly uid?: string;
   readonly groups?: readonly string[];
   readonly extra?: Readonly<Record<string, readonly string[]>>;
@@ -87,7 +87,7 @@ export interface FieldRules {
 export interface ViewSubresource<T extends ApiObject = ApiObject> extends FieldRules {
   readonly name: string;
   readonly verbs: readonly Verb[];
-  /** Never returned as a table. */
+  /** Set if the subresource cannot be returned as a Table. */
   readonly tableless?: true;
   /**
    * Keeps the fields of `object` that the subresource may change, and resets all others to `old`. May edit `object` in
@@ -95,30 +95,30 @@ export interface ViewSubresource<T extends ApiObject = ApiObject> extends FieldR
    */
   prepareForUpdate(object: T, old: T, ctx: PrepareContext): void;
   validateUpdate(object: T, old: T): FieldError[];
-  /** Warnings of the subresource's strategy. */
+  /** Returns warnings of the subresource's strategy. */
   warningsOnUpdate?(object: T, old: T): string[];
 }
 
-/** `/scale`: the fields with replicas and selector. */
+/** Accessors for the fields that the scale subresource exposes. */
 export interface ScaleSubresource<T extends ApiObject = ApiObject> {
-  /** Default `spec`, `replicas`. */
+  /** The path of the replicas field. Defaults to `["spec", "replicas"]`. */
   readonly replicasPath?: readonly string[];
   /** The path by apiVersion for kinds with several versions, null for versions without scale. */
   readonly replicasPaths?: Readonly<Record<string, readonly string[] | null>>;
   /** Returns Go's error message if the scale fields are invalid, which can happen in custom objects. */
   fault?(object: T): string | undefined;
-  /** Undefined if the field is absent; built-in kinds have a default for it. */
+  /** Returns the desired replicas, or undefined if unset. Built-in kinds always have a default. */
   getReplicas(object: T): number | undefined;
   setReplicas(object: T, replicas: number): void;
   getStatusReplicas(object: T): number;
-  /** The label selector in its string form. */
+  /** Returns the label selector in its string form. */
   getSelector(object: T): string;
 }
 
 /** Grace periods on deletion; only pods have them. */
 export interface GracefulDeletion<T extends ApiObject = ApiObject> {
   /**
-   * The grace period in seconds; undefined to delete at once. `requested` is DeleteOptions.gracePeriodSeconds.
+   * Returns the grace period in seconds; undefined to delete at once. `requested` is DeleteOptions.gracePeriodSeconds.
    * Source: pkg/registry/core/pod strategy CheckGracefulDelete.
    */
   gracePeriod(object: T, requested: number | undefined): number | undefined;
@@ -169,28 +169,26 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly shortNames?: readonly string[];
   readonly categories?: readonly string[];
   readonly namespaced: boolean;
-  /** Default `ALL_VERBS`. */
+  /** The supported verbs. Defaults to `ALL_VERBS`. */
   readonly verbs?: readonly Verb[];
   /** The schema of its objects. */
   readonly schema: KindSchema;
   /**
-   * etcd's path below /registry when it is not the plural: `services/specs`, `minions`. Without slashes at the ends.
+   * The etcd path below /registry, if it differs from the resource name, as in `services/specs` or `minions`. It has no
+   * leading or trailing slash.
    */
   readonly storagePath?: string;
   /** The kind of the list when it is not kind + "List". */
   readonly listKind?: string;
-  /**
-   * Objects are not stored but computed for each read (ComponentStatus), by a hook of the resource in the pipeline.
-   * They are read-only.
-   */
+  /** Set for read-only kinds such as ComponentStatus, whose objects a pipeline hook computes on each read. */
   readonly computed?: true;
   /**
-   * The version that upstream stores, when it is not served: the hash in discovery depends on it. Source:
-   * default_storage_factory_builder.go.
+   * Upstream's storage version, if that version is not served. It determines the storageVersionHash in discovery.
+   * Source: default_storage_factory_builder.go.
    */
   readonly storageVersion?: string;
   /**
-   * The JSON that upstream stores, when it does not store the object as protobuf: the size limit of etcd applies to it.
+   * Returns the stored representation, for kinds that upstream stores as JSON. etcd's size limit applies to the result.
    */
   storedJson?(object: T): ApiObject;
   /**
@@ -203,7 +201,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    * objects. Source: runtime.Scheme's conversions.
    */
   readonly storedAs?: StoredAs<T>;
-  /** Only for custom kinds. */
+  /** The CRD's versions. Set only for custom kinds. */
   readonly versions?: Versions;
 
   /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
@@ -216,8 +214,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   readonly hiddenAnnotations?: readonly string[];
   /**
-   * A rule for the object's name; default is DNS subdomain. Returns the errors, [] for a valid name. `prefix` when the
-   * name is a generateName.
+   * Validates the object's name and returns error messages. `prefix` is true for a generateName. By default, names must
+   * be DNS subdomains.
    */
   validateName?(name: string, prefix: boolean, object?: T): string[];
   /**
@@ -248,7 +246,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   validate?(object: T, metadataErrors?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
   validateUpdate?(object: T, old: T): FieldError[];
-  /** Texts for Warning headers. `old` is set on updates. */
+  /** Returns the messages for Warning headers. `old` is set on updates. */
   warnings?(object: T, old?: T): string[];
   /**
    * When to increment metadata.generation. "spec" does so for any change outside metadata and status, and "none" leaves
@@ -272,8 +270,8 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly deleteWarning?: string;
 
   /**
-   * Field selectors besides metadata.name and metadata.namespace, each a function of the object (the zero value as text
-   * when absent).
+   * Getters for selectable fields other than metadata.name and metadata.namespace. For an absent field, a getter
+   * returns its zero value as a string.
    */
   readonly selectable?: Readonly<Record<string, KindHook<[object: T], string>>>;
   /** Overrides the error message for an unsupported field selector. */
@@ -282,7 +280,7 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly scale?: ScaleSubresource<T>;
   /** Subresources that are views of the same object. */
   readonly views?: readonly ViewSubresource<T>[];
-  /** Other subresources: discovery lists them; the pipeline finds the handler by name. */
+  /** Subresources with custom handlers, which the pipeline looks up by name. Discovery lists them too. */
   readonly connect?: readonly {
     readonly name: string;
     readonly kind: string;
@@ -304,7 +302,7 @@ export const apiVersionOf = (kind: Pick<Kind, "group" | "version">): string =>
 /** Returns the group of an apiVersion: `apps` for `apps/v1`, and "" for `v1`. */
 export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max(apiVersion.lastIndexOf("/"), 0));
 
-/** The kind in its stored version, usually the kind itself. */
+/** Returns the kind in its stored version, usually the kind itself. */
 export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
 
 /** Whether a webhook converts between the versions of a kind, so that reading its objects may have to wait. */
@@ -317,7 +315,7 @@ export function convert(object: ApiObject, from: Kind, to: Kind): ApiObject {
   return to.storedAs ? to.storedAs.fromStored(stored) : stored;
 }
 
-/** Storage prefix with slashes at both ends: `/registry/pods/`. */
+/** Returns a kind's storage key prefix, such as `/registry/pods/`. */
 export const storagePrefix = (kind: Kind): string => {
   let prefix = prefixes.get(kind);
   if (prefix === undefined) {
@@ -330,6 +328,6 @@ export const storagePrefix = (kind: Kind): string => {
 /** Cached, because every request needs several prefixes, and a reused string is a faster map key. */
 const prefixes = new WeakMap<Kind, string>();
 
-/** Storage key: `/registry/pods/default/web-0`, `/registry/minions/node-0`. */
+/** Returns an object's storage key, such as `/registry/pods/default/web-0`. */
 export const storageKey = (kind: Kind, namespace: string, name: string): string =>
   kind.namespaced ? `${storagePrefix(kind)}${namespace}/${name}` : storagePrefix(kind) + name;

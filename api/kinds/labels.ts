@@ -28,7 +28,7 @@ export interface Selector {
   readonly requirements: readonly LabelRequirement[];
   /** True when it selects everything. */
   readonly empty: boolean;
-  /** True when it can select nothing: the selector of a missing LabelSelector. */
+  /** Whether the selector matches nothing, which is the case for a missing LabelSelector. */
   readonly nothing: boolean;
   matches(labels: OptionalLabels): boolean;
   toString(): string;
@@ -208,7 +208,7 @@ class SelectorParser {
     }
   }
 
-  /** "in" and "notin" are operators only after a key. */
+  /** Peeks at the next token. "in" and "notin" are treated as identifiers unless `operators` is set. */
   private lookahead(operators = false): ScannedItem {
     const item = this.items[Math.min(this.position, this.items.length - 1)];
     return !operators && (item.token === "in" || item.token === "notin")
@@ -303,8 +303,8 @@ export const parseLabelSelector = (text: string): Selector =>
   text === "" ? EVERYTHING : selectorOf(new SelectorParser(text).parse());
 
 /**
- * A selector for exact matches, without validation: the `spec.selector` of a Service or a ReplicationController. A
- * missing or empty set selects everything.
+ * Returns a selector for exact matches, without validation: the `spec.selector` of a Service or a
+ * ReplicationController. A missing or empty set selects everything.
  */
 export const selectorFromSet = (set: OptionalLabels): Selector =>
   selectorOf(Object.entries(set ?? {}).map(([key, value]) => ({ key, operator: "=", values: [value] })));

@@ -1,6 +1,9 @@
 /** Finds the word that a user probably meant. */
 
-/** The edit distance: how many letters must be added, removed, changed or swapped to turn one word into the other. */
+/**
+ * Returns the edit distance: how many letters must be added, removed, changed or swapped to turn one word into the
+ * other.
+ */
 function distance(a: string, b: string): number {
   let [before, last] = [[] as number[], Array.from({ length: b.length + 1 }, (_, i) => i)];
   for (let i = 1; i <= a.length; i++) {
@@ -19,7 +22,7 @@ function distance(a: string, b: string): number {
 /** Longer strings are unlikely to be typed by hand, and are not compared. */
 const MAX_WORD_LENGTH = 64;
 
-/** The closest word within `maxDistance` edits, if any. */
+/** Returns the closest word within `maxDistance` edits, if any. */
 export function nearest(
   word: string,
   words: Iterable<string>,
@@ -38,8 +41,8 @@ export function nearest(
 }
 
 /**
- * The known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be valid:
- * `routes` is not a typo of `roles`.
+ * Returns the known word of which `word` is probably a typo. Stricter than `nearest`, because an unknown word may be
+ * valid: `routes` is not a typo of `roles`.
  */
 export const correctTypo = (word: string, words: Iterable<string>): string | undefined =>
   nearest(word, words, word.length < 4 ? 0 : word.length < 12 ? 1 : 2);

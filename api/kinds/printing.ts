@@ -6,7 +6,7 @@ import type { PrintContext, Printer, TableColumn } from "./kind.js";
 import type { ApiObject } from "./object.js";
 import type { PodSpec } from "./schema/api/core.v1.js";
 
-/** Column descriptions have the API's own text, because every Table contains them. */
+/** Column descriptions match upstream's wording, because every Table response includes them. */
 const NAME_TEXT =
   "Name must be unique within a namespace. Is required when creating resources, although some resources may allow a client to request the generation of an appropriate name automatically. Name is primarily intended for creation idempotence and configuration definition. Cannot be updated. More info: https://kubernetes.io/docs/concepts/overview/working-with-objects/names#names";
 const CREATED_TEXT =
@@ -29,7 +29,7 @@ export const IMAGES_COLUMN: TableColumn = {
   description: "Images referenced by each container in the template.",
 };
 
-/** A column; `wide` ones are shown only with `-o wide`. */
+/** Defines a column. A `wide` column appears only with `-o wide`. */
 export const column = (name: string, type: TableColumn["type"], description: string, wide = false): TableColumn => ({
   name,
   type,
@@ -60,7 +60,7 @@ export function humanDuration(ms: number): string {
   return `${years}y`;
 }
 
-/** The age of a timestamp, `<unknown>` without one. `now` in milliseconds since the epoch. */
+/** Returns the age of a timestamp, `<unknown>` without one. `now` in milliseconds since the epoch. */
 export function translateTimestampSince(now: number, timestamp: string | null | undefined): string {
   return timestamp ? humanDuration(now - Date.parse(timestamp)) : "<unknown>";
 }
@@ -74,7 +74,7 @@ export function formatLabels(labels: Readonly<Record<string, string>> | null | u
   return pairs.length > 0 ? pairs.sort().join(",") : "<none>";
 }
 
-/** Names and images of a pod spec's containers, comma-joined, for the wide columns. */
+/** Returns the names and images of a pod spec's containers, comma-joined, for the wide columns. */
 export function containerCells(spec: PodSpec | undefined): [string, string] {
   const containers = spec?.containers ?? [];
   return [containers.map((c) => c.name ?? "").join(","), containers.map((c) => c.image ?? "").join(",")];

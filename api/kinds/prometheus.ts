@@ -20,7 +20,7 @@ export class Histogram {
     }
   }
 
-  /** `labels` is the text between the braces. */
+  /** Formats the histogram's samples. `labels` holds the formatted labels, without braces. */
   lines(name: string, labels: string): string[] {
     const more = labels && `${labels},`;
     const all = labels && `{${labels}}`;
@@ -70,7 +70,7 @@ function linesOf(name: string, { labels = {}, value, time }: MetricSample): stri
   return [`${name}${written && `{${written}}`} ${goFloat(value)}${time === undefined ? "" : ` ${time}`}`];
 }
 
-/** Metric families sorted by name; those without samples are left out. */
+/** Formats metric families in name order, omitting families without samples. */
 export const formatMetrics = (families: readonly MetricFamily[]): string =>
   families
     .filter(({ samples }) => samples.length > 0)

@@ -1,7 +1,6 @@
 /**
- * The built-in kinds: a new kind is a folder and a line here. Within a group version they have discovery's order, which
- * is alphabetical.
- * A kind is served only when the parts that act on its objects exist.
+ * Lists the built-in kinds, alphabetically within each group version as in discovery. To add a kind, create its folder
+ * and list it here, once the components that act on its objects exist.
  */
 import { mutatingAdmissionPolicy } from "./admissionregistration/mutatingadmissionpolicy/index.js";
 import { mutatingAdmissionPolicyBinding } from "./admissionregistration/mutatingadmissionpolicybinding/index.js";

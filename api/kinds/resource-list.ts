@@ -18,19 +18,19 @@ export type WritableResourceList = Record<string, string>;
 /** A possibly absent resource list with untyped values. */
 export type SomeList = Readonly<Record<string, unknown>> | null | undefined;
 
-/** One quantity of a list. Clients choose the names, so inherited properties of JavaScript objects do not count. */
+/** Looks up a quantity by name. Ignores inherited properties, because clients choose the names. */
 export function amountOf(list: SomeList, name: string): string | undefined {
   const value = list && Object.hasOwn(list, name) ? list[name] : undefined;
   return value === undefined ? undefined : String(value);
 }
 
-/** Entries sorted by name; Go's order is random. */
+/** Returns a list's entries sorted by name. Upstream's order is random. */
 export const sortedAmounts = (list: SomeList): [string, string][] =>
   Object.entries(list ?? {})
     .map(([name, value]): [string, string] => [name, String(value)])
     .sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** The list with all quantities in canonical form. */
+/** Returns the list with all quantities in canonical form. */
 export const listOf = (list: SomeList): ResourceList =>
   Object.fromEntries(sortedAmounts(list).map(([name, amount]) => [name, canonicalQuantity(amount)]));
 
@@ -70,7 +70,7 @@ export function subtractLists(a: SomeList, b: SomeList): ResourceList {
   return out;
 }
 
-/** Only the entries in `names`. */
+/** Keeps only the resources in `names`. */
 export function maskList(list: ResourceList, names: Iterable<string>): ResourceList {
   const wanted = new Set(names);
   return Object.fromEntries(Object.entries(list).filter(([name]) => wanted.has(name)));
@@ -79,7 +79,7 @@ export function maskList(list: ResourceList, names: Iterable<string>): ResourceL
 export const withoutZeros = (list: ResourceList): ResourceList =>
   Object.fromEntries(Object.entries(list).filter(([, amount]) => !isZeroQuantity(amount)));
 
-/** Whether both have the same names with equal quantities, however these are written. */
+/** Whether two lists have the same resources and equal quantities, regardless of notation. */
 export function equalLists(a: SomeList, b: SomeList): boolean {
   const [left, right] = [sortedAmounts(a), sortedAmounts(b)];
   return (
@@ -88,7 +88,7 @@ export function equalLists(a: SomeList, b: SomeList): boolean {
   );
 }
 
-/** The names in both lists for which `list` exceeds `bounds`. */
+/** Returns the names in both lists for which `list` exceeds `bounds`. */
 export const findExceededResources = (list: ResourceList, bounds: ResourceList): string[] =>
   sortedAmounts(bounds).flatMap(([name, bound]) => {
     const amount = amountOf(list, name);

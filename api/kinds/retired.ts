@@ -15,7 +15,7 @@ const RETIRED = new Set(
  */
 export const isRetiredVersion = (apiVersion: string): boolean => RETIRED.has(apiVersion);
 
-/** The Go package of a group's internal types. */
+/** Returns the Go package of a group's internal types. */
 export const internalPackage = (group: string): string =>
   group === "" || group === "events.k8s.io" ? "core" : group.split(".")[0];
 

@@ -6,11 +6,11 @@ import { isObject, jsonKind } from "./go-fmt.js";
 export const REVIEW_VERSIONS = ["v1", "v1beta1"] as const;
 export type ReviewVersion = (typeof REVIEW_VERSIONS)[number];
 
-/** The first version that both a webhook and mockube know. */
+/** Returns the first version that both a webhook and mockube know. */
 export const knownReviewVersion = (versions: readonly string[] | null | undefined): ReviewVersion | undefined =>
   versions?.find((version): version is ReviewVersion => (REVIEW_VERSIONS as readonly string[]).includes(version));
 
-/** A GroupVersionKind as Go prints it: `apiextensions.k8s.io/v1, Kind=ConversionReview`. */
+/** Formats a GroupVersionKind as Go does, as in `apiextensions.k8s.io/v1, Kind=ConversionReview`. */
 export const kindText = (apiVersion: string, kind: string): string =>
   `${apiVersion.includes("/") ? apiVersion : `/${apiVersion}`}, Kind=${kind}`;
 

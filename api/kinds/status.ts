@@ -26,7 +26,7 @@ export function keepStatus<T extends SpecAndStatus>(object: T, old: T): void {
 /** The reset fields of a status subresource that cannot write metadata. */
 export const SPEC_AND_METADATA = [["spec"], ["metadata"]] as const;
 
-/** For a status subresource that cannot write metadata. */
+/** Options for a status subresource that ignores metadata changes. */
 export const FIXED_METADATA = { resetFields: SPEC_AND_METADATA, prepareForUpdate: resetMetadataForStatus } as const;
 
 export function emptyStatus(object: SpecAndStatus): void {

@@ -1,7 +1,4 @@
-/**
- * The encoding of a file that begins with these bytes: UTF-8, or UTF-16 with a byte order mark, as Windows PowerShell
- * writes it.
- */
+/** Detects a file's encoding. It is UTF-8 unless there is a UTF-16 byte order mark, which Windows PowerShell writes. */
 export const encodingOf = ([first, second]: Uint8Array): string =>
   first === 0xff && second === 0xfe ? "utf-16le" : first === 0xfe && second === 0xff ? "utf-16be" : "utf-8";
 
@@ -17,7 +14,7 @@ export function compressionOf(bytes: Uint8Array): string | undefined {
   return Object.entries(SIGNATURES).find(([, signature]) => new RegExp(`^${signature}`).test(start))?.[0];
 }
 
-/** Throws an error that names the cause if a file that begins with these bytes is not text in a supported encoding. */
+/** Checks a file's first bytes, and throws a descriptive error unless they are text in a supported encoding. */
 export function assertText(bytes: Uint8Array, file: string): void {
   const compression = compressionOf(bytes);
   if (compression) throw new Error(`${file}: this file is compressed with ${compression}. Decompress it first`);
@@ -27,7 +24,7 @@ export function assertText(bytes: Uint8Array, file: string): void {
     );
 }
 
-/** Decodes a file that a user wrote. Other encodings are rejected, because mockube cannot know which one it is. */
+/** Decodes a user's UTF-8 or UTF-16 file. Other encodings are rejected, because they cannot be detected. */
 export function textOfFile(bytes: Uint8Array, file: string): string {
   assertText(bytes, file);
   try {

@@ -72,7 +72,7 @@ function parseInstant(text: string, layout: string): Instant {
     nanos = Number(rest.slice(1, 7)) * 1000;
     rest = rest.slice(7);
   } else {
-    // A fraction is accepted where the layout has none.
+    // Go accepts fractional seconds even if the layout has none.
     const fraction = /^[.,](\d+)/.exec(rest);
     if (fraction) {
       nanos = Number(fraction[1].slice(0, 9).padEnd(9, "0"));
@@ -106,7 +106,7 @@ const CANONICAL = /^\d{4}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-
 // a one-entry cache: objects that are written together usually have the same timestamps
 let lastCanonical = "";
 
-/** metav1.Time in canonical form: UTC, whole seconds. null for Go's zero time. Throws TimeError. */
+/** Normalizes a metav1.Time to UTC and whole seconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalTime(text: string): string | null {
   if (text === lastCanonical) return text;
   if (CANONICAL.test(text) && !text.startsWith("0")) {
@@ -117,7 +117,7 @@ export function canonicalTime(text: string): string | null {
   return millis === ZERO && nanos === 0 ? null : `${seconds(millis)}Z`;
 }
 
-/** metav1.MicroTime in canonical form: UTC, six digits. null for Go's zero time. Throws TimeError. */
+/** Normalizes a metav1.MicroTime to UTC and microseconds. Returns null for Go's zero time. Throws TimeError. */
 export function canonicalMicroTime(text: string): string | null {
   const { millis, nanos } = parseInstant(text, RFC3339_MICRO);
   if (millis === ZERO && nanos === 0) return null;
@@ -129,14 +129,14 @@ export function canonicalMicroTime(text: string): string | null {
  */
 export const ZERO_TIME = "0001-01-01T00:00:00Z";
 
-/** A time as Go writes it in JSON, and so in errors. */
+/** Converts a missing or zero time to null, as Go prints it in JSON and errors. */
 export const timeOrNull = (text: string | null | undefined): string | null =>
   text === ZERO_TIME ? null : (text ?? null);
 
-/** Milliseconds since the epoch → metav1.Time. */
+/** Formats epoch milliseconds as a metav1.Time. */
 export const formatTime = (millis: number): string => `${seconds(millis)}Z`;
 
-/** metav1.Time or MicroTime → milliseconds since the epoch (NaN for an invalid time). */
+/** Parses a metav1.Time or MicroTime to epoch milliseconds. Returns NaN if it is invalid. */
 export const parseTime = (text: string): number => Date.parse(text);
 
 const UNIT_NANOS: Readonly<Record<string, number>> = {

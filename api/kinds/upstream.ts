@@ -1,7 +1,7 @@
 /**
- * Every resource and subresource that kube-apiserver 1.36 serves with default flags: its name, scope and kind, and its
- * verbs unless it has all eight (a subresource: get, patch, update). Groups are in discovery's order. Source:
- * api/discovery of Kubernetes 1.36, without the versions that pkg/controlplane/instance.go disables.
+ * The resources and subresources that kube-apiserver 1.36 serves by default, in discovery order. Each entry is `name
+ * scope kind [verbs]`. Verbs default to all eight, or to get, patch and update for a subresource. Source: api/discovery
+ * of Kubernetes 1.36, without the versions that pkg/controlplane/instance.go disables.
  */
 const RESOURCES: Readonly<Record<string, readonly string[]>> = {
   v1: [
@@ -145,7 +145,7 @@ const RESOURCES: Readonly<Record<string, readonly string[]>> = {
 export interface UpstreamResource {
   readonly group: string;
   readonly version: string;
-  /** `pods` or `pods/log`. */
+  /** The resource or subresource name, such as `pods` or `pods/log`. */
   readonly name: string;
   readonly namespaced: boolean;
   readonly kind: string;

@@ -5,12 +5,12 @@ export const ENGINE_ERRORS = [TypeError, RangeError, SyntaxError, ReferenceError
 
 const isEngineError = (error: unknown): boolean => ENGINE_ERRORS.some((type) => error instanceof type);
 
-/** Some of our errors are not an `Error`, to save the cost of a stack trace. */
+/** Returns an error's message. Some of our errors do not extend `Error`, to avoid the cost of a stack trace. */
 const messageOf = (error: unknown): string => (error as Partial<Error> | undefined)?.message ?? String(error);
 
 const HIDDEN = "unexpected error in mockube";
 
-/** An error's message, safe to send to a client even if it quotes an engine error as its cause. */
+/** Returns an error's message, safe to send to a client even if it quotes an engine error as its cause. */
 export function publicMessage(error: unknown): string {
   if (isEngineError(error)) return HIDDEN;
   const cause = error instanceof Error ? error.cause : undefined;

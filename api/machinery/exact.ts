@@ -36,7 +36,7 @@ export class RawText {
   get isArray(): boolean {
     return this.text.startsWith("[");
   }
-  /** Code that writes JSON without `stringify` gets the nearest JavaScript value. */
+  /** Aborts the fast path of `jsonText`. Other callers of JSON.stringify get the parsed value, which may be lossy. */
   toJSON(): unknown {
     if (writing) throw INEXACT;
     return JSON.parse(this.text);
@@ -68,7 +68,7 @@ export function stringifyLossless(value: unknown): string {
   const kept = (value instanceof ExactEntries ? value.list : Object.entries(value)).filter(
     ([, item]) => item !== undefined,
   );
-  // JavaScript puts keys that look like indexes first; only maps have them, and Go sorts the keys of maps
+  // JavaScript moves integer-like keys to the front. Such keys occur only in maps, so restore Go's sorted order.
   if (!(value instanceof ExactEntries) && kept.some(([key]) => isIndex(key))) kept.sort(([a], [b]) => byBytes(a, b));
   return `{${kept.map(([key, item]) => `${JSON.stringify(key)}:${stringifyLossless(item)}`).join(",")}}`;
 }
@@ -90,7 +90,7 @@ export function jsonText(value: unknown): { readonly text: string; readonly loss
   return { text: /"\d+":/.test(text) ? stringifyLossless(value) : text, lossy: false };
 }
 
-/** JSON text without whitespace between tokens. */
+/** Removes the whitespace between JSON tokens. */
 export function compact(text: string): string {
   if (!/\s/.test(text)) return text;
   return text.replace(/("(?:[^"\\]|\\.)*")|\s+/g, (_, string: string | undefined) => string ?? "");
@@ -103,7 +103,7 @@ export function setOwnProperty(out: Record<string, unknown>, key: string, value:
   else out[key] = value;
 }
 
-/** A modifiable copy of a JSON tree; structuredClone is several times slower for these. */
+/** Deep-copies a JSON value, several times faster than structuredClone. */
 export function cloneJson<T>(value: T): T {
   if (Array.isArray(value)) return value.map(cloneJson) as T;
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)

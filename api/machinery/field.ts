@@ -1,6 +1,6 @@
 /**
- * Validation errors with the texts of apimachinery's util/validation/field. Validators return a list of `FieldError`s;
- * the pipeline makes one 422 Status of it, with all of them in its message and its causes.
+ * Validation errors with the messages of apimachinery's util/validation/field. Validators return `FieldError` lists,
+ * which the pipeline combines into one 422 Status.
  */
 
 import { goJson } from "./go-json.js";
@@ -35,7 +35,7 @@ export const EMPTY_PATH = "[]";
 export const isPrintable = (ch: string): boolean =>
   (ch >= " " && ch <= "~") || /^[\p{L}\p{M}\p{N}\p{P}\p{S}]$/u.test(ch);
 
-/** A string in Go's %q: with quotes and escapes as strconv.Quote writes them. */
+/** Quotes a string like Go's %q (strconv.Quote). */
 export function quote(s: string): string {
   if (/^[ !#-[\]-~]*$/.test(s)) return `"${s}"`;
   let out = '"';
@@ -58,8 +58,8 @@ export function quote(s: string): string {
 }
 
 /**
- * The text of a value in a field.Error: strings in quotes, numbers and booleans without, missing pointers as `null`,
- * structs, maps and lists as compact JSON in the given order of keys. Source: field.Error.ErrorBody.
+ * Formats a value as field.Error does. Strings are quoted, missing values print as `null`, and collections print as
+ * compact JSON in their existing key order. Source: field.Error.ErrorBody.
  */
 export function showValue(value: unknown): string {
   if (value === undefined || value === null) return "null";
@@ -68,7 +68,7 @@ export function showValue(value: unknown): string {
   return goJson(value);
 }
 
-/** A value whose printed form is given, for errors that print an internal Go value (`core.X{…}`). */
+/** A preformatted value that errors print verbatim, such as an internal Go struct. */
 export class PrintedValue {
   constructor(readonly text: string) {}
 }

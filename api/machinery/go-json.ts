@@ -15,7 +15,7 @@ const ESCAPED: Readonly<Record<string, string>> = {
 export const escaped = (text: string): string =>
   /[<>&\u2028\u2029]/.test(text) ? text.replace(/[<>&\u2028\u2029]/g, (c) => ESCAPED[c]) : text;
 
-/** JSON text as Go's encoding/json writes it; with `indent` as MarshalIndent does. */
+/** Serializes a value like Go's json.Marshal, or like MarshalIndent if `indent` is set. */
 export function goJson(value: unknown, indent?: string): string {
   const text = escaped(jsonText(value).text);
   return indent === undefined ? text : indented(text, indent);

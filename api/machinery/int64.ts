@@ -4,18 +4,18 @@
  */
 export type Int64 = number | bigint;
 
-/** The canonical form of an integer. Beyond 64 bits it wraps around, as in Go. */
+/** Converts a bigint to an `Int64`, wrapping around on overflow as Go does. */
 export function int64(value: bigint): Int64 {
   const wrapped = BigInt.asIntN(64, value);
   const number = Number(wrapped);
   return Number.isSafeInteger(number) ? number : wrapped;
 }
 
-/** No Go integer has more digits. */
+/** The maximum number of digits in a 64-bit integer. */
 const MAX_DIGITS = 20;
 
 /**
- * The integer in a decimal string. If it is too long for Go, returns an out-of-range value with the right sign, because
+ * Parses a decimal integer. If it is too long for Go, returns an out-of-range value with the right sign, because
  * parsing a million digits would take seconds.
  */
 export function wholeNumber(text: string): bigint {

@@ -35,7 +35,7 @@ function parse4(text: string): { bytes: number[]; leadingZeros: boolean } | unde
   let leadingZeros = false;
   let value = 0;
   let digits = 0;
-  // character by character, for speed: every endpoint of every Service is parsed here often
+  // Scan characters directly for speed, because every Service endpoint is parsed repeatedly.
   for (let i = 0; i <= text.length; i++) {
     const c = i < text.length ? text.charCodeAt(i) : DOT;
     if (c === DOT) {
@@ -104,7 +104,7 @@ export function parseIPSloppy(text: string): ParsedIP | undefined {
 
 const text6 = (bytes: readonly number[]): string => {
   const words = Array.from({ length: 8 }, (_, i) => bytes[2 * i] * 256 + bytes[2 * i + 1]);
-  // RFC 5952: `::` replaces the longest run of two or more zero words, the first of equal ones.
+  // RFC 5952: `::` replaces the longest run of two or more zero words, and the first run wins a tie.
   let start = -1;
   let length = 1;
   for (let i = 0; i < 8; i++) {
@@ -123,10 +123,10 @@ const text6 = (bytes: readonly number[]): string => {
 const formatAddress = (bytes: readonly number[], is4: boolean): string =>
   is4 ? bytes.slice(12).join(".") : text6(bytes);
 
-/** The canonical text, as net.IP.String prints it: mapped addresses as IPv4. */
+/** Formats an address like Go's net.IP.String, which prints IPv4-mapped addresses as IPv4. */
 export const ipText = (ip: ParsedIP): string => formatAddress(ip.bytes, ip.is4);
 
-/** Parses "address/length" sloppily. */
+/** Parses a CIDR, accepting leading zeros as Go 1.16 did. */
 export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   const slash = text.indexOf("/");
   if (slash < 0) return undefined;
@@ -144,7 +144,7 @@ export function parseCIDRSloppy(text: string): ParsedCIDR | undefined {
   return { ip, prefix, bits, network, leadingZeros: ip.leadingZeros || (length.length > 1 && length.startsWith("0")) };
 }
 
-/** Canonical text of the network, as net.IPNet.String. */
+/** Formats a network like Go's net.IPNet.String. */
 export const cidrText = (c: ParsedCIDR): string => {
   const mapped = c.bits === 128 && c.ip.is4 && c.prefix >= 96;
   return `${formatAddress(c.network, c.bits === 32 || mapped)}/${mapped ? c.prefix - 96 : c.prefix}`;
@@ -186,7 +186,7 @@ export function isValidIPForLegacyField(
     : [invalid(field, value, "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)")];
 }
 
-/** Errors about an address that must be in canonical form. */
+/** Returns error messages unless an address is valid and canonical. */
 export function canonicalIPErrors(value: string): string[] {
   const out = strictIPErrors(value);
   if (out.length > 0) return out;

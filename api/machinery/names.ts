@@ -1,7 +1,7 @@
 /**
- * String formats of the API. Every `is…` returns errors, [] for a valid value; every `…Name` validates an object's name
- * or, with `prefix`, its generateName. Sources: apimachinery pkg/util/validation, pkg/api/validate/content,
- * pkg/api/validation/generic.go.
+ * Validators for the API's string formats. As upstream, each `is…` function returns a list of error messages, which is
+ * empty for a valid value. Each `nameIs…` rule validates an object's name or generateName. Sources: apimachinery
+ * pkg/util/validation, pkg/api/validate/content, pkg/api/validation/generic.go.
  *
  * Lengths are in bytes, as in Go. Upstream has two texts for the length limit: "bytes" in validate/content, for label
  * keys and values, and "characters" in util/validation, for all others.
@@ -19,7 +19,7 @@ export const inclusiveRange = (lo: number, hi: number): string => `must be betwe
 const maxCharacters = (n: number): string => `must be no more than ${n} characters`;
 const maxBytes = (n: number): string => `must be no more than ${n} bytes`;
 
-/** The error of a failed pattern; upstream has the same commas between the examples. */
+/** Builds the error message for a pattern mismatch, with upstream's punctuation between the examples. */
 export function regexError(message: string, pattern: string, ...examples: string[]): string {
   if (examples.length === 0) return `${message} (regex used for validation is '${pattern}')`;
   return `${message} (e.g. ${examples.map((e) => `'${e}', `).join(" or ")}regex used for validation is '${pattern}')`;
@@ -62,7 +62,7 @@ const SUBDOMAIN_TEXT =
   "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character";
 
 export function isDNS1123Label(s: string): string[] {
-  // a label has one byte for each character
+  // A valid label is ASCII, so its length equals its size in bytes.
   if (s.length <= 63 && RE.label.test(s)) return [];
   const out = byteLength(s) > 63 ? [maxCharacters(63)] : [];
   if (RE.label.test(s)) return out;
@@ -78,14 +78,14 @@ export function isDNS1123Subdomain(s: string): string[] {
   return out;
 }
 
-/** The subdomain rule of validate/content (`k8s-long-name` of declarative validation). */
+/** Validates a subdomain by the `k8s-long-name` rule of declarative validation (validate/content). */
 export function isLongName(s: string): string[] {
   const out = byteLength(s) > 253 ? [maxBytes(253)] : [];
   if (!RE.subdomain.test(s)) out.push(regexError(SUBDOMAIN_TEXT, SUBDOMAIN, "example.com"));
   return out;
 }
 
-/** Subdomains that may contain underscores: DNS search paths (RelaxedDNSSearchValidation). */
+/** Validates a DNS search path, which is a subdomain that may contain underscores (RelaxedDNSSearchValidation). */
 export function isDNS1123SubdomainWithUnderscore(s: string): string[] {
   const out = byteLength(s) > 253 ? [maxCharacters(253)] : [];
   const text =
@@ -192,7 +192,10 @@ function dotErrors(s: string): string[] {
   return s.startsWith("..") ? ["must not start with '..'"] : [];
 }
 
-/** The rule since RelaxedEnvironmentVariableValidation: printable ASCII except "=". */
+/**
+ * Validates an environment variable name, which may contain any printable ASCII except "="
+ * (RelaxedEnvironmentVariableValidation).
+ */
 export function isRelaxedEnvVarName(s: string): string[] {
   if (s === "") return [`environment variable name ${MUST_BE_NON_EMPTY}`];
   return /^[ -<>-~]+$/.test(s)
@@ -243,10 +246,11 @@ export function isDomainPrefixedPath(field: string, s: string): FieldError[] {
   return out;
 }
 
-/** Validates an object's name and returns the errors; `prefix` when it is a generateName. */
+/** Validates an object's name and returns error messages. `prefix` is true for a generateName. */
 export type NameRule = (name: string, prefix: boolean) => string[];
 
-// Upstream cuts two characters, not one, before it adds the "a": "a-" is validated as "a", "ab-" as "aa".
+// Replaces the trailing dash of a generateName with "a" before validation. As upstream, it also drops the character
+// before the dash.
 const maskTrailingDash = (name: string): string =>
   name.length > 1 && name.endsWith("-") ? `${name.slice(0, -2)}a` : name;
 
@@ -255,7 +259,7 @@ export const nameIsDNSSubdomain: NameRule = (name, prefix) =>
 export const nameIsDNSLabel: NameRule = (name, prefix) => isDNS1123Label(prefix ? maskTrailingDash(name) : name);
 export const nameIsDNS1035Label: NameRule = (name, prefix) => isDNS1035Label(prefix ? maskTrailingDash(name) : name);
 
-/** Names that only have to be valid path segments (RBAC, and the names in all request paths). */
+/** Requires a name to be a valid URL path segment. Used for RBAC objects and for names in request paths. */
 export const nameIsPathSegment: NameRule = (name, prefix) => {
   if (!prefix && (name === "." || name === "..")) return [`may not be '${name}'`];
   return ["/", "%"].filter((bad) => name.includes(bad)).map((bad) => `may not contain '${bad}'`);

@@ -1,7 +1,6 @@
 /**
- * resource.Quantity: a fixed-point number with a suffix. Values are exact (a bigint times a power of ten). The text is
- * that of apimachinery's pkg/api/resource: the client's text is kept where Go keeps it ("1500Mi", "05"), otherwise it
- * is rewritten.
+ * Implements resource.Quantity exactly, as a bigint times a power of ten. Formatting matches apimachinery's
+ * pkg/api/resource, which preserves some input strings ("1500Mi", "05") and canonicalizes the rest.
  */
 
 /** The kind of suffix that a quantity was written with; it decides how the quantity is printed. */
@@ -14,7 +13,7 @@ export interface Quantity {
   readonly format: QuantityFormat;
   /** The original text, when the quantity is printed unchanged. */
   readonly text?: string;
-  /** Go stores it as an arbitrary-precision number, not as an int64. */
+  /** Set if Go would store the quantity with arbitrary precision rather than as an int64. */
   readonly big?: true;
 }
 
@@ -117,7 +116,7 @@ function parse(text: string): Quantity {
   let unscaled = base === 2 ? digits << BigInt(exponent) : digits;
   let decimals = scale;
   if (decimals < -9) {
-    // Rounded up to nano, away from zero: the sign is added below.
+    // Round the magnitude up to nano precision. The sign is applied later, so this rounds away from zero.
     const divisor = 10n ** BigInt(-9 - decimals);
     unscaled = (unscaled + divisor - 1n) / divisor;
     decimals = -9;
@@ -154,7 +153,7 @@ export function formatQuantity(quantity: QuantityLike): string {
       }
       return `${n}${BINARY_SUFFIX.get(times * 10) ?? ""}`;
     }
-    // Small numbers and fractions are exact and easier to read in decimal.
+    // Fall back to decimal notation for small or fractional values, which it represents exactly.
     format = "DecimalSI";
   }
   let n = q.unscaled;
@@ -187,7 +186,7 @@ function compare(a: Quantity, b: Quantity): number {
 /** Compares two quantities and returns -1, 0 or 1. */
 export const compareQuantity = (a: QuantityLike, b: QuantityLike): number => compare(toQuantity(a), toQuantity(b));
 
-/** The sign as -1, 0 or 1. */
+/** Returns the sign as -1, 0 or 1. */
 export function signQuantity(q: QuantityLike): number {
   const { unscaled } = toQuantity(q);
   return unscaled < 0n ? -1 : unscaled > 0n ? 1 : 0;
@@ -215,7 +214,7 @@ export function negateQuantity(q: QuantityLike): Quantity {
 /** Subtracts `b` from `a`. The result has the format of `a`, or of `b` if `a` is zero. */
 export const subQuantity = (a: QuantityLike, b: QuantityLike): Quantity => addQuantity(a, negateQuantity(b));
 
-/** The value in units of 10^scale; smaller parts are rounded up, away from zero. */
+/** Returns the value in units of 10^scale; smaller parts are rounded up, away from zero. */
 export function inUnits(q: QuantityLike, scale: number): bigint {
   const value = toQuantity(q);
   if (value.scale >= scale) return value.unscaled * 10n ** BigInt(value.scale - scale);
@@ -228,8 +227,8 @@ export function inUnits(q: QuantityLike, scale: number): bigint {
 export const scaledValue = (q: QuantityLike, scale: number): number => Number(inUnits(q, scale));
 
 /**
- * `inUnits` as Go computes it in 64 bits, which some validations depend on: a value that does not fit becomes 0 when Go
- * holds the quantity as an int64, otherwise it wraps around. Source: Quantity.ScaledValue.
+ * Like `inUnits`, but with Go's 64-bit overflow, which some validations depend on. On overflow, an arbitrary-precision
+ * quantity wraps around, and any other becomes 0. Source: Quantity.ScaledValue.
  */
 export function int64Value(q: QuantityLike, scale: number): bigint {
   const value = toQuantity(q);

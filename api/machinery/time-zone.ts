@@ -2,7 +2,7 @@
 
 /** The clock of a time zone. Times are milliseconds since the epoch. */
 export interface TimeZone {
-  /** The difference to UTC at that time. */
+  /** Returns the UTC offset at a given time, in milliseconds. */
   offset(at: number): number;
 }
 
@@ -46,7 +46,7 @@ function load(name: string): TimeZone {
       second: "numeric",
     });
   } catch {
-    // Go opens the name as a file, and a region such as `Europe` is a directory of them
+    // Go loads zones from files, so a region such as `Europe` gets a different error because it is a directory.
     const isRegion = name === "Etc" || Intl.supportedValuesOf("timeZone").some((zone) => zone.startsWith(`${name}/`));
     throw isRegion ? new ZoneError("is a directory") : unknown;
   }
@@ -69,8 +69,8 @@ function load(name: string): TimeZone {
 }
 
 /**
- * The time at which the zone's clock shows `local` (read as if it were UTC). A local time that is skipped or occurs
- * twice is read as Go's time.Date reads it.
+ * Converts a wall-clock time, encoded as if it were UTC, to an instant. Skipped and repeated times resolve as in Go's
+ * time.Date.
  */
 export function fromLocal(zone: TimeZone, local: number): number {
   const first = zone.offset(local);

@@ -21,8 +21,8 @@ class BadURL {
 }
 
 /**
- * Invalid characters of a part: a percent sign without an escape; in a host also escaped ASCII and most symbols.
- * Source: net/url unescape.
+ * Matches a malformed percent escape. The host pattern also matches escaped ASCII and most symbols. Source: net/url
+ * unescape.
  */
 const INVALID_ESCAPE = /%(?![0-9a-fA-F]{2})/;
 const INVALID_IN_HOST = /%(?![0-9a-fA-F]{2})|%(?!25)[0-7]|[^A-Za-z0-9\-._~!$&'()*+,;=:[\]<>"%\u0080-\uffff]/;
@@ -56,7 +56,7 @@ function parseHost(scheme: string, host: string): string {
     if (ip.bytes.length === 4) throw new BadURL("invalid IP-literal");
     return `[${address}]${host.slice(close + 1)}`;
   }
-  // other schemes may have several hosts, each with a port
+  // Schemes other than HTTP(S) may list several host:port pairs, so they use the last colon.
   const colon = scheme === "http" || scheme === "https" ? host.indexOf(":") : host.lastIndexOf(":");
   if (colon >= 0) checkPort(host.slice(colon));
   return decode(host, true);
@@ -133,7 +133,7 @@ function withURLInErrors(text: string, read: () => GoURL): Parsed {
   }
 }
 
-/** The parts of a URL, or Go's error. */
+/** Parses a URL, or returns Go's error. */
 export function parseURL(text: string): Parsed {
   const [url, fragment = ""] = cut(text, "#");
   const parsed = withURLInErrors(url, () => parse(url, false));
@@ -157,6 +157,6 @@ export const percentEncode = (text: string): string =>
 /** Escapes a path for a URL. Source: net/url escape with encodePath. */
 export const escapePath = (path: string): string => path.replace(ESCAPED, percentEncode);
 
-/** The path with its original escapes, if they are valid. Source: net/url EscapedPath. */
+/** Returns the path with its original escapes, if they are valid. Source: net/url EscapedPath. */
 export const escapedPath = ({ path, rawPath }: GoURL): string =>
   isEncoded.test(rawPath) || path === "*" ? rawPath : escapePath(path);

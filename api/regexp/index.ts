@@ -30,12 +30,12 @@ export function goRegExp(pattern: string): RegExpMachine {
   return machine;
 }
 
-/** Valid patterns: definitions often repeat the same ones. */
+/** Caches the patterns known to be valid, because CRDs often repeat them. */
 const validPatterns = new Set<string>();
 const MAX_VALID_PATTERNS = 1000;
 const MAX_CACHED_LENGTH = 1000;
 
-/** Go's error for an invalid pattern; undefined when it is valid. */
+/** Returns Go's error message if a pattern is invalid. */
 export function regExpError(pattern: string): string | undefined {
   if (validPatterns.has(pattern)) return undefined;
   try {

@@ -53,7 +53,7 @@ export class RegExpMachine {
   private states = new Map<string, RegExpState>();
   private cacheSize = 0;
   private initial: RegExpState | undefined;
-  /** When each step was last reached. */
+  /** The generation in which each instruction was last visited. */
   private readonly reached: Uint32Array;
   /** The instructions that remain to be visited. */
   private readonly stack: Uint32Array;
@@ -153,7 +153,9 @@ export class RegExpMachine {
     return next.length === 0 && this.program.anchored ? DEAD : this.state(after, next);
   }
 
-  /** Whether the pattern matches at this state; if not, `next` gets the steps after the next character. */
+  /**
+   * Whether the pattern matches in this state. If not, fills `next` with the instructions that are active after `rune`.
+   */
   private matches({ before, steps }: RegExpState, after: Side, rune: number, next: number[]): boolean {
     this.nextGeneration();
     this.work += steps.length;
@@ -191,7 +193,7 @@ export class RegExpMachine {
     return state.end;
   }
 
-  /** The leftmost match at or after an index, with Perl's preference among alternatives. */
+  /** Returns the leftmost match at or after an index, with Perl's preference among alternatives. */
   find(text: string, from: number): readonly [start: number, end: number] | undefined {
     this.work = 0;
     let found: readonly [number, number] | undefined;

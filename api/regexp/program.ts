@@ -53,7 +53,7 @@ export function compileProgram(root: RegExpNode): RegExpProgram {
     let at = next;
     let times = min;
     if (max === Number.POSITIVE_INFINITY) {
-      // One required round, then optional ones, so that an empty round ends the loop.
+      // Compile one required iteration followed by optional ones, so that an empty iteration ends the loop.
       const split = loop(sub, greedy, next);
       if (min === 0 && !isNullable(sub)) return split;
       const step = steps[split] as { first: number; second: number };

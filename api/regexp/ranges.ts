@@ -22,7 +22,7 @@ export function normalized(ranges: Ranges): Ranges {
   return out;
 }
 
-/** The complement of a set. */
+/** Returns the complement of a set. */
 export function negated(ranges: Ranges): Ranges {
   const out: number[] = [];
   let next = 0;
@@ -95,7 +95,7 @@ function readFolds(): ReadonlyMap<number, readonly number[]> {
   const cased = readProperty("\\p{Changes_When_Casemapped}+") as Ranges;
   for (let i = 0; i < cased.length; i += 2)
     for (let rune = cased[i]; rune <= cased[i + 1]; rune++) {
-      // In Go the Turkish letters have no other case.
+      // Go does not case-fold the Turkish dotted I and dotless i.
       if (rune === 0x130 || rune === 0x131) continue;
       const upper = single(String.fromCodePoint(rune).toUpperCase(), rune);
       const lower = single(String.fromCodePoint(upper).toLowerCase(), upper);
@@ -154,7 +154,7 @@ const BLOCK = 0x800;
 const LAST_PLANE = 0x40000;
 const SELECTORS = 0xe0000;
 
-/** The characters that a JavaScript pattern with a Unicode property matches. */
+/** Returns the characters that a JavaScript pattern with a Unicode property matches. */
 function readProperty(source: string, everywhere = false): Ranges | undefined {
   let pattern: RegExp;
   try {
@@ -175,7 +175,7 @@ function readProperty(source: string, everywhere = false): Ranges | undefined {
   return normalized(out);
 }
 
-/** The characters of a category or a script, such as `L`, `Lu` or `Greek`; undefined for an unknown name. */
+/** Returns the characters of a category or a script, such as `L`, `Lu` or `Greek`, or undefined for an unknown name. */
 export function unicodeClass(name: string): Ranges | undefined {
   const plain = name.replace(/[_ -]/g, "").toLowerCase();
   if (plain === "any") return [0, MAX_RUNE];

@@ -56,7 +56,7 @@ interface RegExpGroup {
 const collapse = (subs: readonly RegExpNode[], op: "concat" | "alternate"): RegExpNode =>
   subs.length === 1 ? subs[0] : { op, subs };
 
-/** The maximum number of copies that a repetition makes of its innermost part. */
+/** Returns the maximum number of copies that a repetition makes of its innermost part. */
 function maxRepeatCount(node: RegExpNode): number {
   if (node.op === "class" || node.op === "place") return 1;
   if (node.op !== "repeat") return Math.max(1, ...node.subs.map(maxRepeatCount));
@@ -219,7 +219,7 @@ class RegExpParser {
     throw new RegExpError("invalid or unsupported Perl syntax", this.text.slice(from, this.at));
   }
 
-  /** Reads a repetition; false if there is none, because a brace may be an ordinary character. */
+  /** Parses a repetition operator. Returns false if the brace is a literal character instead. */
   private parseRepetition(from: number, repeated: number): boolean {
     let [min, max] = [0, Number.POSITIVE_INFINITY];
     const char = this.text[from];

@@ -2,15 +2,15 @@ import type { Overload } from "../declarations.js";
 import type { CelType } from "../types.js";
 import type { CostRange } from "./range.js";
 
-/** An argument; for a method the target comes first. */
+/** A call argument. A method's target counts as its first argument. */
 export interface Argument {
   readonly type: CelType;
   readonly size: CostRange;
   /** Whether the size follows from the expression, not from a schema. */
   readonly isComputed: boolean;
-  /** Only for lists: the size of the elements. */
+  /** The size of each element, if the argument is a list. */
   readonly element: CostRange;
-  /** Only for literals. */
+  /** The argument's value, if it is a literal. */
   readonly literal: unknown;
 }
 

@@ -33,7 +33,7 @@ const overElements: Estimate = (args) => {
   return { cost: multiply(size, isText(elementType.kind) ? add(ONE, traversal(element)) : ONE) };
 };
 
-/** The result's size is that of the replacements plus the retained text. */
+/** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
 const replace: Estimate = (args) => {
   const { size } = args[0];
   const [from, to] = [args[1].size, args[2].size];
@@ -71,7 +71,7 @@ const join: Estimate = (args) => {
 
 const ADDRESS: CostRange = { min: 4, max: 16 };
 const PREFIXES = traversal(add(ADDRESS, ADDRESS));
-/** A string must be parsed first. */
+/** Returns the extra cost of parsing the second argument, if that argument is a string. */
 const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
   overload?.args[1]?.kind === "string" ? traversal(args[1].size) : ZERO;
 
@@ -108,7 +108,7 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ["validate", (args) => ({ cost: scale(traversal(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
 ]);
 
-/** The cost of comparing two values of a Kubernetes library type; undefined for other types. */
+/** Returns the cost of comparing two values of a Kubernetes library type, or undefined for other types. */
 function libraryEqualityCost(args: Arguments): CostRange | undefined {
   const [a, b] = [args[0], args[1]];
   if (a.type.name !== b.type.name) return undefined;
@@ -122,7 +122,7 @@ const comparisonCost = (args: Arguments): CostRange => {
   return scale({ min: max > 0 ? 1 : 0, max }, STRING_FACTOR);
 };
 
-/** The cost of a call whose overload is known, without the cost of its arguments. */
+/** Returns the cost of a call whose overload is known, without the cost of its arguments. */
 export function estimateCall({ name, overload, member, args }: CelCall): CallEstimate {
   const known = BY_NAME.get(name);
   if (known) return known(args, overload);
@@ -175,7 +175,7 @@ export function estimateCall({ name, overload, member, args }: CelCall): CallEst
   }
 }
 
-/** An estimate that covers both alternatives. */
+/** Returns an estimate that covers both alternatives. */
 export const unionEstimates = (a: CallEstimate | undefined, b: CallEstimate): CallEstimate => {
   const size = a?.size && b.size ? union(a.size, b.size) : (a?.size ?? b.size);
   return { cost: a ? union(a.cost, b.cost) : b.cost, ...(size ? { size } : {}) };

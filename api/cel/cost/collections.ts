@@ -6,17 +6,17 @@ import type { Argument, Estimate } from "./arguments.js";
 import { add, type CostRange, fixed, MAX_COST, multiply, ONE, scale } from "./range.js";
 import { LIST_COST, STRING_FACTOR } from "./runtime.js";
 
-/** The cost of building a list, where each element costs `work`. */
+/** Returns the cost of building a list, where each element costs `work`. */
 const newList = (size: CostRange, work = 1): { cost: CostRange; size: CostRange } => ({
   cost: add(scale(size, work), ONE, fixed(LIST_COST)),
   size,
 });
 
-/** The value of a number literal; for other arguments the worst case. */
+/** Returns the value of an int literal, clamped at zero, or `otherwise` for any other argument. */
 const literalOr = (arg: Argument | undefined, otherwise: number): number =>
   typeof arg?.literal === "bigint" && arg.type.kind === "int" ? Math.max(0, Number(arg.literal)) : otherwise;
 
-/** Each element may be compared with every other one, which costs more for strings. */
+/** Estimates the cost of comparing every pair of elements. Strings and bytes cost more to compare. */
 function selfCompareCost(list: Argument, elements: string | undefined): ReturnType<typeof newList> {
   return newList(multiply(list.size, list.size), elements === "string" || elements === "bytes" ? 2 + STRING_FACTOR : 2);
 }

@@ -32,7 +32,7 @@ const isScalar = (type: CelType): boolean =>
   SCALARS.has(type.kind) || (type.name === "optional_type" && type.params[0] !== undefined && isScalar(type.params[0]));
 const isAccumulator = (name: string | undefined): boolean => name === "@result" || name === "__result__";
 
-/** The size of a literal. */
+/** Returns the size of a literal. */
 function literalSize(e: Expr): number | undefined {
   if (e.kind === "list") return e.elements.length;
   if (e.kind === "map") return e.entries.length;
@@ -54,7 +54,7 @@ class Estimator {
     private readonly maxSizeAt: Sizes,
   ) {}
 
-  /** A node that macros use twice costs twice, but is estimated once. */
+  /** Estimates a node's cost. The result is cached, because a macro can use the same node twice. */
   cost(e: Expr): CostRange {
     let cost = this.costs.get(e);
     if (!cost) {
@@ -65,7 +65,7 @@ class Estimator {
   }
 
   private costOf(e: Expr): CostRange {
-    // A name with dots is one variable.
+    // A qualified name such as `a.b` costs the same as a single variable.
     if (e.kind === "ident" || this.facts.names.has(e)) {
       const name = this.facts.names.get(e) ?? (e as { name: string }).name;
       this.paths.set(e, this.locals.get(name)?.path ?? [name]);
@@ -196,7 +196,7 @@ class Estimator {
     return add(range, init, result, multiply(count, iteration));
   }
 
-  /** The variables of a loop: the paths of their values, and their sizes. */
+  /** Returns the variables of a loop: the paths of their values, and their sizes. */
   private variables(e: Comprehension): [string, Local][] {
     const entry = this.entryOf(e.range);
     const isList = (entry?.container ?? this.facts.typeOf(e.range).kind) === "list";
@@ -268,7 +268,7 @@ class Estimator {
   }
 }
 
-/** The minimum and maximum cost of a checked expression, by the possible sizes of its values. */
+/** Returns the minimum and maximum cost of a checked expression, by the possible sizes of its values. */
 export function estimateCost({ tree, facts }: CheckedExpression, sizes: Sizes): CostRange {
   try {
     return new Estimator(facts, sizes).cost(tree);

@@ -21,7 +21,7 @@ export const STRUCT_COST = 40;
 /** The cost of an authorization check, so high that an expression can make only two. */
 export const CHECK_COST = 350_000;
 
-/** The size of a value for its cost: 1 for values without a size. */
+/** Returns the size of a value for cost accounting. Values without a size count as 1. */
 function sizeOf(value: CelResult | undefined): number {
   if (typeof value === "string") return codePointCount(value);
   if (typeof value !== "object" || value === null || value instanceof CelError) return 1;
@@ -43,7 +43,7 @@ export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0
 /** The surcharge rate for map keys, which are much slower to count and list than elements. */
 export const KEYS_PER_COST_UNIT = 5;
 
-/** The cost of reading a whole value; strings count in bytes, rounded down. */
+/** Returns the cost of traversing a value recursively. Strings are charged by byte length, rounded down. */
 function deepTraversal(value: CelResult): number {
   if (typeof value === "string") return Math.trunc(Buffer.byteLength(value) * STRING_FACTOR);
   if (value instanceof Uint8Array) return Math.trunc(value.length * STRING_FACTOR);
@@ -60,10 +60,10 @@ function selector(_: CelResult, text: CelResult): number {
   return LIST_COST + Math.ceil(length * STRING_FACTOR) + Math.ceil(length * 0.5) * (LIST_COST + STRUCT_COST);
 }
 
-/** The cost of comparing two prefixes: twice the bytes of the shorter one. */
+/** Returns the cost of comparing two prefixes: twice the bytes of the shorter one. */
 const prefixes = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRING_FACTOR);
 
-/** The cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
+/** Returns the cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
 const newList = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
 /** Returns the cost of comparing all pairs of elements. As upstream, an error argument aborts the evaluation. */
 const selfCompare = (list: CelResult): number => {
@@ -83,7 +83,7 @@ const each = (names: string, cost: Cost): [string, Cost][] => names.split(" ").m
 const BY_NAME: ReadonlyMap<string, Cost> = new Map([
   ["check", CHECK_COST],
   ...each("fieldSelector labelSelector", selector),
-  // Short strings cost nothing.
+  // The traversal cost of short strings rounds down to zero, so very long lists get a surcharge.
   ...each(
     "isSorted sum max min indexOf lastIndexOf",
     (list) => deepTraversal(list) + (Array.isArray(list) ? surcharge(list.length) : 0),
@@ -124,7 +124,7 @@ const equality = (a: CelResult, b: CelResult): number => (isLibraryValue(a) ? 1 
 const concatCost = (a: CelResult, b: CelResult): number =>
   1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
 
-/** Upstream reads the whole string for a cost of 1. */
+/** Returns the cost of a call that scans a string. Upstream charges 1, and we add a surcharge for very long strings. */
 const scanCost = (text: CelResult): number => 1 + (typeof text === "string" ? surcharge(text.length, 20) : 0);
 
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
@@ -132,7 +132,7 @@ const isText = (kind: string | undefined): boolean => kind === "string" || kind 
 /** Returns a call's cost. Standard functions have a specific cost only if the call resolves to a single overload. */
 export function callCost({ name, overloads, member }: Callee): Cost {
   const known = BY_NAME.get(name);
-  // An address or a prefix in a string must be parsed first.
+  // If the address or prefix is passed as a string, add the cost of parsing it.
   if (
     typeof known === "function" &&
     /^contains./.test(name) &&

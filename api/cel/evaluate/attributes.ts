@@ -1,4 +1,4 @@
-/** Fields and elements of values. Source: cel-go interpreter/attributes.go. */
+/** Evaluates field selections and index operations. Source: cel-go interpreter/attributes.go. */
 import { isMap, mapGet } from "./maps.js";
 import { Optional } from "./optional.js";
 import { type CelResult, type CelStep, isFailed } from "./step.js";
@@ -13,13 +13,13 @@ function toIndex(index: CelValue): number | bigint | CelError {
   return Number.isInteger(index.value) ? index.value : new CelError(`unsupported index value ${goText(index)} in list`);
 }
 
-/** The error for a key of a type that no list or map can have. */
+/** Returns an error if the key's type cannot index a list or map. */
 export function keyTypeError(key: CelValue): CelError | undefined {
   if (typeof key !== "object" || key instanceof Uint || key instanceof Double) return undefined;
   return new CelError(`invalid qualifier type: ${goType(key)}`);
 }
 
-/** The value of a key; undefined when there is none. */
+/** Looks up a list index or map key. Returns undefined if it is absent. */
 function find(target: CelValue, key: CelValue): CelResult | undefined {
   if (Array.isArray(target)) {
     const index = toIndex(key);

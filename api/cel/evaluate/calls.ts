@@ -27,7 +27,7 @@ function spend(frame: EvaluationFrame, cost: Cost, a: CelResult, b: CelResult, r
   return result;
 }
 
-/** Both arguments are always evaluated, and the call has its cost, even if one of them is an error. */
+/** Compiles a binary operator. Both operands are always evaluated and the call is charged, even if an operand fails. */
 function binaryStep(name: string, a: CelStep, b: CelStep, cost: Cost): CelStep {
   const general = BINARY[name];
   const slow = (frame: EvaluationFrame, x: CelResult, y: CelResult): CelResult =>
@@ -49,7 +49,7 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
     const x = a(frame);
     const y = b(frame);
     if (isFailed(x) || isFailed(y)) return spend(frame, cost, x, y, isFailed(x) ? x : y);
-    // Values that cannot be compared are an error, and so not equal.
+    // Comparing a library value with another type fails for `==`, and is true for `!=`.
     if (typeof x === "object" && isLibraryValue(x) && y !== null && typeName(y) !== x.type)
       return spend(frame, cost, x, y, expectEqual ? NO_SUCH_OVERLOAD : true);
     comparisonCounter.parts = 0;
@@ -63,7 +63,7 @@ function equalityStep(expectEqual: boolean, a: CelStep, b: CelStep, cost: Cost):
   };
 }
 
-/** `or` and `orValue` evaluate the second value only if the first is missing. They cost nothing. */
+/** Compiles `or` and `orValue`, which evaluate their argument only if the optional is empty. The call is free. */
 export function alternativeStep(
   unwrap: boolean,
   a: CelStep,

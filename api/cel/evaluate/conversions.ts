@@ -20,7 +20,7 @@ const SECOND = 1_000_000_000n;
 const conversionError = (value: CelValue, to: string): never =>
   fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
-/** Seconds since 1970, rounded down. */
+/** Converts a timestamp to Unix seconds, rounded down. */
 const unix = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
 
 function toInt(value: CelValue): CelValue {
@@ -47,7 +47,7 @@ function toUint(value: CelValue): CelValue {
   return new Uint(BigInt(value));
 }
 
-/** A string as strconv.ParseFloat reads it; undefined for invalid and too large numbers. */
+/** Parses a float like Go's strconv.ParseFloat. Returns undefined if it is invalid or out of range. */
 function parseFloat64(text: string): number | undefined {
   const special = /^([+-]?)(?:(inf(?:inity)?)|nan)$/i.exec(text);
   if (special)

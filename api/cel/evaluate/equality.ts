@@ -73,14 +73,14 @@ function compareNumbers(a: CelValue, b: CelValue): number | undefined {
   return a instanceof Double || b instanceof Double ? sign(Number(x), Number(y)) : sign(x, y);
 }
 
-/** The order of two strings by code points, which equals Go's order by UTF-8 bytes. */
+/** Compares two strings by code point, which matches Go's ordering by UTF-8 bytes. */
 function compareText(a: string, b: string): number {
   const length = Math.min(a.length, b.length);
   for (let i = 0; i < length; i++) {
     let x = a.charCodeAt(i);
     let y = b.charCodeAt(i);
     if (x === y) continue;
-    // Surrogates stand for code points above all others.
+    // Surrogates encode code points above U+FFFF, so they must sort after all other UTF-16 units.
     if (x >= 0xd800 && y >= 0xd800) {
       x = x >= 0xe000 ? x - 0x800 : x + 0x2000;
       y = y >= 0xe000 ? y - 0x800 : y + 0x2000;

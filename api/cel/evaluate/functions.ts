@@ -62,7 +62,7 @@ function isZero(value: CelValue): boolean {
   if (value === null) return true;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length === 0;
   if (value instanceof Double || value instanceof Uint) return Number(value.value) === 0;
-  // The zero time is in the year 1.
+  // Go's zero time is January 1 of the year 1.
   if (value instanceof Timestamp) return value.ns === -62_135_596_800_000_000_000n;
   return isMap(value)
     ? mapSize(value) === 0

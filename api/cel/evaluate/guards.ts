@@ -32,7 +32,7 @@ function matchesType(type: CelType, value: CelValue): boolean {
   return typeName(value) === type.name;
 }
 
-/** The error for the arguments of a call; undefined when an overload accepts them. */
+/** Returns an error if no overload accepts the arguments. */
 export function checkOverload({ name, overloads }: Callee, args: readonly CelValue[]): CelError | undefined {
   if (
     overloads.some(

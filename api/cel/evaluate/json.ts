@@ -45,7 +45,7 @@ function mapValue(map: Readonly<Record<string, unknown>>, known: unknown): CelVa
   return copy ?? (map as Record<string, CelValue>);
 }
 
-/** Values that JSON writes as another type. */
+/** CEL values that need a special conversion to JSON. */
 export type Converted = null | Uint8Array | Timestamp | CelDuration;
 
 function convertedJson(value: Converted): string | null {
@@ -58,7 +58,8 @@ const isConverted = (value: CelValue): value is Converted =>
   value === null || value instanceof Uint8Array || value instanceof Timestamp || value instanceof CelDuration;
 
 /**
- * The JSON of a value. Throws a CelError for values that have none. Source: cel-go ConvertToNative, to structpb.Value.
+ * Converts a CEL value to JSON. Throws a CelError if the value has no JSON representation. Source: cel-go
+ * ConvertToNative, to structpb.Value.
  */
 export function jsonValue(value: CelValue, convert: (value: Converted) => unknown = convertedJson): unknown {
   if (isConverted(value)) return convert(value);

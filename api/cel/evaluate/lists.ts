@@ -4,10 +4,10 @@
  */
 import type { CelList, CelValue } from "./values.js";
 
-/** What identifies an element: its value in a set, its keys in a map list. */
+/** Returns an element's identity: its value in a set, or its key fields in a map list. */
 type ElementIdentity = (element: CelValue) => unknown;
 
-/** An array that behaves differently only as the left side of `+` and `==`. */
+/** A list with set or map semantics. These apply only when the list is the left operand of `+` or `==`. */
 export class UnorderedList extends Array<CelValue> {
   private identity: ElementIdentity = (element) => element;
 
@@ -22,14 +22,14 @@ export class UnorderedList extends Array<CelValue> {
     return list;
   }
 
-  /** The indexes of the elements by identity. */
+  /** Returns the indexes of the elements by identity. */
   private indexByIdentity(): Map<unknown, number> {
     return new Map(this.map((element, i) => [this.identity(element), i]));
   }
 
   /**
-   * Adds the new elements of the other list at the end; in a map list, elements of the other list replace those with
-   * the same keys.
+   * Returns this list with the new elements of `other` appended. An element of `other` replaces an existing element
+   * with the same identity.
    */
   merge(other: CelList): UnorderedList {
     const merged = UnorderedList.make(this, this.identity);

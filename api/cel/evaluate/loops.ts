@@ -27,7 +27,7 @@ const notIterable = (value: CelValue, hasTwoVariables: boolean): CelError =>
       : `got '${goType(value)}', expected iterable type`,
   );
 
-/** A new copy of an empty list or map, so that the loop can add to it in place. */
+/** Copies an empty initial list or map, so that the loop can add to the accumulator in place. */
 function copyAccumulator(start: CelValue | undefined): CelValue | undefined {
   if (Array.isArray(start) && start.length === 0) return [];
   return start instanceof CelMap && start.size === 0 ? new CelMap() : start;
@@ -75,7 +75,7 @@ export interface CelQuantifier {
   readonly shortCircuitOn: boolean;
 }
 
-/** A fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
+/** Returns a fast path for `all` and `exists` over a list. Charges the same cost as the general loop. */
 function quantify(
   { iter }: CelLoop,
   { predicate, shortCircuitOn }: CelQuantifier,
@@ -107,7 +107,7 @@ export function loopStep(loop: CelLoop, quantifier: CelQuantifier | undefined): 
   };
 }
 
-/** `accu + [element]`, without copying the list. `listCost` is the cost of the one-element list. */
+/** Compiles `accu + [element]` to an in-place append. `listCost` is the cost of the one-element list. */
 export function appendStep(accu: number, element: CelStep, listCost: number): CelStep {
   return (frame) => {
     const value = element(frame);

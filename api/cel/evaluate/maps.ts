@@ -38,7 +38,7 @@ export class CelMap extends SpecialValue {
   entries(): Iterable<readonly [CelValue, CelValue]> {
     return this.values.values();
   }
-  /** `equals` in equality.ts compares all forms of maps. */
+  /** Compares by identity. Map contents are compared by `equals` in equality.ts. */
   equals(other: CelMap): boolean {
     return this === other;
   }
@@ -53,7 +53,7 @@ export const isMap = (value: CelValue): value is AnyMap =>
   !Array.isArray(value) &&
   (value instanceof CelMap || !(value instanceof SpecialValue || value instanceof Uint8Array));
 
-/** The value of a key; undefined when there is none. */
+/** Looks up a key in either map representation. */
 export function mapGet(map: AnyMap, key: CelValue): CelValue | undefined {
   if (map instanceof CelMap) return map.get(key);
   return typeof key === "string" && Object.hasOwn(map, key) ? map[key] : undefined;

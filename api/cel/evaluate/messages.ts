@@ -1,6 +1,6 @@
 /**
- * Objects that expressions build with the types of patches: `Object.spec{…}`. Upstream checks at run time that each
- * object is at the path that its type names. Source: apiserver pkg/cel/mutation/dynamic/objects.go.
+ * Tracks the types of object literals in patch expressions, such as `Object.spec{…}`. Upstream checks at run time that
+ * each object is at the path that its type names. Source: apiserver pkg/cel/mutation/dynamic/objects.go.
  */
 import { CelMap, isMap, mapEntries } from "./maps.js";
 import type { CelValue } from "./values.js";
@@ -21,7 +21,7 @@ export const typeOfMessage = (value: CelValue): string | undefined =>
 export function findMisplacedObjects(value: CelValue, path = typeOfMessage(value) ?? ""): string[] {
   if (Array.isArray(value)) return value.flatMap((item) => findMisplacedObjects(item, path));
   const type = typeOfMessage(value);
-  // only values that the expression has built can contain such objects
+  // Only values that the expression constructed can contain typed objects, so skip input data.
   if (!isMap(value) || (type === undefined && !(value instanceof CelMap))) return [];
   const out =
     type === undefined || type === path

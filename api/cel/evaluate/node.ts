@@ -3,8 +3,9 @@ import type { CelResult, CelStep, EvaluationFrame } from "./step.js";
 import type { CelValue } from "./values.js";
 
 /**
- * In cel-go, a variable with its selections is one attribute: it costs 1 for the variable and 1 for each selection. As
- * an index or a branch of `?:`, the variable is free, so the caller says whether to charge for it.
+ * A compiled node. cel-go treats a variable and its field selections as one "attribute", which costs 1 for the variable
+ * and 1 per selection. The variable is free when used as an index or as a branch of `?:`, so callers pass its cost as
+ * `baseCost`.
  */
 export class PlanNode {
   private constructor(
@@ -30,7 +31,8 @@ export class PlanNode {
     return this.make(0);
   }
   /**
-   * The closure for use as the target of a selection. A value that is not an attribute becomes one, and costs 1 more.
+   * Returns the closure for use as the target of a selection. cel-go wraps a non-attribute target in an attribute,
+   * which adds `baseCost`.
    */
   root(baseCost: 0 | 1): CelStep {
     const step = this.make(baseCost);

@@ -14,7 +14,7 @@ const uintOf = (value: bigint): Uint =>
 
 const isInt = (value: CelValue): value is Int64 => typeof value === "number" || typeof value === "bigint";
 
-/** The result of an operator for two numbers of the same type. */
+/** An operator's implementations for two integers and for two doubles. */
 interface Arithmetic {
   readonly integer: (a: bigint, b: bigint) => bigint;
   readonly fraction?: (a: number, b: number) => number;
@@ -31,8 +31,8 @@ const ARITHMETIC: Readonly<Record<string, Arithmetic>> = {
 };
 
 /**
- * Whether the error for a wrong left operand leaves out the operator's name: types with methods, and types that can be
- * added. Source: traits of each type.
+ * Whether cel-go omits the operator's name from the overload error for this left operand. It does so for strings,
+ * timestamps and durations, and for `+` on lists and bytes. Source: traits of each type.
  */
 const omitsOperatorName = (name: string, a: CelValue): boolean =>
   typeof a === "string" ||
@@ -118,7 +118,7 @@ export const UNARY: Readonly<Record<string, (a: CelValue) => CelValue>> = {
   },
 };
 
-/** The fast path for two ordinary numbers. Undefined when the result needs the full operator. */
+/** Fast paths for two safe integers. Each returns undefined if the result needs the general operator. */
 export const FAST_OPERATORS: Readonly<Record<string, (a: number, b: number) => CelValue | undefined>> = {
   "_+_": (a, b) => toSafeInteger(a + b),
   "_-_": (a, b) => toSafeInteger(a - b),
@@ -129,5 +129,5 @@ export const FAST_OPERATORS: Readonly<Record<string, (a: number, b: number) => C
   "_>=_": (a, b) => a >= b,
 };
 
-/** Removes the sign of a negative zero. */
+/** Returns the value if it is a safe integer. Adding 0 converts -0 to 0. */
 const toSafeInteger = (value: number): number | undefined => (Number.isSafeInteger(value) ? value + 0 : undefined);

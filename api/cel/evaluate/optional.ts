@@ -13,7 +13,7 @@ export class Optional extends SpecialValue {
   get value(): CelValue {
     return this.content === undefined ? fail("optional.none() dereference") : this.content;
   }
-  /** `equals` in equality.ts compares the values inside. */
+  /** Compares by identity. The wrapped values are compared by `equals` in equality.ts. */
   equals(other: Optional): boolean {
     return this === other;
   }

@@ -37,8 +37,8 @@ const CONVERSIONS = new Set([
 ]);
 
 /**
- * Types that an environment declares are known to the type check, but not when the program is created. The same applies
- * to two type names of Kubernetes.
+ * Whether a type name resolves at run time. Types that an environment declares, and the names `duration` and
+ * `timestamp`, exist only during type checking.
  */
 const isDefined = (type: string): boolean =>
   Object.hasOwn(TYPE_NAMES, type) && type !== "duration" && type !== "timestamp";
@@ -77,7 +77,7 @@ export class Planner {
     return this.slotCount;
   }
 
-  /** Macros use a node twice: both uses share one closure. */
+  /** Compiles a node. The result is cached, because a macro can use the same node twice. */
   plan(e: Expr, scope: CelScope): PlanNode {
     let planned = this.cache.get(e);
     if (!planned) {
@@ -270,7 +270,8 @@ export class Planner {
   }
 
   /**
-   * The step of a loop that appends to a list, with or without a filter. Only macros use accumulators with this prefix.
+   * Compiles the step of a loop that appends to a list, with an optional filter. Applies only to macro accumulators,
+   * whose names start with `@`.
    */
   private append(e: Comprehension, accu: number, scope: CelScope): CelStep | undefined {
     if (!e.accu.startsWith("@")) return undefined;
@@ -292,7 +293,7 @@ export class Planner {
   }
 }
 
-/** `&&` and `||`: one operand can decide the result, even if the other is an error. */
+/** Compiles `&&` or `||`. Either operand can decide the result, even if the other one fails. */
 function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
   const failure = (value: CelResult): CelResult => (isFailed(value) ? value : NO_SUCH_OVERLOAD);
   return (frame) => {
@@ -305,7 +306,7 @@ function logicStep(shortCircuitOn: boolean, a: CelStep, b: CelStep): CelStep {
   };
 }
 
-/** `a ? b : c` costs nothing itself. */
+/** Compiles `a ? b : c`. The operator itself is free. */
 function conditional(test: CelStep, yes: PlanNode, no: PlanNode): PlanNode {
   const [then, otherwise] = [yes.inner, no.inner];
   return PlanNode.attribute(() => (frame) => {
@@ -327,7 +328,7 @@ function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
   );
 }
 
-/** A list or a map of constants is a constant itself. */
+/** Compiles a list or map literal, and folds it to a constant if all its parts are constant. */
 function constructed(parts: readonly PlanNode[], make: (frame: EvaluationFrame) => CelResult, cost: number): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
     const value = make(new EvaluationFrame([], Number.POSITIVE_INFINITY));
@@ -340,7 +341,9 @@ function constructed(parts: readonly PlanNode[], make: (frame: EvaluationFrame) 
   });
 }
 
-/** `in` costs nothing for a list of constants. Source: decorators.go maybeOptimizeSetMembership. */
+/**
+ * Compiles `in` over a constant list to a set lookup, which is free. Source: decorators.go maybeOptimizeSetMembership.
+ */
 function membership(value: CelStep, list: CelValue | undefined): PlanNode | undefined {
   if (!Array.isArray(list)) return undefined;
   if (list.length === 0) return PlanNode.constant(false);

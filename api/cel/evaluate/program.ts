@@ -40,10 +40,10 @@ export class CelProgram {
         ? { error: value.message, cost: frame.cost, exceeded: false }
         : { value, cost: frame.cost };
     } catch (e) {
-      // Some values cannot be compared; no operator absorbs this error.
+      // Comparing some values throws a CelError, which bypasses the operators that absorb errors.
       if (e instanceof CelError) return { error: e.message, cost: frame.cost, exceeded: false };
       if (e instanceof Aborted) return { error: e.message, cost: frame.cost, exceeded: e.exceeded };
-      // Go's stack grows, the JavaScript stack does not.
+      // A very deep expression overflows the JavaScript stack. Upstream is unaffected, because Go's stack grows.
       if (e instanceof RangeError)
         return { error: "internal error: expression is too deep", cost: frame.cost, exceeded: false };
       throw e;

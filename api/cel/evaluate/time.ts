@@ -7,11 +7,11 @@ const INT_MAX = 2n ** 63n - 1n;
 const MIN_TIMESTAMP = -62_135_596_800n * SECOND;
 const END_TIMESTAMP = 253_402_300_800n * SECOND;
 
-/** Throws when the duration does not fit in an int64 of nanoseconds. */
+/** Creates a duration. Throws if the nanoseconds overflow an int64. */
 export const durationOf = (ns: bigint): CelDuration =>
   ns > INT_MAX || ns < -INT_MAX - 1n ? fail("integer overflow") : new CelDuration(ns);
 
-/** Throws when the timestamp is not within the years 1 to 9999. */
+/** Creates a timestamp. Throws if it is outside the years 1 to 9999. */
 export const timestampOf = (ns: bigint, offset = 0): Timestamp =>
   ns < MIN_TIMESTAMP || ns >= END_TIMESTAMP ? fail("timestamp overflow") : new Timestamp(ns, offset);
 
@@ -108,7 +108,7 @@ function zoneOffset(zone: string, millis: number): number {
 const atoi = (text: string): number =>
   /^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
 
-/** Seconds east of UTC, for the name of a zone or an offset such as `-08:00`. */
+/** Returns the UTC offset in seconds of a zone name, or of an offset string such as `-08:00`. */
 function offsetOf(zone: string, millis: number): number {
   const colon = zone.indexOf(":");
   if (colon < 0) return zoneOffset(zone, millis);

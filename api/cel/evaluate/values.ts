@@ -27,10 +27,7 @@ export type PlainMap = { readonly [key: string]: CelValue };
 // biome-ignore lint/suspicious/noExplicitAny: each function names the types that its overloads let through
 export type LibraryFunction = (...args: any[]) => CelValue;
 
-/**
- * Functions by their names in `declarations.ts`: `{ isIP: (text: string) => …, "ip.isCanonical": …, family: (ip: IP) =>
- * … }`.
- */
+/** Function implementations, keyed by their names in `declarations.ts`. */
 export type CelLibrary = Readonly<Record<string, LibraryFunction>>;
 
 /**
@@ -46,11 +43,11 @@ export function fail(message: string): never {
   throw new CelError(message);
 }
 
-/** A value that has no JavaScript type. */
+/** The base class of CEL values that have no native JavaScript representation. */
 export abstract class SpecialValue {
   /** The name of its type in errors and in `type()`: `net.IP`, `kubernetes.Quantity`. */
   abstract readonly type: string;
-  /** Called only with a value of the same class. */
+  /** Tests for equality. `other` is always an instance of the same class. */
   abstract equals(other: this): boolean;
   /** The size for the cost of calls; undefined for values without one. Source: traits.Sizer. */
   get size(): number | undefined {
@@ -122,7 +119,7 @@ export class TypeValue extends SpecialValue {
 
 const INT_MAX = 2n ** 63n - 1n;
 
-/** Throws "integer overflow" beyond 64 bits. */
+/** Converts a bigint to a CEL int. Throws "integer overflow" if it exceeds 64 bits. */
 export function intOf(value: bigint): Int64 {
   if (value > INT_MAX || value < -INT_MAX - 1n) fail("integer overflow");
   const number = Number(value);
@@ -132,7 +129,7 @@ export function intOf(value: bigint): Int64 {
 /** Detects surrogate pairs. V8 rejects one-byte strings without scanning them. */
 const HIGH_SURROGATE = /[\ud800-\udbff]/;
 
-/** The number of characters in a string: code points, not UTF-16 units. */
+/** Returns the number of characters in a string: code points, not UTF-16 units. */
 export function codePointCount(text: string): number {
   if (text.length > 50 && !HIGH_SURROGATE.test(text)) return text.length;
   let count = text.length;
@@ -144,7 +141,7 @@ export function codePointCount(text: string): number {
   return count;
 }
 
-/** The name of a value's type, as it appears in errors. */
+/** Returns the name of a value's type, as it appears in errors. */
 export function typeName(value: CelValue): string {
   switch (typeof value) {
     case "number":

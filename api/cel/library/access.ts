@@ -19,7 +19,7 @@ interface AccessSubject {
   readonly groups: readonly string[];
 }
 
-/** Answers whether a subject may do something; undefined stands for the user who makes the request. */
+/** Authorizes an action. An undefined `subject` means the requesting user. */
 export type AccessCheck = (
   access: AccessAttributes,
   subject: AccessSubject | undefined,
@@ -133,7 +133,7 @@ export const ACCESS: CelLibrary = {
   check,
   allowed: ({ allowed }: CelDecision) => allowed,
   reason: ({ reason }: CelDecision) => reason,
-  // looking up roles cannot fail
+  // An RBAC lookup cannot fail, so a decision never has an error.
   errored: () => false,
   error: () => "",
 };

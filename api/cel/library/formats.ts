@@ -19,7 +19,7 @@ class NamedFormat extends SpecialValue {
   readonly type = "kubernetes.NamedFormat";
   constructor(
     readonly name: string,
-    /** For the cost estimate. */
+    /** The size of the format's regular expression, which determines the cost of `validate`. */
     readonly maxRegexSize: number,
     readonly validate: (text: string) => readonly string[],
   ) {

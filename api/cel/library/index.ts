@@ -15,7 +15,7 @@ import { STRINGS } from "./strings.js";
 import { TEXT_FORMAT } from "./text-format.js";
 import { URLS } from "./urls.js";
 
-/** Quantities are compared only with quantities, versions only with versions. */
+/** Compares two quantities or two semantic versions. */
 const compareTo = (a: CelValue, b: CelValue): number =>
   a instanceof QuantityValue ? compareQuantities(a, b as QuantityValue) : compareVersions(a as Semver, b as Semver);
 

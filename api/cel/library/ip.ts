@@ -23,7 +23,7 @@ class IP extends SpecialValue {
   override get size(): number {
     return this.bytes.length;
   }
-  /** The text for `string()`. */
+  /** Returns the text for `string()`. */
   override toString(): string {
     return formatAddress(this.bytes);
   }

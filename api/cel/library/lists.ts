@@ -46,7 +46,7 @@ const ZEROS: Readonly<Record<string, CelValue>> = {
   uint: new Uint(0n),
 };
 
-/** The sum of a list of this type: the type's zero when the list is empty. */
+/** Returns the `sum` implementation for a list type. An empty list sums to the element type's zero. */
 export function sumOf(type: CelType): LibraryFunction {
   const zero = ZEROS[type.params[0]?.kind ?? "int"] ?? 0;
   return (list: CelList) => (list.length === 0 ? zero : list.reduce(add));
@@ -79,8 +79,8 @@ function sortBy(list: CelList, keys: CelList): CelList {
 }
 
 /**
- * The lookup key of a simple value; undefined for other values, which are compared one by one. Equal integers of all
- * types have the same key.
+ * Returns a Set key for a scalar, or undefined if the value needs a linear search. Equal integers of different types
+ * share a key.
  */
 function keyOf(value: CelValue): unknown {
   if (typeof value !== "object" || value === null) return value;

@@ -1,6 +1,6 @@
 /** Fixed and scientific notation as golang.org/x/text prints them for American English, which `format` uses. */
 
-/** The exact value in units of 10^-places, rounded half to even. */
+/** Returns the exact value in units of 10^-places, rounded half to even. */
 function rounded(value: number, places: number): bigint {
   const bits = new DataView(new ArrayBuffer(8));
   bits.setFloat64(0, value);
@@ -23,7 +23,7 @@ const special = (value: number): string | undefined =>
   Number.isNaN(value) ? "NaN" : Number.isFinite(value) ? undefined : value > 0 ? "∞" : "-∞";
 const signOf = (value: number): string => (value < 0 ? "-" : "");
 
-/** The digits before and after the decimal point. */
+/** Splits digits into the integer part and the last `places` digits. */
 function withPoint(digits: string, places: number): [whole: string, fraction: string] {
   const all = digits.padStart(places + 1, "0");
   return [all.slice(0, all.length - places), all.slice(all.length - places)];
@@ -38,7 +38,7 @@ const MAX_PLACES = 1074;
 export function fixed(value: number, places: number, grouped: boolean): string {
   const nonFinite = special(value);
   if (nonFinite !== undefined) return nonFinite;
-  // golang.org/x/text keeps the precision in one byte, so 256 means none: then all digits are printed.
+  // golang.org/x/text stores the precision in one byte. A multiple of 256 wraps to zero, which prints all digits.
   const isUnlimited = places > 0 && (places & 255) === 0;
   const precision = isUnlimited ? MAX_PLACES : places & 255;
   const [whole, digits] = withPoint(String(rounded(Math.abs(value), precision)), precision);

@@ -44,14 +44,17 @@ function parse(text: string): QuantityValue {
   }
 }
 
-/** The value as an integer, if Go stores it as one. Source: resource.Quantity AsInt64. */
+/** Returns the value as an integer, if Go stores it as one. Source: resource.Quantity AsInt64. */
 function asInt64({ quantity }: QuantityValue): bigint | undefined {
   if (quantity.big || quantity.scale < 0) return undefined;
   const value = inUnits(quantity, 0);
   return value < LIMIT && value >= -LIMIT ? value : undefined;
 }
 
-/** A sum with an operand that Go stores as an arbitrary-precision number is stored as one too. */
+/**
+ * Adds two quantities. As in Go, the result uses arbitrary precision if either operand does, or if it overflows an
+ * int64.
+ */
 function sum(a: Quantity, b: Quantity): QuantityValue {
   const total = isZeroQuantity(b) ? a : isZeroQuantity(a) ? b : addQuantity(a, b);
   const isBig = a.big || b.big || total.unscaled >= LIMIT || total.unscaled < -LIMIT;
@@ -63,7 +66,6 @@ const negative = (q: Quantity): Quantity => (q.big ? { ...negateQuantity(q), big
 const operand = (other: QuantityValue | Int64): Quantity =>
   other instanceof QuantityValue ? other.quantity : { unscaled: BigInt(other), scale: 0, format: "DecimalExponent" };
 
-/** Versions use these comparisons too. */
 export const compareQuantities = (a: QuantityValue, b: QuantityValue): number =>
   compareQuantity(a.quantity, b.quantity);
 

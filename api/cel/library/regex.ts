@@ -18,7 +18,10 @@ const find = (text: string, pattern: string): string =>
     return found ? text.slice(...found) : "";
   });
 
-/** An empty match directly after another match is skipped. Source: regexp.Regexp.allMatches. */
+/**
+ * Finds up to `limit` matches, skipping any empty match that directly follows another match. Source:
+ * regexp.Regexp.allMatches.
+ */
 function allMatches(regex: RegExpMachine, text: string, limit: number): CelList {
   const out: string[] = [];
   let previous = -1;

@@ -76,7 +76,7 @@ const toSemver = (text: string, normalize = false): Semver => parseSemver(normal
 
 const isSemver = (text: string, normalize = false): boolean => !isFailed(invoke(toSemver, text, normalize));
 
-/** Numbers come before strings. */
+/** Compares prerelease identifiers. Numeric identifiers sort before alphanumeric ones. */
 function compareIdentifiers(a: Identifier, b: Identifier): number {
   if (typeof a !== typeof b) return typeof a === "bigint" ? -1 : 1;
   return a < b ? -1 : a > b ? 1 : 0;

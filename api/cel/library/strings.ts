@@ -6,7 +6,7 @@ import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 // biome-ignore lint/suspicious/noControlCharactersInRegex: ASCII is what it is about
 const isAscii = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
 
-/** The characters of a string; the string itself when each of them is one UTF-16 unit. */
+/** Splits a string into code points. An ASCII string is returned unchanged, because it can be indexed directly. */
 const charactersOf = (text: string): string | readonly string[] => (isAscii(text) ? text : Array.from(text));
 const part = (chars: string | readonly string[], from: number, to = chars.length): string =>
   typeof chars === "string" ? chars.slice(from, to) : chars.slice(from, to).join("");
@@ -25,14 +25,14 @@ function substring(text: string, start: number, end?: number): string {
   return part(chars, start, end);
 }
 
-/** The number of characters before a UTF-16 unit. */
+/** Converts a UTF-16 index to a code point index. */
 const codePointIndex = (text: string, unit: number): number =>
   unit < 0 ? -1 : charactersOf(text.slice(0, unit)).length;
-/** The UTF-16 unit at which a character begins. */
+/** Converts a code point index to a UTF-16 index. */
 const unitOf = (chars: string | readonly string[], index: number): number =>
   typeof chars === "string" ? index : part(chars, 0, index).length;
 
-/** The index of a string in another, searched from `offset`. */
+/** Finds the first occurrence of `wanted` at or after `offset`. */
 export function textIndexOf(text: string, wanted: string, offset = 0): number {
   if (wanted === "") return offset;
   if (offset < 0) outOfRange(offset);
@@ -40,7 +40,7 @@ export function textIndexOf(text: string, wanted: string, offset = 0): number {
   return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(wanted, unitOf(chars, offset)));
 }
 
-/** The last index of a string in another, at most `offset`. */
+/** Finds the last occurrence of `wanted` at or before `offset`. */
 export function textLastIndexOf(text: string, wanted: string, offset?: number): number {
   const chars = charactersOf(text);
   if (wanted === "") return offset ?? chars.length;

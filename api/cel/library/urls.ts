@@ -10,7 +10,7 @@ class URLValue extends SpecialValue {
   ) {
     super();
   }
-  /** Upstream compares the texts that it would print. */
+  /** Compares URLs by their string form, as upstream does. */
   equals(other: URLValue): boolean {
     return this.text === other.text || this.toString() === other.toString();
   }
@@ -21,7 +21,7 @@ class URLValue extends SpecialValue {
 }
 
 function parse(text: string): URLValue {
-  // The first parser rejects URLs that are not absolute, the second one accepts fragments.
+  // `parseRequestURI` rejects relative URLs but does not handle fragments, so the result comes from `parseURL`.
   for (const read of [parseRequestURI, parseURL]) {
     const parsed = read(text);
     if ("error" in parsed) return fail(`URL parse error during conversion from string: ${parsed.error}`);
@@ -30,7 +30,7 @@ function parse(text: string): URLValue {
   return fail("no such overload");
 }
 
-/** A decoded part of a query; undefined for an invalid escape sequence. */
+/** Decodes a query key or value. Returns undefined if it has an invalid escape sequence. */
 function unescapeQuery(text: string): string | undefined {
   if (/%(?![0-9a-fA-F]{2})/.test(text)) return undefined;
   const parts = text.replaceAll("+", " ").split(/%([0-9a-fA-F]{2})/);

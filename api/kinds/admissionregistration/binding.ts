@@ -1,5 +1,6 @@
 /**
- * What bindings of validating and mutating policies have in common. Source: pkg/apis/admissionregistration/validation.
+ * Validation shared by the bindings of validating and mutating policies. Source:
+ * pkg/apis/admissionregistration/validation.
  */
 import { type FieldError, required } from "../../machinery/field.js";
 import { validateDNS1123Subdomain } from "../validation/core.js";

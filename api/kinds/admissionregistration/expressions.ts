@@ -13,12 +13,12 @@ import { type FieldError, internal, invalid } from "../../machinery/field.js";
 import { variableType } from "./variables.js";
 
 /**
- * Values by their names: `object`, `oldObject`, `request`, `namespaceObject`, `params`, `authorizer`,
- * `authorizer.requestResource`.
+ * The variables available to an expression: `object`, `oldObject`, `request`, `namespaceObject`, `params`,
+ * `authorizer`, `authorizer.requestResource`.
  */
 export interface ExpressionScope {
   readonly [name: string]: CelValue;
-  /** The variables of the current round. */
+  /** The policy's `variables`, which are recomputed in each round of evaluation. */
   variables: CelValue;
 }
 
@@ -60,7 +60,7 @@ export class Expressions {
     this.#variables.set(name, expression);
   }
 
-  /** `overrides` changes which variables are available to this expression. */
+  /** Compiles an expression. `overrides` changes which variables it may use. */
   compile(text: string, overrides: AdmissionVariables = {}): PolicyExpression {
     return this.#compiled(text, overrides)[0];
   }
@@ -88,7 +88,7 @@ export class Expressions {
 
 /** The `variables` map. Each entry is evaluated on first use. */
 class CompositedVariables extends CelMap {
-  /** The cost of the variables since it was last read. */
+  /** The cost of evaluating variables that has not yet been charged to the budget. */
   cost = 0;
 
   constructor(
@@ -98,7 +98,9 @@ class CompositedVariables extends CelMap {
     super();
   }
 
-  /** An error is a value here: the expression that reads the variable fails with it, or absorbs it. */
+  /**
+   * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can absorb it.
+   */
   override get(name: CelValue): CelValue | undefined {
     const known = super.get(name);
     if (known !== undefined) return known;
@@ -138,7 +140,7 @@ export class Round {
     scope.variables = this.#composited;
   }
 
-  /** Throws OutOfBudget if the budget is exceeded. */
+  /** Evaluates an expression and charges its cost. Throws OutOfBudget if the budget is exceeded. */
   evaluate({ text, program }: PolicyExpression): Evaluated {
     if ("error" in program) return { error: `compilation error: ${program.error}` };
     const result = program.run(this.scope);

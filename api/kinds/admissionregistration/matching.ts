@@ -1,5 +1,5 @@
 /**
- * Which requests match a rule of a webhook or a policy. Source: apiserver
+ * Matches requests against the rules of webhooks and policies. Source: apiserver
  * pkg/admission/plugin/webhook/predicates/rules.
  */
 import type { RuleWithOperations } from "../schema/api/admissionregistration.v1.js";
@@ -53,8 +53,8 @@ export const matchesRule = (rule: RuleWithOperations, subject: AdmissionSubject)
 const EXEMPT = /^(?:(?:Validating|Mutating)(?:WebhookConfiguration|AdmissionPolicy(?:Binding)?))$/;
 
 /**
- * Webhooks and policies do not apply to their own configuration: otherwise a mistake in it could not be corrected.
- * Source: IsExemptAdmissionConfigurationResource.
+ * Whether a kind configures admission itself. Such kinds bypass webhooks and policies, so that a broken configuration
+ * can always be fixed. Source: IsExemptAdmissionConfigurationResource.
  */
 export const isExempt = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   group === "admissionregistration.k8s.io" && EXEMPT.test(kind);

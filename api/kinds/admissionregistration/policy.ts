@@ -1,6 +1,6 @@
 /**
- * What validating and mutating admission policies have in common. Source: pkg/apis/admissionregistration/validation,
- * apiserver pkg/admission/plugin/cel/composition.go.
+ * Validation and printing shared by validating and mutating admission policies. Source:
+ * pkg/apis/admissionregistration/validation, apiserver pkg/admission/plugin/cel/composition.go.
  */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import type { Type } from "../../cel/index.js";
@@ -29,7 +29,7 @@ const staticSuffixWarnings = (object: ApiObject): string[] =>
       ]
     : [];
 
-/** The names and the common fields of the kinds of this group. */
+/** Returns the names and the common fields of the kinds of this group. */
 export const admissionKind = (kind: string) =>
   ({
     ...builtInKind("admissionregistration.k8s.io/v1", kind),
@@ -41,7 +41,7 @@ export const admissionKind = (kind: string) =>
     allowUnconditionalUpdate: false,
   }) as const satisfies Partial<Kind>;
 
-/** The group and version of an apiVersion; undefined when it has too many parts. */
+/** Returns the group and version of an apiVersion, or undefined if it has too many parts. */
 function groupVersion(apiVersion: string): readonly [group: string, version: string] | undefined {
   if (apiVersion === "" || apiVersion === "/") return ["", ""];
   const parts = apiVersion.split("/");
@@ -79,8 +79,8 @@ const RESERVED = new Set(
 const isIdentifier = (name: string): boolean => /^[_a-zA-Z][_a-zA-Z0-9]*$/.test(name) && !RESERVED.has(name);
 
 /**
- * Compiles the expressions of one policy. A variable can use those before it, and all other expressions can use all
- * variables.
+ * Compiles the expressions of one policy. A variable can refer only to earlier variables, and all other expressions can
+ * use all variables.
  */
 export class PolicyCompiler {
   private readonly variables: Map<string, Type> | undefined;

@@ -18,7 +18,10 @@ interface ResourceName {
 
 /** The contents of an admission request. Objects and options are JSON text, undefined if there are none. */
 export interface AdmissionRequestAttributes {
-  /** `kind` and `resource` are those that the webhook's rule matched; the `request…` fields are the client's. */
+  /**
+   * The kind that the webhook's rule matched. It may differ from `requestKind`, which the client sent. Likewise for
+   * `resource` and `requestResource`.
+   */
   readonly kind: GroupVersionKind;
   readonly resource: ResourceName;
   readonly requestKind: GroupVersionKind;
@@ -64,7 +67,7 @@ export const admissionRequestText = (request: AdmissionRequestAttributes): strin
 export const reviewText = (version: ReviewVersion, uid: string, request: string): string =>
   `{"kind":"${KIND}","apiVersion":"${ADMISSION_GROUP}/${version}","request":{"uid":${goJson(uid)},${request}}}\n`;
 
-/** An AdmissionReview from a webhook; its fields have the right types. */
+/** A webhook's AdmissionReview, after its field types have been checked. */
 export interface DecodedAdmissionReview {
   readonly kind?: string;
   readonly apiVersion?: string;
@@ -83,7 +86,7 @@ export interface DecodedAdmissionReview {
 export interface AdmissionWebhookResult {
   readonly allowed: boolean;
   readonly result: Status | undefined;
-  /** Text of a JSON patch, "" for none. */
+  /** The serialized JSON patch, or "" if there is none. */
   readonly patch: string;
   readonly patchType: string;
   readonly auditAnnotations: Readonly<Record<string, string>>;

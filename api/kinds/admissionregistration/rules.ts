@@ -1,4 +1,4 @@
-/** Which requests match a webhook or a policy. Source: pkg/apis/admissionregistration/validation. */
+/** Validates the match rules of webhooks and policies. Source: pkg/apis/admissionregistration/validation. */
 import { type AdmissionVariables, admissionEnvironment } from "../../cel/admission.js";
 import { duplicate, type FieldError, invalid, notSupported, required, tooMany } from "../../machinery/field.js";
 import { isQualifiedName, nameIsPathSegment } from "../../machinery/names.js";
@@ -15,7 +15,7 @@ export const FAILURE_POLICIES = ["Fail", "Ignore"] as const;
 export const MATCH_POLICIES = ["Equivalent", "Exact"] as const;
 export const REINVOCATION_POLICIES = ["IfNeeded", "Never"] as const;
 const OPERATIONS: readonly string[] = ["*", "CONNECT", "CREATE", "DELETE", "UPDATE"];
-/** DELETE is missing: there is nothing to mutate in an object that is deleted. */
+/** The operations that a mutating policy may match. DELETE is excluded, because it has no object to mutate. */
 const MUTATING_OPERATIONS: readonly string[] = ["*", "CONNECT", "CREATE", "UPDATE"];
 const SCOPES = ["*", "Cluster", "Namespaced"];
 const MAX_MATCH_CONDITIONS = 64;
@@ -129,7 +129,7 @@ export function validateMatchConstraints(match: MatchResources | null | undefine
   ];
 }
 
-/** Conditions are compiled as written, without trimming whitespace. */
+/** Validates match conditions. Their expressions are compiled without trimming whitespace. */
 export function validateMatchConditions(
   conditions: readonly MatchCondition[] | null | undefined,
   available: AdmissionVariables,

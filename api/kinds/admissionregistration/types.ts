@@ -1,4 +1,4 @@
-/** Validating and mutating kinds share most of their rules. */
+/** Unions of the validating and mutating kinds, which share most of their validation. */
 
 import type {
   MutatingAdmissionPolicy,

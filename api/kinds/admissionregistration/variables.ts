@@ -1,10 +1,13 @@
-/** Types of `variables.…`. Source: apiserver pkg/admission/plugin/cel/composition.go convertCelTypeToDeclType. */
+/**
+ * Derives the CEL types of a policy's `variables`. Source: apiserver pkg/admission/plugin/cel/composition.go
+ * convertCelTypeToDeclType.
+ */
 import type { Type } from "../../cel/index.js";
 import { DYN, listType, mapType } from "../../cel/types.js";
 
 const KEPT = new Set(["any", "bool", "bytes", "double", "duration", "int", "null", "string", "timestamp", "uint"]);
 
-/** The type under which later expressions know a variable: messages and other rare types are dynamic. */
+/** Returns the type that later expressions see for a variable. Messages and other uncommon types become `dyn`. */
 export function variableType(type: Type): Type {
   const params = type.params.map(variableType) as [Type, Type];
   if (type.kind === "list") return listType(params[0]);

@@ -6,7 +6,7 @@
 import type { Structural } from "./structural.js";
 
 export interface FieldPath {
-  /** The steps, each with whether it is the key of a map. */
+  /** The path segments. `key` is true for a map key and false for a property. */
   readonly steps: readonly { readonly name: string; readonly key: boolean }[];
   /** The schema at the path; undefined below a map whose values have no schema. */
   readonly schema: Structural | undefined;

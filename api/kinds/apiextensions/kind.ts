@@ -30,10 +30,10 @@ import { type Structural, structuralOf } from "./structural.js";
 /** In the order in which discovery lists them. Source: customresource_discovery_controller.go. */
 const VERBS: readonly Verb[] = ["delete", "deletecollection", "get", "list", "patch", "create", "update", "watch"];
 
-/** The kinds of each definition by version: the versions of a definition share the kind of the storage version. */
+/** Caches the kinds of each CRD, so that all its versions refer to the same storage kind. */
 const versionsCache = new WeakMap<CustomResourceDefinition, DefinedVersions>();
 
-/** The served kinds of an established definition. `convert` calls its conversion webhook, if it has one. */
+/** Returns the served kinds of an established definition. `convert` calls its conversion webhook, if it has one. */
 export function kindsOf(definition: CustomResourceDefinition, convert?: Conversion): Kind[] {
   const versions = definition.spec.versions ?? [];
   // a definition with one version needs no conversion
@@ -42,7 +42,7 @@ export function kindsOf(definition: CustomResourceDefinition, convert?: Conversi
   return versions.filter(({ served }) => served).map(({ name }) => kindOf(definition, name));
 }
 
-/** The kind of one of the CRD's versions, cached per CRD object. */
+/** Returns the kind of one of the CRD's versions, cached per CRD object. */
 export function kindOf(definition: CustomResourceDefinition, version: string): Kind {
   let versions = versionsCache.get(definition);
   if (!versions) {
@@ -161,7 +161,7 @@ function makeKind(
   };
 }
 
-/** Through `/status` a client can change only the status; managed fields follow the request. */
+/** Creates the status subresource. It accepts changes only to the status and managedFields. */
 const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource<Unstructured> => ({
   name: "status",
   verbs: VIEW_VERBS,
@@ -230,7 +230,7 @@ function scaleOf(
   };
 }
 
-/** Without a webhook, versions differ only in their apiVersion and in the fields of their schemas. */
+/** Creates the conversion for a CRD without a webhook, whose versions differ only in apiVersion and schema. */
 const storedAs = (kind: Kind, apiVersion: string, schema: LazySchema): StoredAs => ({
   kind,
   toStored(object) {

@@ -6,12 +6,12 @@ import { compiled } from "../schema/schema.js";
  * cache compiled data per node. Source: apiextensions-apiserver pkg/apiserver/schema/structural.go.
  */
 export interface Structural {
-  /** The node in the definition: type, default, value validations, extensions. */
+  /** The node's schema as written in the CRD. */
   readonly props: JSONSchemaProps;
   readonly properties: ReadonlyMap<string, Structural>;
   /** Only for maps: the schema of the values, or whether other fields are allowed. */
   readonly additional: Structural | boolean;
-  /** Only for lists. */
+  /** The item schema, if the node is a list. */
   readonly items: Structural | undefined;
 }
 

@@ -30,11 +30,11 @@ const GROUPS: Readonly<Record<string, number>> = {
   "discovery.k8s.io": 16200,
   "resource.k8s.io": 16200,
   "flowcontrol.apiserver.k8s.io": 16100,
-  // as metrics-server's manifests have it
+  // This priority comes from metrics-server's manifests.
   "metrics.k8s.io": 100,
 };
 
-/** Versions with a priority of their own: most versions are the only one of their group. */
+/** Overrides of the default version priority. Most groups have a single version and need none. */
 const VERSIONS: Readonly<Record<string, number>> = {
   "/v1": 1,
   "autoscaling/v2": 30,

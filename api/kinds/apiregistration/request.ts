@@ -5,6 +5,6 @@ export interface AggregatedApiRequest {
   /** The path after the version. */
   readonly path: string;
   readonly query: Readonly<Record<string, string>>;
-  /** The resource that client-go names in the error when the server does not answer: `pods.custom.metrics.k8s.io *`. */
+  /** The resource description that client-go includes in errors, such as `pods.custom.metrics.k8s.io *`. */
   readonly about: string;
 }

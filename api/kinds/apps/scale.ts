@@ -3,8 +3,7 @@ import { labelSelectorAsSelector } from "../labels.js";
 import type { Deployment, ReplicaSet, StatefulSet } from "../schema/api/apps.v1.js";
 
 /**
- * `/scale` of the workloads that have replicas and selector in the usual fields. Source: pkg/registry/apps/…/storage
- * scaleFrom….
+ * The scale subresource of StatefulSets, Deployments and ReplicaSets. Source: pkg/registry/apps/…/storage scaleFrom….
  */
 export const workloadScale: ScaleSubresource<StatefulSet | Deployment | ReplicaSet> = {
   getReplicas: (object) => object.spec?.replicas ?? 0,

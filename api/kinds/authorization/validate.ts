@@ -39,7 +39,7 @@ export function validateLocalSubjectAccessReview(review: LocalSubjectAccessRevie
   return out;
 }
 
-/** The value as errors print the internal type, which has no JSON names. */
+/** Converts the attributes to Go's field names, which error messages use. */
 const toInternal = ({ path = "", verb = "" }: NonResourceAttributes) => ({ Path: path, Verb: verb });
 
 function validateSpec(
@@ -116,7 +116,7 @@ function validateFieldRequirement(
   return out;
 }
 
-/** Metadata must be empty except for `allowedField`; managedFields are ignored, but errors print them. */
+/** Checks that metadata is empty apart from `allowedField` and managedFields. The error still prints managedFields. */
 function emptyMetadata({ metadata }: ApiObject, allowedField = ""): FieldError[] {
   const printedMetadata = internalMetadata(metadata);
   if (Object.keys(printedMetadata).every((name) => name === allowedField || name === "managedFields")) return [];

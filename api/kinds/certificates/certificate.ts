@@ -8,7 +8,7 @@ import { type NameAttributes, readAttributes } from "./subject.js";
 export interface Certificate extends SignedContent {
   /** The whole certificate in DER. */
   readonly raw: Buffer;
-  /** Names in DER, unchanged: a certificate authority is identified by its exact name. */
+  /** The issuer's raw DER name. It is kept unparsed, because issuers and subjects are matched byte for byte. */
   readonly issuer: Buffer;
   readonly subject: Buffer;
   readonly attributes: NameAttributes;
@@ -21,9 +21,9 @@ export interface Certificate extends SignedContent {
   readonly signs: boolean;
   /** Whether the certificate says that it is a certificate authority. */
   readonly isAuthority: boolean;
-  /** The maximum number of authorities between this one and the last certificate. */
+  /** The maximum number of intermediate CAs between this certificate and the leaf. */
   readonly maxPath: number;
-  /** Extended key usages, as object identifiers; empty: any usage. */
+  /** The OIDs of the extended key usages. An empty list allows any usage. */
   readonly purposes: readonly string[];
   /** The key identifier, or an empty buffer if there is none. */
   readonly keyId: Buffer;
@@ -56,7 +56,7 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
   const algorithm = readAlgorithm(outer);
   const signature = outer.bits();
   const fields = tbs.rest();
-  // the version has a tag of its own, and is absent in version 1
+  // The version field has a context-specific tag, and is absent from version 1 certificates.
   const version =
     fields[0]?.class === 2 ? (new DerReader((fields.shift() as DerElement).content).integer("int").at(-1) ?? 0) : 0;
   const [notBefore, notAfter] = [Date.parse(validFrom), Date.parse(validTo)];
@@ -119,7 +119,7 @@ function constraintsOf(
   const isAuthority = constraints?.optionalBoolean() ?? false;
   const maxPath =
     constraints && !constraints.atEnd ? constraints.integer("int").readUIntBE(0, 1) : Number.POSITIVE_INFINITY;
-  // the first bit is the highest bit of the first byte
+  // KeyUsage bits are numbered from the most significant bit of the first byte.
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
   const mayUseKey = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
   return { signs: mayUseKey && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };

@@ -77,7 +77,7 @@ class ChainSearch {
     return this.#firstError ? ` (possibly because of ${JSON.stringify(this.#firstError)})` : "";
   }
 
-  /** All chains from this certificate to an authority. Source: buildChains. */
+  /** Builds all chains that extend `chain` to a trusted CA. Source: buildChains. */
   buildChains(chain: readonly Certificate[]): (readonly Certificate[])[] {
     const issuers = (list: readonly Certificate[]) => list.filter((candidate) => this.#hasIssued(candidate, chain));
     const ends = issuers(this.authorities).map((authority) => [...chain, authority]);
@@ -107,6 +107,6 @@ function checkSignatureFrom(child: Certificate, { signs, key }: Certificate): st
     : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
 }
 
-/** Two certificates of one authority with the same key do not extend a chain. Source: alreadyInChain. */
+/** Whether two certificates have the same subject and key. A chain may not contain both. Source: alreadyInChain. */
 const isSame = (a: Certificate, b: Certificate): boolean =>
   a.subject.equals(b.subject) && a.key !== undefined && b.key !== undefined && a.key.equals(b.key);

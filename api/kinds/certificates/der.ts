@@ -23,7 +23,7 @@ export const TAG = {
   bmp: 30,
 } as const;
 
-/** One element: its content, and all of its bytes. */
+/** A DER element. `content` excludes the header, and `full` includes it. */
 export interface DerElement {
   readonly class: number;
   readonly tag: number;
@@ -85,7 +85,7 @@ function headerAt(bytes: Buffer, offset: number): DerHeader {
   return { class: lead >> 6, tag, compound: (lead & 0x20) !== 0, length, at };
 }
 
-/** Reads the elements of one content in order. Source: parseField. */
+/** Reads consecutive DER elements from a buffer. Source: parseField. */
 export class DerReader {
   #offset = 0;
   constructor(private readonly bytes: Buffer) {}
@@ -111,8 +111,8 @@ export class DerReader {
   }
 
   /**
-   * The remaining elements, all with the same tag (or any, if none is given). Their headers are checked before the
-   * first is read. Source: parseSequenceOf.
+   * Reads all remaining elements, which must have `tag` if it is given. All headers are checked first. Source:
+   * parseSequenceOf.
    */
   rest(tag?: number): DerElement[] {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
@@ -131,7 +131,7 @@ export class DerReader {
   context(tag: number): DerReader {
     if (this.atEnd) throw syntax("sequence truncated");
     const found = headerAt(this.bytes, this.#offset);
-    // Go's text continues with the memory address of the tag
+    // Go's message also includes a memory address, which is omitted here.
     if (found.class !== 2 || found.tag !== tag || !found.compound) throw structure("tags don't match");
     return new DerReader(this.#take(found).content);
   }
@@ -154,7 +154,7 @@ export class DerReader {
     return integerOf(this.expect(TAG.integer, false, name).content);
   }
 
-  /** An integer that fits in 64 bits. */
+  /** Reads an integer that fits in 64 bits. */
   int64(name: string): Buffer {
     return int64Of(this.expect(TAG.integer, false, name).content);
   }
@@ -195,7 +195,7 @@ export function booleanOf(content: Buffer): boolean {
   return content[0] === 0xff;
 }
 
-/** The bytes of an integer of any size. Source: checkInteger. */
+/** Checks that an integer is minimally encoded, and returns its bytes. Source: checkInteger. */
 function integerOf(content: Buffer): Buffer {
   if (content.length === 0) throw structure("empty integer");
   const [first, second] = [content[0], content[1]];
@@ -210,7 +210,7 @@ export function int64Of(content: Buffer): Buffer {
   return content;
 }
 
-/** The bits, right-aligned: the padding comes first. Source: parseBitString, RightAlign. */
+/** Decodes a bit string and right-aligns it. Source: parseBitString, RightAlign. */
 export function bitsOf(content: Buffer): Buffer {
   const padding = content[0];
   if (padding === undefined) throw syntax("zero length BIT STRING");

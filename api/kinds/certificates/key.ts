@@ -69,7 +69,7 @@ function withErrorMessage<T>(message: string, read: () => T): T {
   }
 }
 
-/** The key is made from the parsed values, not from the original bytes, so it contains nothing that was not checked. */
+/** Creates a key from the parsed values rather than the original bytes, so that it contains only validated data. */
 function publicKey(algorithm: readonly Buffer[], bits: Buffer, message: string): KeyObject {
   try {
     return createPublicKey({ key: sequence([sequence(algorithm), bitString(bits)]), format: "der", type: "spki" });

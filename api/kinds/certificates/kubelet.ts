@@ -1,5 +1,5 @@
 /**
- * The rules of the kubelet signers for requests. Source: pkg/apis/certificates/helpers.go
+ * Validates CSRs for the kubelet client and serving signers. Source: pkg/apis/certificates/helpers.go
  * ValidateKubelet{Client,Serving}CSR.
  */
 import type { CertificateRequest } from "./request.js";
@@ -8,7 +8,9 @@ const NODES = "system:nodes";
 const NODE_PREFIX = "system:node:";
 const WITH_RSA = ["digital signature", "key encipherment"];
 
-/** The usage "key encipherment" is optional. */
+/**
+ * Returns an error message unless the usages are `purpose`, "digital signature" and, optionally, "key encipherment".
+ */
 function validateUsages(usages: readonly string[], purpose: string): string | undefined {
   const actual = new Set(usages);
   const all = [purpose, ...WITH_RSA].sort();

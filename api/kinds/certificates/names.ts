@@ -17,7 +17,7 @@ const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 /** Context tags of GeneralName. */
 const TAGS = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
 
-/** The value of a PKCS#10 attribute that requests extensions; other and malformed attributes are ignored. */
+/** Returns the value of a PKCS#10 attribute that requests extensions; other and malformed attributes are ignored. */
 function requestedBy(attribute: Buffer): Buffer | undefined {
   try {
     const reader = new DerReader(attribute).sequence("").reader;
@@ -30,7 +30,7 @@ function requestedBy(attribute: Buffer): Buffer | undefined {
   }
 }
 
-/** The names that a request's attributes contain. Throws DerError. */
+/** Extracts the subject alternative names from a CSR's attributes. Throws DerError. */
 export function readNames(attributes: readonly Buffer[]): AlternativeNames {
   const extensions = new Map<string, Buffer>();
   for (const attribute of attributes) {

@@ -10,7 +10,7 @@ const BEGIN = "-----BEGIN ";
 const END = "\n-----END ";
 const DASHES = "-----";
 
-/** One line without its end and trailing blanks, and the offset of the next one. */
+/** Reads a line, without its line ending and trailing whitespace. Also returns the offset of the next line. */
 function lineAt(text: string, from: number): { readonly line: string; readonly next: number } {
   const end = text.indexOf("\n", from);
   let stop = end < 0 ? text.length : end;
@@ -19,17 +19,17 @@ function lineAt(text: string, from: number): { readonly line: string; readonly n
   return { line: text.slice(from, stop), next: end < 0 ? text.length : end + 1 };
 }
 
-/** Base64 as strict as Go's StdEncoding, except that line ends are allowed. */
+/** Decodes base64 as strictly as Go's StdEncoding, but ignores whitespace. */
 function decodeBase64(text: string): Buffer | undefined {
   const packed = text.replace(/[ \t\r\n]/g, "");
   return packed.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(packed) ? Buffer.from(packed, "base64") : undefined;
 }
 
-/** All well-formed blocks in order; other text is skipped. `data` is base64, the form of bytes in JSON. */
+/** Parses the well-formed PEM blocks in base64-encoded `data`, skipping other content. */
 export function pemBlocks(data: string | undefined): PemBlock[] {
   const text = Buffer.from(data ?? "", "base64").toString("latin1");
   const out: PemBlock[] = [];
-  // no later block begins before `from`
+  // `from` is the earliest offset at which the next block can begin.
   for (let from = 0, search = 0; ; ) {
     const end = text.indexOf(END, search);
     if (end < 0) return out;
@@ -66,7 +66,7 @@ function blockAt(
     body = line.next;
     if (body >= text.length) return undefined;
   }
-  // an empty block may share its line end with the BEGIN line; a block with headers may not
+  // END may directly follow the BEGIN line, but a block with headers needs a blank line first.
   if (hasHeaders && end < body) return undefined;
   const trailer = end + END.length;
   if (!text.startsWith(type + DASHES, trailer)) return undefined;

@@ -1,6 +1,5 @@
 /**
- * PKCS#10 certificate requests. Only this file parses them, so the values that are checked are also those that are
- * signed.
+ * Parses PKCS#10 certificate requests. Validation and signing share this parser, so they always see the same values.
  * Source: Go's crypto/x509 ParseCertificateRequest.
  */
 import type { KeyObject } from "node:crypto";
@@ -51,7 +50,7 @@ function parse(bytes: Buffer): CertificateRequest {
   const algorithm = readAlgorithm(request);
   const signature = request.bits();
   if (!outer.atEnd) throw new DerError("asn1: syntax error: trailing data");
-  // the order in which Go reports errors
+  // Parse the key at this point, so that errors occur in the same order as in Go.
   const key = readKey(keyAlgorithm, keyBits);
   return {
     subject: readSubject(name),

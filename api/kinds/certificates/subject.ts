@@ -44,8 +44,8 @@ export function subjectOf(texts: NameAttributes): CertificateSubject {
 }
 
 /**
- * Certificates may have only strings as values, requests any type. Throws DerError. Sources: encoding/asn1 on
- * RDNSequence, crypto/x509 parseName.
+ * Parses the attributes of a distinguished name. CSRs skip non-string values, while certificates reject them. Throws
+ * DerError. Sources: encoding/asn1 on RDNSequence, crypto/x509 parseName.
  */
 export function readAttributes(name: Buffer, others: "skip" | "refuse"): NameAttributes {
   const texts = new Map<string, string[]>();

@@ -1,4 +1,4 @@
-/** The value of an attribute of any type. Source: encoding/asn1 parseField on `any`. */
+/** Decodes attribute values in distinguished names. Source: encoding/asn1 parseField on `any`. */
 import { bitsOf, booleanOf, type DerElement, DerError, int64Of, oidOf, syntax, TAG } from "./der.js";
 import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 

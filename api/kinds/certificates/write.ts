@@ -19,7 +19,7 @@ function lengthBytes(length: number): number[] {
 
 export const sequence = (parts: readonly Uint8Array[]): Buffer => element(TAG.sequence | CONSTRUCTED, parts);
 
-/** DER sorts the parts of a set by their bytes. */
+/** Encodes a SET. DER requires its elements to be sorted bytewise. */
 export const set = (parts: readonly Uint8Array[]): Buffer =>
   element(TAG.set | CONSTRUCTED, [...parts].sort(Buffer.compare));
 
@@ -45,7 +45,7 @@ export function unsigned(bytes: Uint8Array): Buffer {
   return element(TAG.integer, [Buffer.alloc(digits[0] > 0x7f ? 1 : 0), digits]);
 }
 
-/** A bit string, without the last `unused` bits. */
+/** Encodes a bit string whose last `unused` bits are padding. */
 export const bitString = (bytes: Uint8Array, unused = 0): Buffer =>
   element(TAG.bitString, [Buffer.from([unused]), bytes]);
 

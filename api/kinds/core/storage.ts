@@ -12,12 +12,12 @@ const SHORT: readonly (readonly [string, string])[] = [
   ["ReadWriteOncePod", "RWOP"],
 ];
 
-/** Access modes as `RWO,ROX`, always in this order. */
+/** Abbreviates access modes in a fixed order, as in `RWO,ROX`. */
 export const accessModesText = (modes: readonly string[] | undefined): string =>
   SHORT.filter(([mode]) => modes?.includes(mode))
     .map(([, short]) => short)
     .join(",");
 
-/** The class of a volume or claim: the beta annotation takes precedence over the field. */
+/** Returns the class of a volume or claim: the beta annotation takes precedence over the field. */
 export const storageClassOf = (object: PersistentVolume | PersistentVolumeClaim): string =>
   object.metadata.annotations?.[STORAGE_CLASS_ANNOTATION] ?? object.spec?.storageClassName ?? "";

@@ -26,7 +26,7 @@ const metricsKind = <T extends NodeMetrics | PodMetrics>(
   version: "v1beta1",
   kind,
   resource,
-  // as metrics-server returns it
+  // metrics-server reports an empty singular name.
   singular: "",
   namespaced,
   verbs: ["get", "list"],

@@ -12,7 +12,7 @@ export interface ScopedSecurityContext {
 export interface PodSecuritySubject {
   readonly spec: PodSpec;
   readonly annotations: Readonly<Record<string, string>>;
-  /** Init containers first, then the others, then the ephemeral ones. */
+  /** All containers in the order init, regular, ephemeral. */
   readonly containers: readonly Container[];
   /** All security contexts, the pod's first. */
   readonly setters: readonly ScopedSecurityContext[];
@@ -40,7 +40,7 @@ export function subjectOf(metadata: Pick<ObjectMeta, "annotations">, spec: PodSp
 export const isInUserNamespace = ({ spec }: PodSecuritySubject): boolean => spec.hostUsers === false;
 export const isForWindows = ({ spec }: PodSecuritySubject): boolean => spec.os?.name === "windows";
 
-/** Sorted, without duplicates. */
+/** Sorts values and removes duplicates. */
 export const sorted = (values: Iterable<string>): string[] => [...new Set(values)].sort();
 
 /** Quotes and joins values without escaping them, as in `"a", "b"`. */

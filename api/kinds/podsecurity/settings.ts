@@ -37,7 +37,7 @@ const EXEMPTIONS = [
   { field: "usernames", validate: (name: string) => (name === "" ? "username must not be empty" : "") },
 ] as const;
 
-/** Errors in the defaults; an empty text counts as unset. */
+/** Validates the default levels and versions. An empty string counts as unset. */
 const defaultErrors = (defaults: NonNullable<PodSecuritySettings["defaults"]>): string[] =>
   MODES.flatMap((mode) => {
     const version = `${mode}-version` as const;

@@ -4,7 +4,7 @@
  */
 import { type FieldError, invalid } from "../../machinery/field.js";
 
-/** The least strict level comes first. */
+/** The Pod Security levels, from least to most strict. */
 const LEVELS = ["privileged", "baseline", "restricted"] as const;
 export type PodSecurityLevel = (typeof LEVELS)[number];
 
@@ -28,7 +28,7 @@ const VERSION_TEXT = 'must be "latest" or "v1.x"';
 const PRIVILEGED: Standard = { level: "privileged", version: LATEST };
 export const ALL_PRIVILEGED: ModeStandards = { enforce: PRIVILEGED, audit: PRIVILEGED, warn: PRIVILEGED };
 
-/** The name in messages: `restricted:v1.30`. */
+/** Formats a standard for messages, as in `restricted:v1.30`. */
 export const nameOf = ({ level, version }: Standard): string => `${level}:${version}`;
 
 export const isStricter = (a: PodSecurityLevel, b: PodSecurityLevel): boolean => LEVELS.indexOf(a) > LEVELS.indexOf(b);
@@ -74,7 +74,7 @@ export interface NamespacePolicy {
 
 type PolicyLabels = Readonly<Record<string, string>>;
 
-/** The policy in a namespace's labels; `defaults` applies where they are missing. */
+/** Returns the policy in a namespace's labels; `defaults` applies where they are missing. */
 export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandards): NamespacePolicy {
   const errors: FieldError[] = [];
   if (!labels || !MODES.some((mode) => LABELS[mode].level in labels || LABELS[mode].version in labels))
@@ -98,8 +98,8 @@ export function policyOf(labels: PolicyLabels | undefined, defaults: ModeStandar
   const audit = standard("audit");
   const warn = standard("warn");
   const hasEnforceLevel = validateLevel(labels[LABELS.enforce.level] ?? "") === undefined;
-  // without a warn label, the enforced level also warns if it is stricter than the default: this helps users of pod
-  // templates
+  // Without a warn label, warn at the enforced level if it is stricter than the default. Users then learn that a
+  // workload's pods will be rejected.
   if (!hasEnforceLevel || LABELS.warn.level in labels || !isStricter(enforce.level, warn.level))
     return { policy: { enforce, audit, warn }, errors };
   const version = LABELS.warn.version in labels ? warn.version : enforce.version;

@@ -4,14 +4,11 @@ import type { ClusterRole, PolicyRule } from "../schema/api/rbac.v1.js";
 
 type RoleSelector = Parameters<typeof labelSelectorAsSelector>[0];
 
-/** The identity of a rule; missing and empty lists are equal. */
+/** Returns the identity of a rule; missing and empty lists are equal. */
 const identity = (r: PolicyRule): string =>
   JSON.stringify([r.verbs ?? [], r.apiGroups ?? [], r.resources ?? [], r.resourceNames ?? [], r.nonResourceURLs ?? []]);
 
-/**
- * The rules of all roles that the selectors of `role` match, without duplicates: selectors in their order, roles by
- * name. `roles` is sorted by name.
- */
+/** Collects the distinct rules of the roles that `role` selects, in selector order. `roles` must be sorted by name. */
 export function aggregatedRules(role: ClusterRole, roles: readonly ClusterRole[]): PolicyRule[] {
   const out = new Map<string, PolicyRule>();
   for (const text of (role.aggregationRule?.clusterRoleSelectors ?? []) as RoleSelector[]) {

@@ -44,7 +44,7 @@ function validateSubject(subject: Subject, namespaced: boolean, path: string): F
   return out;
 }
 
-/** The role of a binding cannot change. The error shows the value of the internal type. */
+/** Rejects changes to `roleRef`. The error prints the value as upstream's internal type. */
 export function validateRoleRefUnchanged(object: RoleBinding, old: RoleBinding): FieldError[] {
   const toInternal = ({ apiGroup = "", kind = "", name = "" }: Partial<RoleRef>) => ({
     APIGroup: apiGroup,

@@ -21,8 +21,8 @@ export const RBAC_KIND = {
 } as const satisfies Partial<Kind>;
 
 /**
- * Updates get the validation of creates, then the checks for immutable fields; upstream validates the metadata here
- * again.
+ * Builds an update validator that runs the create validation and then the immutability checks. As upstream, it
+ * validates metadata again.
  */
 export const validateAsUpdate =
   <T extends ApiObject>(

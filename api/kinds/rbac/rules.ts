@@ -33,7 +33,7 @@ export function allowsResource(
 export const allowsPath = (rule: PolicyRule, verb: string, path: string): boolean =>
   allows(rule.verbs, verb) && (rule.nonResourceURLs?.some((url) => url === "*" || pathCovers(url, path)) ?? false);
 
-/** `/healthz/*` covers every path that begins with `/healthz/`. */
+/** Whether a rule's path pattern covers a path. For example, `/healthz/*` covers `/healthz/ping`. */
 export function pathCovers(owner: string, path: string): boolean {
   if (owner === path) return true;
   let end = owner.length;
@@ -58,7 +58,7 @@ function compact(parts: readonly PolicyRule[]): PolicyRule[] {
   return [...out, ...simple.values()];
 }
 
-/** A rule as errors print it: `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
+/** Formats a rule for error messages, as in `{APIGroups:[""], Resources:["pods"], Verbs:["get" "list"]}`. */
 function describe(rule: PolicyRule): string {
   const parts = (
     [
@@ -72,11 +72,11 @@ function describe(rule: PolicyRule): string {
   return `{${parts.map(([name, list]) => `${name}:${quoteAll(list ?? [])}`).join(", ")}}`;
 }
 
-/** A list of strings in Go's %q. */
+/** Formats a list of strings like Go's %q. */
 export const quoteAll = (list: readonly string[]): string => `[${list.map(quote).join(" ")}]`;
 
 const byBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** The missing permissions, one in each line, as the error about a privilege escalation prints them. */
+/** Formats the missing permissions, one per line, for a privilege escalation error. */
 export const describeMissing = (missing: readonly PolicyRule[]): string =>
   [...new Set(compact(missing).map(describe))].sort(byBytes).join("\n");

@@ -17,7 +17,7 @@ import { identity, validateSet, validateSlice } from "./lists.js";
 import { validateDeviceClassName, validateFullyQualifiedName, validateLabelLike } from "./names.js";
 import { validateConfiguration, validateSelectors, validateToleration } from "./selectors.js";
 
-/** Also the maximum number of requests that a constraint or a configuration names. */
+/** The maximum number of requests in a claim, a constraint or a configuration. */
 export const MAX_REQUESTS = 32;
 const MAX_CONSTRAINTS = 32;
 export const MAX_CONFIGURATIONS = 32;
@@ -54,7 +54,7 @@ export const requestNamesOf = (claim: DeviceClaim | undefined): RequestNames =>
 const NO_REQUEST =
   "must be the name of a request in the claim or the name of a request and a subrequest separated by '/'";
 
-/** The name of a request, or of a request and one of its alternatives. */
+/** Validates a reference of the form `request` or `request/subrequest`. */
 export function validateRequestReference(name: string, path: string, names: RequestNames): FieldError[] {
   const segments = name.split("/");
   if (segments.length > 2) return [invalid(path, name, NO_REQUEST)];
@@ -65,7 +65,7 @@ export function validateRequestReference(name: string, path: string, names: Requ
   return out;
 }
 
-/** The requests that a constraint, a configuration or an allocation names. */
+/** Validates the request names in a constraint, configuration or allocation. */
 export const validateRequestReferences = (
   requests: readonly string[] | undefined,
   path: string,

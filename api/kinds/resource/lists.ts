@@ -39,7 +39,6 @@ export function validateSet<T>(
   return out;
 }
 
-/** For lists whose items are their own keys. */
 export const identity = (item: string): string => item;
 
 /** Shortens a long key for an error path by removing its middle. */

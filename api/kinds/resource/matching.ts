@@ -22,7 +22,7 @@ class DomainMap extends CelMap {
   }
 }
 
-/** The domain and the identifier of a name; a name without domain belongs to the driver. */
+/** Splits a name into its domain and identifier. The domain defaults to the driver's name. */
 function splitQualifiedName(name: string, driver: string): readonly [domain: string, id: string] {
   const slash = name.indexOf("/");
   return slash < 0 ? [driver, name] : [name.slice(0, slash), name.slice(slash + 1)];
@@ -47,7 +47,7 @@ function attributeValue({ int, bool, string, version }: DeviceAttribute): CelVal
   return int ?? bool ?? string ?? (version === undefined ? null : parseSemver(version));
 }
 
-/** A device as expressions see it. */
+/** Converts a device to the CEL value that selector expressions read. */
 export const celDevice = (device: Device, driver: string): CelValue => ({
   driver,
   allowMultipleAllocations: device.allowMultipleAllocations ?? false,
@@ -58,7 +58,7 @@ export const celDevice = (device: Device, driver: string): CelValue => ({
 /** Whether all selectors match, or the first error. */
 export type DeviceMatchResult = boolean | { readonly error: string };
 
-/** Compiles each expression once. */
+/** Evaluates device selectors, and caches their compiled programs. */
 export class SelectorPrograms {
   private readonly programs = new Map<string, CelProgram | { readonly error: string }>();
 
@@ -72,7 +72,7 @@ export class SelectorPrograms {
     return program;
   }
 
-  /** `device` comes from `celDevice`. */
+  /** Evaluates selectors against a device that was converted with `celDevice`. */
   match(selectors: readonly DeviceSelector[] | undefined, device: CelValue): DeviceMatchResult {
     for (const [i, { cel }] of (selectors ?? []).entries()) {
       const program = this.programFor(cel?.expression ?? "");

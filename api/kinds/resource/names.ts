@@ -9,17 +9,17 @@ import { validateDNS1123Label, validateDNS1123Subdomain } from "../validation/co
 const MAX_ID = 32;
 const MAX_POOL = 253;
 
-/** Driver names have CSI's rule: a subdomain in any case, at most 63 bytes. */
+/** Validates a driver name by the CSI rule: a case-insensitive DNS subdomain of at most 63 bytes. */
 export const validateDriverName = validateCSIDriverName;
 
-/** One or more subdomains separated by slashes. */
+/** Validates a pool name, which consists of DNS subdomains separated by slashes. */
 export function validatePoolName(name: string | undefined, path: string): FieldError[] {
   if (!name) return [required(path)];
   const out = byteLength(name) > MAX_POOL ? [tooLong(path, MAX_POOL)] : [];
   return [...out, ...name.split("/").flatMap((part) => validateDNS1123Subdomain(part, path))];
 }
 
-/** Names of requests, devices, counters and counter sets. */
+/** Validates the name of a request, device, counter or counter set. */
 export const validateLabelLike = (name: string | undefined, path: string): FieldError[] =>
   validateDNS1123Label(name ?? "", path);
 
@@ -37,7 +37,7 @@ function validateIdentifier(id: string, path: string): FieldError[] {
   return [...out, ...isCIdentifier(id).map((text) => invalid(path, id, text))];
 }
 
-/** `[domain/]identifier`. Upstream deliberately still accepts more than one slash. */
+/** Validates a `[domain/]identifier` name. Upstream deliberately accepts names with more than one slash. */
 export function validateQualifiedName(name: string, path: string): FieldError[] {
   const parts = name.split("/");
   if (parts.length === 1) return validateIdentifier(name, path);

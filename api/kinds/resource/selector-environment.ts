@@ -9,7 +9,7 @@ const DEVICE = "kubernetes.DRADevice";
 
 let environment: CelEnvironment | undefined;
 
-/** Created on first use. */
+/** Returns the shared environment, creating it on first use. */
 const environmentOf = (): CelEnvironment => {
   environment ??= new CelEnvironment({
     variables: { device: DEVICE },
@@ -29,7 +29,10 @@ const environmentOf = (): CelEnvironment => {
 export const compileSelector = (expression: string): CheckedExpression | { readonly error: string } =>
   environmentOf().compile(expression);
 
-/** The error of an expression, "" when it is valid: its type must be bool or that of an attribute's value. */
+/**
+ * Returns an error message for an invalid expression, or "". The result type must be bool or a dynamically typed
+ * attribute value.
+ */
 export function validateSelectorExpression(expression: string): string {
   const compiled = compileSelector(expression);
   if ("error" in compiled) return `compilation failed: ${compiled.error}`;

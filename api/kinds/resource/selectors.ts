@@ -23,7 +23,7 @@ const MAX_EXPRESSION = 10 * 1024;
 const MAX_PARAMETERS = 10 * 1024;
 const MAX_CONDITIONS = 4;
 
-/** In upstream's order: a sorted set. */
+/** The taint effects, sorted as in upstream's error message. */
 const EFFECTS = ["NoExecute", "NoSchedule", "None"];
 
 function validateSelector(selector: DeviceSelector, path: string): FieldError[] {
@@ -38,7 +38,10 @@ function validateSelector(selector: DeviceSelector, path: string): FieldError[] 
 export const validateSelectors = (selectors: readonly DeviceSelector[] | undefined, path: string): FieldError[] =>
   validateSlice(selectors, MAX_SELECTORS, validateSelector, path);
 
-/** A RawExtension that must contain a JSON object. The limit `max`, in bytes, does not apply to stored values. */
+/**
+ * Checks that a RawExtension is a JSON object of at most `max` bytes. A negative `max` lifts the limit, for values that
+ * are already stored.
+ */
 export function validateRawObject(value: unknown, path: string, max: number): FieldError[] {
   if (value === undefined || value === null) return [required(path)];
   if (max >= 0 && byteLength(JSON.stringify(value)) > max) return [tooLong(path, max)];

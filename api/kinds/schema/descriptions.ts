@@ -8,8 +8,8 @@ export interface Descriptions {
   definition(name: string): string | undefined;
   field(name: string, field: string): string | undefined;
   /**
-   * A query or path parameter, by its options type: `ListOptions`, `PodExecOptions`, or `request` for parameters
-   * without one.
+   * Returns the description of a query or path parameter. `options` is its options type, such as `ListOptions`, or
+   * `request` if it has none.
    */
   parameter(options: string, name: string): string | undefined;
 }
@@ -27,7 +27,7 @@ const FILE = "./descriptions.json";
 
 let loaded: Descriptions | undefined;
 
-/** The descriptions, read on first use. Immutable, the same for every cluster. */
+/** Returns the descriptions, read on first use. Immutable, the same for every cluster. */
 export function descriptions(): Descriptions {
   loaded ??= describe(JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile);
   return loaded;

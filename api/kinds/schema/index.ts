@@ -18,8 +18,8 @@ const fieldMaps = new Map<string, ReadonlyMap<string, FieldFact>>();
 export const facts = (): SchemaFacts => generated as unknown as SchemaFacts;
 
 /**
- * The struct with a definition name such as `io.k8s.api.core.v1.Pod`; undefined when there is none. Immutable, the same
- * for every cluster.
+ * Returns the struct with a definition name such as `io.k8s.api.core.v1.Pod`, or undefined if there is none. Immutable,
+ * the same for every cluster.
  */
 export const structFact = (name: string): StructFact | undefined => facts().structs[name];
 
@@ -30,7 +30,9 @@ export function mustStruct(name: string): StructFact {
   return found;
 }
 
-/** The fields by JSON name, in declaration order. Computed once for each struct. Empty for an unknown struct. */
+/**
+ * Returns the fields by JSON name, in declaration order. Computed once for each struct. Empty for an unknown struct.
+ */
 export function fieldsOf(name: string): ReadonlyMap<string, FieldFact> {
   let map = fieldMaps.get(name);
   if (!map) {
@@ -74,7 +76,7 @@ export const hasProtobuf = (schema: KindSchema): boolean =>
 export const isStoredAsJson = (struct: string): boolean =>
   struct.startsWith("io.k8s.apiextensions-apiserver.") || struct.startsWith("io.k8s.api.authorization.");
 
-/** The Go name in a definition name: `Pod`. */
+/** Extracts the Go type name, such as `Pod`, from an OpenAPI definition name. */
 export const bareName = (name: string): string => name.slice(name.lastIndexOf(".") + 1);
 
 const SPECIAL_PACKAGE: Readonly<Record<string, string>> = {
@@ -84,8 +86,8 @@ const SPECIAL_PACKAGE: Readonly<Record<string, string>> = {
 };
 
 /**
- * The Go type as reflection prints it, for decoding errors: `int32`, `[]v1.Container`, `map[string]string`,
- * `v1.ResourceList`.
+ * Returns the Go type as reflection prints it, for decoding errors, such as `int32`, `[]v1.Container`,
+ * `map[string]string`, `v1.ResourceList`.
  */
 export function goType(ref: TypeRef): string {
   switch (ref.k) {

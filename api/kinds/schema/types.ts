@@ -1,6 +1,6 @@
 /**
- * The types of the facts about every served type, which `scripts/facts` prints from k8s.io/api and
- * k8s.io/kubernetes/pkg/generated/openapi. The data is in `facts.json`, the lookups are in `index.ts`.
+ * Types for the schema data in `facts.json`, which `scripts/facts` generates from k8s.io/api and
+ * k8s.io/kubernetes/pkg/generated/openapi. The lookup functions are in `index.ts`.
  */
 
 /** Go's scalar types in the structs (`int` never occurs; `bytes` is `[]byte`, base64 in JSON). */
@@ -26,10 +26,11 @@ export type GoSpecial =
   | "JSONSchemaPropsOrStringArray";
 
 /**
- * The type of a field, a list item or a map value. Map keys are always strings. `go` is the Go type as reflection
- * prints it (`v1.RestartPolicy`), only for named types; `ptr` marks pointers as list items and map values (fields have
- * `pointer`); `message` marks named slices that are protobuf messages of their own (`metav1.Verbs`: the items are field
- * 1 of a nested message).
+ * The type of a field, list item or map value. Map keys are always strings.
+ * - `k` is the kind of type.
+ * - `go` is the name of a named Go type, such as `v1.RestartPolicy`.
+ * - `ptr` marks list items and map values that are pointers. Fields use `FieldFact.pointer` instead.
+ * - `message` marks named slices, such as `metav1.Verbs`, that protobuf encodes as field 1 of a nested message.
  */
 export type TypeRef =
   | { readonly k: "scalar"; readonly name: GoScalar; readonly go?: string; readonly ptr?: true }
@@ -52,8 +53,8 @@ export interface FieldFact {
   /** Protobuf field number; absent if the field is not in the protobuf form. */
   readonly proto?: number;
   /**
-   * Field numbers of the nested messages around the field, outermost first, when its embedded struct is a message of
-   * its own (`[2]` for `hostPath` of Volume).
+   * For an inlined field, the protobuf field numbers of its enclosing messages, outermost first. For example, a
+   * Volume's `hostPath` has `[2]`.
    */
   readonly inlineProto?: readonly number[];
   readonly required?: true;
@@ -73,8 +74,8 @@ export interface FieldFact {
   readonly embeddedResource?: true;
   readonly preserveUnknown?: true;
   /**
-   * The default in OpenAPI ("" of required strings included), which apply's keyed lists and OpenAPI itself use. The
-   * `{}` that OpenAPI gives every struct that is not a pointer is left out.
+   * The OpenAPI default, which server-side apply also uses for list keys. Includes the "" of required strings, but not
+   * the `{}` of non-pointer structs.
    */
   readonly default?: unknown;
   /** The embedded struct that the field comes from; its Go field name is the last segment. */
@@ -101,7 +102,7 @@ export interface StructFact {
 
 /** The contents of `facts.json`. */
 export interface SchemaFacts {
-  /** The Kubernetes version of the facts, e.g. `v1.36.3`. */
+  /** The Kubernetes version that the data was generated from, such as `v1.36.3`. */
   readonly version: string;
   readonly structs: Readonly<Record<string, StructFact>>;
 }

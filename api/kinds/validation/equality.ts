@@ -39,6 +39,6 @@ export function reflectEqual(a: unknown, b: unknown): boolean {
 
 const isNothing = (v: unknown): boolean => v === undefined || v === null || (Array.isArray(v) && v.length === 0);
 
-/** A map with sorted keys, as Go prints maps; undefined, which prints as null, for a missing one. */
+/** Sorts a map's keys to match Go's output. A missing map yields undefined, which prints as null. */
 export const sortedMap = <T>(map: Readonly<Record<string, T>> | null | undefined): Record<string, T> | undefined =>
   map ? Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1))) : undefined;

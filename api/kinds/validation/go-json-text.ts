@@ -141,8 +141,8 @@ export function goJSONError(
 type GoFields = Readonly<Record<string, readonly [name: string, type: string]>>;
 
 /**
- * Reads a JSON list of flat structs, as encoding/json does: keys match in any case, and null is the zero value. Returns
- * Go's error for text that does not fit. `fields` are by JSON name, in the spelling of the result.
+ * Parses a JSON list of flat structs like encoding/json, with case-insensitive keys and null as the zero value. Returns
+ * Go's error message on failure. `fields` is keyed by JSON name.
  */
 export function readGoStructs<T>(text: string, go: string, fields: GoFields): T[] | string {
   const error = goJSONError(text, "array", `[]${go}`);

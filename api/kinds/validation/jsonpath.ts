@@ -85,7 +85,7 @@ function filter(text: string): string {
   throw new JsonPathError("unterminated filter");
 }
 
-/** The error in a template; undefined when it is valid. */
+/** Returns an error message if a JSONPath template is malformed. */
 export function jsonPathError(template: string): string | undefined {
   try {
     for (let at = template.indexOf("{"), rest = template; at >= 0; at = rest.indexOf("{"))

@@ -37,7 +37,10 @@ export function validateLabelName(name: string, path: string): FieldError[] {
   return validateQualifiedName(name, path);
 }
 
-/** Sorted keys: upstream's order is random. Decoded objects have sorted keys already. */
+/**
+ * Returns a map's keys in sorted order, whereas upstream's order is random. Keys of decoded objects are already sorted,
+ * so check before sorting.
+ */
 function sortedKeys(map: Readonly<Record<string, string>>): string[] {
   const keys = Object.keys(map);
   for (let i = 1; i < keys.length; i++) if (keys[i - 1] > keys[i]) return keys.sort();
@@ -54,7 +57,7 @@ export function validateLabels(labels: Readonly<Record<string, string>> = {}, pa
   return out;
 }
 
-/** Keys are label keys in any case; all keys and values together may have at most 256 KiB. */
+/** Validates annotations. Keys follow the label key rules, ignoring case, and the total size is limited to 256 KiB. */
 export function validateAnnotations(annotations: Readonly<Record<string, string>> = {}, path: string): FieldError[] {
   const out: FieldError[] = [];
   let size = 0;
@@ -287,8 +290,8 @@ export function validateCommonFields(meta: ObjectMeta, old: ObjectMeta, namespac
 }
 
 /**
- * Metadata of a claim template: only labels and annotations are allowed. Source: pkg/apis/core/validation
- * ValidateTemplateObjectMeta.
+ * Validates a claim template's metadata, which may contain only labels and annotations. Source:
+ * pkg/apis/core/validation ValidateTemplateObjectMeta.
  */
 export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: string): FieldError[] {
   const out = [
@@ -305,7 +308,7 @@ export function validateTemplateObjectMeta(meta: ObjectMeta | undefined, path: s
   return out;
 }
 
-/** `field is immutable` unless both values are semantically equal. The error prints the new value. */
+/** Reports `field is immutable`, with the new value, unless both values are semantically equal. */
 export function validateImmutableField(value: unknown, old: unknown, path: string): FieldError[] {
   return semanticEqual(value, old) ? [] : [invalid(path, value, FIELD_IS_IMMUTABLE)];
 }
@@ -326,7 +329,7 @@ export function validateNonnegative(value: Int64, path: string): FieldError[] {
 export interface LabelSelectorOptions {
   /** Accepts invalid label values, for updates of objects that already have one. */
   readonly allowInvalidLabelValueInSelector?: boolean;
-  /** Access reviews validate operators themselves. */
+  /** Accepts unknown operators, as access reviews do. */
   readonly allowUnknownOperatorInRequirement?: boolean;
 }
 

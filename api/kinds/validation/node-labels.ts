@@ -14,11 +14,11 @@ const DEPRECATED: Readonly<Record<string, string>> = {
   "node-role.kubernetes.io/master": 'use "node-role.kubernetes.io/control-plane" instead',
 };
 
-/** The warning for a label key; undefined when there is none. */
+/** Returns the warning for a label key, or undefined if there is none. */
 export const deprecatedNodeLabel = (key: string): string | undefined =>
   Object.hasOwn(DEPRECATED, key) ? DEPRECATED[key] : undefined;
 
-/** beta label → the label that replaced it. Source: pkg/apis/core/validation betaToGALabel. */
+/** Maps beta labels to their GA replacements. Source: pkg/apis/core/validation betaToGALabel. */
 export const BETA_TO_GA: Readonly<Record<string, string>> = {
   [BETA_ZONE]: ZONE,
   [BETA_REGION]: REGION,
@@ -28,8 +28,8 @@ export const BETA_TO_GA: Readonly<Record<string, string>> = {
 };
 
 /**
- * Warnings about one node selector term; about label values only where validation accepts invalid ones. Source:
- * GetWarningsForNodeSelectorTerm.
+ * Returns the warnings for a node selector term. `checkValues` also warns about invalid label values, for fields whose
+ * validation accepts them. Source: GetWarningsForNodeSelectorTerm.
  */
 export const warningsForNodeSelectorTerm = (
   term: NodeSelectorTerm | undefined,

@@ -5,7 +5,7 @@ import { validateNonnegative } from "./metadata.js";
 
 const MAX = 2n ** 63n - 1n;
 
-/** Go's error of strconv.ParseInt(text, 10, 64); undefined for a valid text. */
+/** Returns Go's strconv.ParseInt error message if a string is not a decimal int64. */
 export function validateInt64(text: string): string | undefined {
   const parseError = (reason: string): string => `strconv.ParseInt: parsing ${quote(text)}: ${reason}`;
   if (!/^[+-]?\d+$/.test(text)) return parseError("invalid syntax");
@@ -24,14 +24,14 @@ export function validatePositiveIntOrPercent(value: IntOrString, path: string): 
 const percent = (value: IntOrString | undefined): number | undefined =>
   typeof value === "string" && isValidPercent(value).length === 0 ? Number.parseInt(value, 10) : undefined;
 
-/** The number, or the number of the percentage; other text counts as its leading integer or 0, as in intstr. */
+/** Returns the numeric value of an integer or percentage. As in intstr, a non-numeric string counts as 0. */
 export const intOrPercentValue = (value: IntOrString | undefined): number =>
   percent(value) ?? (typeof value === "number" ? value : /^[+-]?\d+$/.test(value ?? "") ? Number(value) : 0);
 
 export const validateAtMost100Percent = (value: IntOrString | undefined, path: string): FieldError[] =>
   (percent(value) ?? 0) > 100 ? [invalid(path, value, "must not be greater than 100%")] : [];
 
-/** Status counters that may not be negative, in upstream's order. `path` is the status's. */
+/** Checks that the given counters of the status at `path` are not negative. Pass `fields` in upstream's order. */
 export const validateCounters = <Field extends string>(
   status: Partial<Record<NoInfer<Field>, Int64>>,
   fields: readonly Field[],

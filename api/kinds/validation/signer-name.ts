@@ -3,7 +3,7 @@ import { type FieldError, invalid, quote, required, tooLong } from "../../machin
 import { isDNS1123Label, isDNS1123Subdomain } from "../../machinery/names.js";
 
 const MAX_DOMAIN = 253;
-/** a label, a dot and a subdomain */
+/** The maximum path length: a subdomain, a label and the dot between them. */
 const MAX_PATH = 253 + 63 + 1;
 
 /** Reports only the first invalid part, because later parts would repeat the same errors. */

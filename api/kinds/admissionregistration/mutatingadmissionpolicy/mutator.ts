@@ -1,5 +1,5 @@
 /**
- * How a MutatingAdmissionPolicy changes an object. Sources: apiserver
+ * Evaluates the mutations of a MutatingAdmissionPolicy. Sources: apiserver
  * pkg/admission/plugin/policy/mutating/{compilation.go,patch/smd.go,patch/json_patch.go}.
  */
 import { type Converted, jsonValue } from "../../../cel/evaluate/json.js";
@@ -73,7 +73,7 @@ export class Mutator {
     return this.#conditions?.judge(scope) ?? true;
   }
 
-  /** The patch that a mutation makes for the object of the scope. Throws MutationError. */
+  /** Evaluates the mutation at `index` and returns its patch. Throws MutationError. */
   patch(index: number, scope: ExpressionScope): PolicyPatch {
     const { isConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);

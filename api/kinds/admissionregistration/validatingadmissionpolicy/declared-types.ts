@@ -10,7 +10,7 @@ import { mustStruct, OBJECT_META } from "../../schema/index.js";
 import type { KindSchema } from "../../schema/schema.js";
 import type { GoScalar, GoSpecial, TypeRef } from "../../schema/types.js";
 
-/** Sizes do not matter here: the cost of these expressions is not estimated. */
+/** Wraps a CEL type with zero sizes. Sizes are unused, because policy expressions get no cost estimate. */
 const simple = (type: CelType): DeclType => ({ type, maxElements: 0, minSize: 0 });
 
 const OBJECT = structType("object");
@@ -36,7 +36,7 @@ const SPECIALS: Readonly<Partial<Record<GoSpecial, DeclType>>> = {
   FieldsV1: EMPTY_OBJECT,
 };
 
-/** A struct. Its fields are resolved when an expression uses them. A struct inside itself has no known fields. */
+/** The CEL type of a Go struct, with lazily resolved fields. A recursive occurrence of a struct has no fields. */
 class Struct implements DeclType {
   readonly type = OBJECT;
   readonly maxElements = 0;
@@ -61,7 +61,7 @@ class Struct implements DeclType {
   }
 }
 
-/** Undefined if expressions cannot read such values. */
+/** Converts a schema type to a CEL type, or returns undefined if expressions cannot read it. */
 function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefined {
   switch (ref.k) {
     case "scalar":
@@ -77,7 +77,7 @@ function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefin
   }
 }
 
-/** The type of a kind's objects. */
+/** Returns the type of a kind's objects. */
 export function declaredObject(schema: KindSchema): DeclType {
   if (schema.builtIn) return new Struct(schema.name);
   const own = schema.structural && declaredType(schema.structural, false)?.fields;

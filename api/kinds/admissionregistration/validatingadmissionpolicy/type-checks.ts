@@ -1,7 +1,6 @@
 /**
- * Warnings about expressions whose types do not fit the objects that a policy matches. They do not change how the
- * policy works.
- * Source: apiserver pkg/admission/plugin/policy/validating/typechecking.go.
+ * Type-checks a policy's expressions against the kinds that it matches. Problems are only warnings, and do not affect
+ * admission. Source: apiserver pkg/admission/plugin/policy/validating/typechecking.go.
  */
 
 import { admissionEnvironment } from "../../../cel/admission.js";
@@ -27,7 +26,7 @@ const MAX_TYPES = 10;
  */
 const MAX_CHECKED = 1_000_000;
 
-/** The kinds of a resource. The group "" matches every group, as in upstream's mapper. */
+/** Returns the kinds of a resource. The group "" matches every group, as in upstream's mapper. */
 const kindsFor = (kinds: KindCatalogue, group: string, version: string, resource: string): readonly Kind[] =>
   kinds.all.filter(
     (kind) =>
@@ -56,7 +55,7 @@ const byName = (a: Kind, b: Kind): number => {
   return x < y ? -1 : x > y ? 1 : 0;
 };
 
-/** The kinds that a policy's rules name, each once. Rules after the first one with too many kinds are ignored. */
+/** Returns the distinct kinds that a policy's rules name. Stops after the first rule that names too many kinds. */
 function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds: KindCatalogue): readonly Kind[] {
   const found = new Set<Kind>();
   for (const rule of matchConstraints?.resourceRules ?? []) {
@@ -68,8 +67,8 @@ function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds
 }
 
 /**
- * The environment in which the expressions of a policy are compiled for objects of one kind. `id` is part of the type
- * names.
+ * Returns the environment in which the expressions of a policy are compiled for objects of one kind. `id` is part of
+ * the type names.
  */
 function environmentFor(
   kind: Kind,

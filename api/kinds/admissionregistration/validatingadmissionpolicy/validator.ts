@@ -21,14 +21,17 @@ import {
  */
 const BUDGET = 10_000_000;
 const MAX_MESSAGE = 5 * 1024;
-/** The highest possible cost of one expression: the step that exceeds the limit ends it. */
+/**
+ * An upper bound on one expression's cost. It is above the limit, because evaluation stops only after a step has
+ * exceeded the limit.
+ */
 const MAX_EXPRESSION_COST = 1.5 * CALL_LIMIT;
 
 /** Why an object is rejected, and by which validation. */
 export interface PolicyViolation {
   readonly index: number;
   readonly message: string;
-  /** "" if an error prevented the decision. */
+  /** The status reason, or "" if the violation stems from an evaluation error. */
   readonly reason: string;
 }
 
@@ -84,14 +87,14 @@ export class PolicyValidator {
     ]);
   }
 
-  /** The failurePolicy decides what an error means. */
+  /** Converts an evaluation error to a violation, unless the failurePolicy is Ignore. */
   #failed(message: string, index = 0): readonly PolicyViolation[] {
     return this.#failsClosed ? [{ index, message, reason: "" }] : [];
   }
 
   /**
-   * `conditionScope` is the scope of the match conditions, which have fewer variables. Expressions for messages and
-   * annotations have no authorizer.
+   * Evaluates the policy for a request. Match conditions use `conditionScope`, which has fewer variables. Message and
+   * annotation expressions cannot use the authorizer.
    */
   judge(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
     const matches = this.#conditions?.judge(conditionScope) ?? true;
@@ -120,8 +123,8 @@ export class PolicyValidator {
   }
 
   /**
-   * Upstream evaluates every message expression, with the budget that the validations left. Where this budget is enough
-   * for all of them, mockube evaluates only the messages that it needs.
+   * Evaluates message expressions with the remaining budget. Upstream evaluates all of them. Unneeded messages are
+   * skipped here if they could not exhaust the budget, because the result is then the same.
    */
   #messages(
     scope: ExpressionScope,

@@ -1,5 +1,5 @@
 /**
- * What a conversion webhook may change in an object. Source: apiextensions-apiserver
+ * Validates the objects that a conversion webhook returns. Source: apiextensions-apiserver
  * pkg/apiserver/conversion/webhook_converter.go Convert, restoreObjectMeta.
  */
 
@@ -30,7 +30,7 @@ const RULES = {
   annotations: (map: Record<string, string>) => validateAnnotations(map, "metadata.annotation"),
 };
 
-/** Labels or annotations as the webhook returned them; undefined for none. */
+/** Validates and returns the labels or annotations of a converted object, if it has any. */
 function readStringMap(
   name: keyof typeof RULES,
   converted: unknown,
@@ -71,7 +71,7 @@ const IMMUTABLE_FIELDS = [
   ["uid", "UID"],
 ] as const;
 
-/** The object in its new version, from the objects in the webhook's response. Throws ConversionReviewError. */
+/** Extracts and validates the converted object from a webhook's response. Throws ConversionReviewError. */
 export function readConvertedObject(original: ApiObject, objects: readonly unknown[], apiVersion: string): ApiObject {
   const { kind = "", metadata = {} } = original as Partial<ApiObject>;
   const webhook = `conversion webhook for ${kindText(original.apiVersion ?? "", kind)}`;

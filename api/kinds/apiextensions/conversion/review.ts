@@ -16,14 +16,14 @@ export class ConversionReviewError extends Error {
 const GROUP = "apiextensions.k8s.io";
 const KIND = "ConversionReview";
 
-/** The first version of ConversionReview in the definition's list that mockube knows. */
+/** Returns the first version of ConversionReview in the definition's list that mockube knows. */
 export function reviewVersion(versions: readonly string[] | null | undefined): ReviewVersion {
   const found = knownReviewVersion(versions);
   if (!found) throw new ConversionReviewError("no supported conversion review versions");
   return found;
 }
 
-/** The request body. `object` is JSON text: upstream sends one object at a time, even for lists. */
+/** Builds the request body for one serialized object. Upstream also converts lists one object at a time. */
 export const reviewText = (version: ReviewVersion, uid: string, desired: string, object: string): string =>
   `{"kind":"${KIND}","apiVersion":"${GROUP}/${version}","request":{"uid":${goJson(uid)},"desiredAPIVersion":${goJson(desired)},"objects":[${object}]},` +
   `"response":{"uid":"","convertedObjects":null,"result":{"metadata":{}}}}\n`;
@@ -66,12 +66,12 @@ function checkType(review: unknown, version: ReviewVersion): void {
 }
 
 /**
- * The objects in a response. Throws ConversionReviewError with what is wrong, or with the webhook's own error message.
+ * Extracts the objects from a response. Throws ConversionReviewError if the response is invalid or reports a failure.
  */
 export function convertedObjects(review: unknown, version: ReviewVersion, uid: string): readonly unknown[] {
   checkType(review, version);
   const { kind = "", apiVersion = "", response } = review as { kind?: string; apiVersion?: string; response?: unknown };
-  // v1beta1 was never strict
+  // Upstream applies the strict response checks only to v1.
   const strict = version === "v1";
   if (strict && (kind !== KIND || apiVersion !== `${GROUP}/v1`))
     throw new ConversionReviewError(

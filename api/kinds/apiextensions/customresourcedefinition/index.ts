@@ -47,7 +47,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
     spec.conversion ??= { strategy: "None" };
     const { service } = spec.conversion.webhook?.clientConfig ?? {};
     if (service) service.port ??= 443;
-    // the internal type has only the webhook's fields, so an empty webhook is lost
+    // Upstream's internal type inlines the webhook's fields, so an empty `webhook` does not survive a round trip.
     const { webhook } = spec.conversion;
     if (webhook && !webhook.clientConfig && !webhook.conversionReviewVersions) delete spec.conversion.webhook;
     defaultStoredVersions(object);

@@ -21,7 +21,7 @@ export function definitionName(name: string, prefix: boolean, object?: CustomRes
 const versionsOf = (object: CustomResourceDefinition): readonly CustomResourceDefinitionVersion[] =>
   object.spec?.versions ?? [];
 
-/** Versions in which objects may be stored: the earlier ones, and the current storage version. */
+/** Adds the current storage version to the previously stored versions. */
 export function storedVersions(object: CustomResourceDefinition, before: string[]): string[] | null {
   const storageVersion = versionsOf(object).find(({ storage }) => storage)?.name;
   const all = storageVersion === undefined || before.includes(storageVersion) ? before : [...before, storageVersion];
@@ -114,7 +114,7 @@ export const validateDefinitionStatus = (
   ...validateNames(object.status?.acceptedNames ?? {}, "status.acceptedNames"),
 ];
 
-/** Warnings about unknown formats, which are not checked; on an update only about new ones. */
+/** Warns about unknown formats, which validation ignores. An update warns only about newly added formats. */
 export function warningsOf(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
   const known = new Set(old ? unknownFormats(specOf(old.spec)) : []);
   return unknownFormats(specOf(object.spec)).flatMap((format) =>

@@ -1,5 +1,6 @@
 /**
- * Groups of the Kubernetes community need an approved API. Source: apiextensions-apiserver pkg/apihelpers/helpers.go.
+ * Validates the API approval annotation, which CRDs in k8s.io and kubernetes.io groups require. Source:
+ * apiextensions-apiserver pkg/apihelpers/helpers.go.
  */
 import { type FieldError, invalid, quote, required } from "../../../machinery/field.js";
 import { parseURL } from "../../../machinery/url.js";
@@ -26,7 +27,9 @@ export function approvalOf(group: string, { annotations }: ObjectMeta): Approval
   return { state: "Invalid", reason: `${must} with either a URL or a reason starting with "unapproved", ${SEE}` };
 }
 
-/** An approval that was already invalid before the update may stay. */
+/**
+ * Validates the approval annotation. An update is accepted if the approval state is unchanged, even if it is invalid.
+ */
 export function validateApproval(group: string, metadata: ObjectMeta, old?: ObjectMeta): FieldError[] {
   const approval = approvalOf(group, metadata);
   if (!approval || (old && approvalOf(group, old)?.state === approval.state)) return [];

@@ -1,4 +1,4 @@
-/** Conditions of a definition. Source: apiextensions-apiserver pkg/apihelpers/helpers.go. */
+/** Helpers for CRD status conditions. Source: apiextensions-apiserver pkg/apihelpers/helpers.go. */
 import type { CustomResourceDefinition, CustomResourceDefinitionCondition } from "../../schema/api/apiextensions.v1.js";
 import { formatTime } from "../../time.js";
 

@@ -75,7 +75,7 @@ export function markDeletionInProgress(
     : withTerminating(definition, condition, now);
 }
 
-/** Whether there can be custom objects to delete. A definition that repeats a built-in kind owns none. */
+/** Whether a CRD can have custom objects to delete. A CRD that overlaps a built-in resource has none. */
 export function hasObjects(definition: CustomResourceDefinition): boolean {
   return isConditionTrue(definition, "Established") && !isBuiltIn(definition);
 }
@@ -85,7 +85,7 @@ const isBuiltIn = ({ spec }: CustomResourceDefinition): boolean =>
     `${spec.names.plural}.${spec.group}`,
   );
 
-/** The definition without its finalizer. */
+/** Returns the CRD with its cleanup finalizer removed and its Terminating condition updated. */
 export function markDeletionFinished(definition: CustomResourceDefinition, now: number): CustomResourceDefinition {
   const condition = isBuiltIn(definition)
     ? terminating("False", "OverlappingBuiltInResource", "instances overlap with built-in resources in storage")

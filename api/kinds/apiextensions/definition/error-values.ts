@@ -154,7 +154,7 @@ const VERSION = struct([
 ]);
 
 export const printSchema = (value: JSONSchemaProps): PrintedValue => new PrintedValue(goJson(SCHEMA(value)));
-/** `items` where it is a schema or a list of them. */
+/** Formats `items`, which is either a schema or a list of schemas, for an error message. */
 export const printItems = (value: JSONSchemaProps["items"]): PrintedValue =>
   new PrintedValue(goJson(orList("JSONSchemas")(value)));
 export const printRule = (rule: ValidationRule): PrintedValue => new PrintedValue(goJson(RULE(rule)));

@@ -1,6 +1,6 @@
 /**
- * Formats that values are checked for. Sources: apiextensions-apiserver pkg/apiserver/validation/formats.go,
- * strategy.go getUnrecognizedFormatsInCRD.
+ * Finds schema formats that validation does not support. Sources: apiextensions-apiserver
+ * pkg/apiserver/validation/formats.go, strategy.go getUnrecognizedFormatsInCRD.
  */
 import type { JSONSchemaProps } from "../../schema/api/apiextensions.v1.js";
 import { type DefinitionSpec, schemasOf } from "./spec.js";
@@ -17,7 +17,7 @@ function isKnown({ type = "", format = "" }: JSONSchemaProps): boolean {
   return type === "number" && (format === "float" || format === "double");
 }
 
-/** Unknown formats, in order, each as often as it occurs. */
+/** Lists every occurrence of an unknown format in a CRD's schemas. */
 export function unknownFormats(spec: DefinitionSpec): string[] {
   const out: string[] = [];
   someSchema(schemasOf(spec), (schema) => {

@@ -53,7 +53,7 @@ export function validateListType(schema: JSONSchemaProps, path: string, atomicSe
     requireType(schema, path, "array", "x-kubernetes-list-type", out);
     const extension = atomicSets && type === "array" && listType === "set" ? nonAtomicExtension(item) : undefined;
     if (extension) {
-      // upstream prints the list type in both cases
+      // As upstream, the error shows the list type even if the map type is at fault.
       const badValue = item?.["x-kubernetes-list-type"];
       const text = "must be atomic as item of a list with x-kubernetes-list-type=set";
       out.push(invalid(`${path}.items.${extension}`, badValue === undefined ? null : typed(badValue), text));

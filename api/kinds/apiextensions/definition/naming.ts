@@ -28,7 +28,7 @@ export function nameDefinition(
   const requested: CustomResourceDefinitionNames = definition.spec.names;
   const accepted = acceptedOf(definition);
   if (semanticEqual(requested, accepted)) return undefined;
-  // groups may have hundreds of definitions: only the names that this definition wants are collected
+  // A group can have hundreds of CRDs, so collect only the names that could conflict with this CRD.
   const requestedNames = new Set([
     requested.plural,
     requested.singular,

@@ -1,6 +1,6 @@
 /**
- * The paths in a definition that point into its objects: printer columns, the fields of `/scale`, selectable fields.
- * Source: apiextensions-apiserver pkg/apis/apiextensions/validation.
+ * Validates the JSON paths in a CRD's printer columns, scale subresource and selectable fields. Source:
+ * apiextensions-apiserver pkg/apis/apiextensions/validation.
  */
 import { duplicate, type FieldError, invalid, required, tooMany, typed } from "../../../machinery/field.js";
 import type {
@@ -64,7 +64,7 @@ export function validateSelectableFields(
   const out: FieldError[] = [];
   const seen = new Set<string>();
   const error = findUnsupportedField(schema);
-  // upstream panics on a schema that cannot be read; here the paths are not found
+  // Upstream panics on an unsupported schema. Use an empty schema instead, so that the paths are reported as missing.
   const root = structuralOf(error === undefined ? schema : {});
   if (error !== undefined) out.push(invalid(path.replace(/selectableFields$/, "schema.openAPIV3Schema"), "", error));
   for (const [i, { jsonPath = "" }] of fields.entries()) {

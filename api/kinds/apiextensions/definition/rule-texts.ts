@@ -14,7 +14,7 @@ const hasLineBreaks = (text: string): boolean => /[\n\r]/.test(text);
 
 export function validateRuleTexts(schema: JSONSchemaProps, path: string, out: FieldError[]): void {
   const rules = schema["x-kubernetes-validations"] ?? [];
-  // the paths of a schema that cannot be read are unknown
+  // A rule's fieldPath can be checked only if the schema has no unsupported fields.
   const structural =
     rules.some((rule) => rule.fieldPath) && findUnsupportedField(schema) === undefined
       ? structuralOf(schema)

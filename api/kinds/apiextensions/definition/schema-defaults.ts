@@ -1,5 +1,5 @@
 /**
- * Defaults in a schema must be valid by the same schema. Source: apiextensions-apiserver
+ * Validates a schema's default values against that schema. Source: apiextensions-apiserver
  * pkg/apiserver/schema/defaulting/validation.go.
  */
 import { cloneJson } from "../../../machinery/exact.js";
@@ -39,7 +39,7 @@ const withPathPrefix = (error: FieldError, path: string): FieldError => {
   };
 };
 
-/** Validates the metadata of objects in a value; `path` is the value's. */
+/** Validates the metadata of the resources embedded in the value at `path`. */
 function metadataErrors(value: unknown, schema: Structural, path: string): FieldError[] {
   const { fault: error } = coerceEmbedded(value as JsonMap, schema, readTypedMetadata);
   return (error ? [error] : validateEmbedded(value as JsonMap, schema)).map((error) => withPathPrefix(error, path));
@@ -93,7 +93,7 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
     const inside = inMetadata && !isResource;
     if (hasDefault(schema))
       out.push(...defaultErrors(schema, `${at}.default`, pruned, inside ? { schema: own, around: wrap } : undefined));
-    // values of maps have no defaults
+    // Map value schemas (`additionalProperties`) are not checked for defaults.
     if (schema.items) visit(schema.items, `${at}.items`, own, (value) => wrap([value]), inside);
     for (const [name, property] of schema.properties)
       if (!isPlain(property.props))

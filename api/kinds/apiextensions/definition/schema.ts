@@ -20,7 +20,7 @@ export interface SchemaStrictness {
 
 interface SchemaPosition {
   readonly root: boolean;
-  /** Within metadata, kind or apiVersion of a resource. */
+  /** Whether the node is inside a resource's metadata, kind or apiVersion. */
   readonly inMetadata: boolean;
   /** Why no default is allowed here; undefined when one is. */
   readonly noDefault: string | undefined;
@@ -31,7 +31,7 @@ const METADATA = ["metadata", "kind", "apiVersion"];
 
 const isNonEmpty = (value: object | undefined): boolean => value !== undefined && Object.keys(value).length > 0;
 
-/** Validates one node alone. Source: specStandardValidatorV3. */
+/** Validates one schema node, excluding its children. Source: specStandardValidatorV3. */
 function validateNode(
   schema: JSONSchemaProps,
   path: string,

@@ -15,7 +15,10 @@ import type {
 } from "../../schema/api/apiextensions.v1.js";
 import { reflectEqual, semanticEqual } from "../../validation/equality.js";
 
-/** The fields of a schema that are maps, where an empty one equals a missing one, and those with free-form values. */
+/**
+ * Schema fields that need special comparison. In `MAPS`, an empty map equals a missing one. `VALUES` hold arbitrary
+ * JSON.
+ */
 const MAPS = new Set(["properties", "patternProperties", "definitions", "dependencies"]);
 const VALUES = new Set(["default", "example"]);
 
@@ -49,7 +52,7 @@ export interface DefinitionSpec extends Pick<CustomResourceDefinitionSpec, "grou
   /** The fields that are equal in all versions. */
   readonly shared: PerVersion;
   readonly versions: readonly DefinitionVersion[];
-  /** Errors distinguish a missing list from an empty one. */
+  /** Whether `spec.versions` is present. Error messages distinguish a missing list from an empty one. */
   readonly hasVersions: boolean;
 }
 
@@ -78,7 +81,7 @@ export function specOf(spec: Partial<CustomResourceDefinitionSpec> | undefined):
   };
 }
 
-/** All schemas of a definition, each once. */
+/** Returns a CRD's top-level and per-version schemas. */
 export const schemasOf = ({ shared, versions }: DefinitionSpec): JSONSchemaProps[] =>
   [shared, ...versions].flatMap(({ schema }) => (schema?.openAPIV3Schema ? [schema.openAPIV3Schema] : []));
 

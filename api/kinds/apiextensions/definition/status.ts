@@ -18,7 +18,9 @@ import { validateCABundle } from "./conversion.js";
 import { nameDefinition } from "./naming.js";
 import { findUnsupportedField, structuralErrors } from "./structure.js";
 
-/** Whether the kind is served. An established definition stays established, even when its names conflict later. */
+/**
+ * Computes the Established condition. Returns undefined once it is true, because later name conflicts do not revoke it.
+ */
 function established(definition: CustomResourceDefinition, namesAccepted: boolean): DefinitionCondition | undefined {
   if (isConditionTrue(definition, "Established")) return undefined;
   const condition = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
@@ -38,8 +40,8 @@ function established(definition: CustomResourceDefinition, namesAccepted: boolea
 }
 
 /**
- * Why a schema is not structural. Only definitions with `preserveUnknownFields` can have such a schema: all others are
- * validated at each write.
+ * Computes the NonStructuralSchema condition. It applies only to CRDs with `preserveUnknownFields`, because validation
+ * rejects non-structural schemas in other CRDs.
  */
 function nonStructural({ spec }: CustomResourceDefinition): DefinitionCondition | undefined {
   const { preserveUnknownFields, versions } = spec;
@@ -82,7 +84,7 @@ export function planStatus(
   const accepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
   const schemas = nonStructural(definition);
   const before = conditionsOf(definition);
-  // the condition of a schema that was corrected is removed
+  // Remove the NonStructuralSchema condition once the schema is fixed.
   const wasFixed = !schemas && conditionOf(definition, "NonStructuralSchema") !== undefined;
   let conditions = wasFixed ? before.filter(({ type }) => type !== "NonStructuralSchema") : before;
   for (const condition of [naming?.condition, established(definition, accepted), approved(definition), schemas])

@@ -1,6 +1,6 @@
 /**
- * Whether a schema is structural: it gives every value a type, separately from the validation of values.
- * Source: apiextensions-apiserver pkg/apiserver/schema/validation.go.
+ * Checks that a schema is structural, which means that it declares every value's type outside of value validations such
+ * as `anyOf`. Source: apiextensions-apiserver pkg/apiserver/schema/validation.go.
  */
 import { type FieldError, forbidden, invalid, required } from "../../../machinery/field.js";
 import { regExpError } from "../../../regexp/index.js";
@@ -24,7 +24,7 @@ const isSet = (value: unknown): boolean =>
   value !== 0 &&
   !(Array.isArray(value) && value.length === 0);
 
-/** The fields that a schema sets. */
+/** Returns the fields that a schema sets. */
 const fieldsOf = (schema: JSONSchemaProps): string[] =>
   Object.entries(schema).flatMap(([field, value]) =>
     isSet(value) || (value === 0 && field !== "type") ? [field] : [],
@@ -47,7 +47,10 @@ function unsupported(field: string, value: unknown): boolean {
     : value !== undefined && value !== "";
 }
 
-/** Why a schema cannot be read as a structural one at all. Source: convert.go validateUnsupportedFields. */
+/**
+ * Returns an error message if a schema uses a field that structural schemas do not support. Source: convert.go
+ * validateUnsupportedFields.
+ */
 export function findUnsupportedField(schema: JSONSchemaProps): string | undefined {
   if (isPlain(schema)) return undefined;
   for (const field in schema)
@@ -137,7 +140,7 @@ function validateInvariants(schema: JSONSchemaProps, level: SchemaLevel, path: s
     );
 }
 
-/** Metadata needs no schema; a schema can only restrict its names, and only at the root. */
+/** Validates the schema of `metadata`. At the root, it may constrain only the name and generateName. */
 function validateMetadata(
   schema: JSONSchemaProps,
   resource: boolean,
@@ -164,7 +167,7 @@ function validateMetadata(
 const KEPT_EMPTY = ["required", "properties", "x-kubernetes-list-map-keys", "x-kubernetes-validations"] as const;
 
 /**
- * `anyOf` with the types integer and string, and nothing else: the only `anyOf` that may contain types. Upstream
+ * Whether `anyOf` lists exactly the types integer and string. This is the only `anyOf` that may contain types. Upstream
  * compares the structural form with reflect.DeepEqual, which distinguishes an empty list from a missing one.
  */
 const isIntOrString = (anyOf: JSONSchemaProps["anyOf"]): boolean =>

@@ -179,7 +179,7 @@ interface SchemaValidationOptions
   extends Pick<DefinitionValidationOptions, keyof SchemaStrictness | "structural" | "prunedDefaults"> {
   /** Whether there is a status subresource. */
   readonly status: boolean;
-  /** The schema has not changed, so the cost of single rules is not limited. */
+  /** Whether the update leaves the schema unchanged, which lifts the cost limit on individual rules. */
   readonly unchanged: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * An update may keep mistakes that the stored definition already has. Source: apiextensions-apiserver
- * pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionUpdate.
+ * Selects the checks for a CRD. An update skips checks that the stored CRD already fails. Source:
+ * apiextensions-apiserver pkg/apis/apiextensions/validation ValidateCustomResourceDefinitionUpdate.
  */
 
 import { knownReviewVersion } from "../../reviews.js";
@@ -28,7 +28,7 @@ export interface DefinitionValidationOptions extends SchemaStrictness {
   readonly requireImmutableNames: boolean;
   /** Versions whose schema has not changed. */
   readonly unchanged: ReadonlySet<string>;
-  /** Versions with too many selectable fields; "" stands for the fields of all versions. */
+  /** Versions that already have too many selectable fields. "" stands for the top-level list. */
   readonly tooManySelectable: ReadonlySet<string>;
 }
 

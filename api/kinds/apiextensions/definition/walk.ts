@@ -45,6 +45,6 @@ function hasSchema(schema: JSONSchemaProps, test: SchemaPredicate): boolean {
 export const someSchema = (schemas: readonly JSONSchemaProps[], test: SchemaPredicate): boolean =>
   schemas.some((schema) => hasSchema(schema, test));
 
-/** The one schema of all items of a list. */
+/** Returns a list's item schema, or undefined if `items` is missing or is an array of schemas. */
 export const itemOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
   Array.isArray(items) ? undefined : items;

@@ -56,8 +56,8 @@ class EmbeddedFieldError extends Error {
 }
 
 /**
- * Normalizes the metadata of embedded resources, in place. Returns the errors of strict decoding, or why the object
- * cannot be read.
+ * Normalizes the metadata of embedded resources, in place. Returns strict decoding errors, and a `fault` if decoding
+ * failed.
  */
 export function coerceEmbedded(
   object: JsonMap,

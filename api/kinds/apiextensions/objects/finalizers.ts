@@ -5,7 +5,8 @@ import type { ApiObject } from "../../object.js";
 const STANDARD: ReadonlySet<string> = new Set(["orphan", "foregroundDeletion", "kubernetes"]);
 
 /**
- * Warnings about new finalizers. Source: apiextensions-apiserver pkg/registry/customresource/{strategy,validator}.go.
+ * Returns warnings about new finalizers. Source: apiextensions-apiserver
+ * pkg/registry/customresource/{strategy,validator}.go.
  */
 export function finalizerWarnings({ metadata }: ApiObject, old?: ApiObject): string[] {
   if (!metadata.finalizers?.length) return [];

@@ -1,11 +1,11 @@
-/** How field.Error prints the values of custom objects. */
+/** Formats values from custom objects as Go's field.Error does. */
 import { NumberText, setOwnProperty } from "../../../machinery/exact.js";
 import { PrintedValue, quote } from "../../../machinery/field.js";
 import { goJson } from "../../../machinery/go-json.js";
 import { goPlain } from "../../go-fmt.js";
 import { isMap, type JsonMap } from "./values.js";
 
-/** Go prints the keys of maps in sorted order. */
+/** Sorts map keys recursively, to match Go's output. */
 export function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isMap(value)) return value;
@@ -14,10 +14,10 @@ export function sorted(value: unknown): unknown {
   return out;
 }
 
-/** JSON text that is equal for equal values only. */
+/** Serializes a value with sorted keys, so that equal values produce equal strings. */
 export const canonicalJson = (value: unknown): string => goJson(sorted(value));
 
-/** Numbers as `%v` prints them, all other values as JSON. */
+/** Formats numbers like Go's `%v`, strings like `%q`, and other values as JSON. */
 export function printValue(value: unknown): PrintedValue {
   if (typeof value === "string") return new PrintedValue(quote(value));
   return new PrintedValue(

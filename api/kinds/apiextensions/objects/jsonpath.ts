@@ -7,7 +7,7 @@ import { goPlain, isInt } from "../../go-fmt.js";
 import { jsonPathError } from "../../validation/jsonpath.js";
 import { has, isMap } from "./values.js";
 
-/** A step from values to the values that it selects in them. */
+/** Applies one path segment to the current matches, and returns the new matches. */
 type JsonPathStep = (values: readonly unknown[]) => unknown[];
 
 /** Thrown when a step does not apply to a value, which makes the path return no results. */
@@ -37,7 +37,7 @@ const walk =
 
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
-/** Reads a path that is well-formed. */
+/** Parses a path whose syntax has already been validated. */
 function steps(text: string): JsonPathStep[] {
   const out: JsonPathStep[] = [];
   let rest = text;
@@ -87,7 +87,7 @@ function steps(text: string): JsonPathStep[] {
 const unquoted = (text: string): string =>
   text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
 
-/** Words such as `range` are not allowed in a single path. */
+/** A step that always fails. Used for template keywords such as `range`, which a plain path cannot contain. */
 const refuse: JsonPathStep = () => {
   throw new JsonPathMismatch();
 };
@@ -113,7 +113,7 @@ const partsOf = (value: unknown): unknown[] =>
 
 const wildcard: JsonPathStep = (values) => values.flatMap(partsOf);
 
-/** All objects and lists within the values, outer ones first. */
+/** Implements recursive descent (`..`): returns all non-empty objects and lists, outermost first. */
 const descend: JsonPathStep = (values) =>
   values.flatMap((value) => {
     const parts = partsOf(value);
@@ -151,7 +151,7 @@ const slice =
       return value.slice(start, end).filter((_, i) => i % (by ?? 1) === 0);
     });
 
-/** The position of the bracket that closes a filter; brackets in quotes do not count. */
+/** Returns the position of the bracket that closes a filter; brackets in quotes do not count. */
 function filterEnd(text: string): number {
   let quote = "";
   for (let i = 3; ; i++) {
@@ -182,7 +182,10 @@ function filter(text: string): JsonPathStep {
 const kindOf = (value: unknown): string =>
   typeof value === "number" || typeof value === "bigint" ? (isInt(value) ? "int" : "float") : typeof value;
 
-/** Only values of one type can be compared. Source: client-go third_party/forked/golang/template/funcs.go. */
+/**
+ * Applies a filter's comparison operator. Throws JsonPathMismatch unless both values are scalars of the same type.
+ * Source: client-go third_party/forked/golang/template/funcs.go.
+ */
 function compare(left: unknown, operator: string, right: unknown): boolean {
   const kind = kindOf(left);
   if (kind !== kindOf(right) || kind === "object" || kind === "undefined") throw new JsonPathMismatch();
@@ -197,5 +200,5 @@ function compare(left: unknown, operator: string, right: unknown): boolean {
   throw new JsonPathMismatch();
 }
 
-/** A scalar as client-go prints it. */
+/** Formats a scalar as client-go does. */
 export const printed = (value: unknown): string => (value === null ? "<no value>" : goPlain(value));

@@ -1,4 +1,6 @@
-/** Lists that are sets or maps contain no duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype. */
+/**
+ * Checks lists of type `set` or `map` for duplicates. Source: apiextensions-apiserver pkg/apiserver/schema/listtype.
+ */
 import { setOwnProperty } from "../../../machinery/exact.js";
 import { duplicate, type FieldError, invalid, MAX_FIELD_ERRORS } from "../../../machinery/field.js";
 import { type Structural, someNode } from "../structural.js";
@@ -36,7 +38,7 @@ function validateValue(value: unknown, schema: Structural, path: string, errors:
   }
 }
 
-/** Indexes of duplicate values; each value is reported once. */
+/** Returns the indexes of duplicates, reporting each duplicated value once. */
 function duplicateIndexes(values: readonly unknown[]): number[] {
   const scalars = new Map<unknown, number>();
   const texts = new Map<unknown, number>();

@@ -20,7 +20,7 @@ const TEXTS: ReadonlySet<string> = new Set([
   "deletionTimestamp",
 ]);
 
-/** Go's error for metadata whose fields have the wrong type. */
+/** Returns Go's unmarshal error if a metadata field has the wrong type. */
 export function validateMetadataTypes(metadata: unknown): string | undefined {
   const wrong = (value: unknown, field: string, type: string): string =>
     `json: cannot unmarshal ${jsonKind(value)} into Go ${field ? `struct field ObjectMeta.${field}` : "value"} of type ${type}`;

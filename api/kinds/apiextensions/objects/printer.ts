@@ -24,7 +24,7 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
     ? definitions
     : [AGE]) {
     const path = jsonPath(text);
-    // columns after a path that cannot be read are not shown
+    // An invalid JSONPath hides its column and all later columns.
     if (!path) break;
     columns.push({
       name,
@@ -41,7 +41,10 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
   return printer(columns, (object, ctx) => [object.metadata.name ?? "", ...cells.map((cell) => cell(object, ctx))]);
 }
 
-/** Only the first value is shown. String columns show every value, other columns only values of their type. */
+/**
+ * Converts the first JSONPath match to a cell. String columns accept any value, while other columns require a matching
+ * type.
+ */
 function cellOf(value: unknown, type: string, ctx: PrintContext): TableCell {
   if (type === "string") return typeof value === "object" && value !== null ? canonicalJson(value) : printed(value);
   if (typeof value === "number" || typeof value === "bigint")

@@ -9,7 +9,7 @@ const RESOURCE_FIELDS: ReadonlySet<string> = new Set(["apiVersion", "kind", "met
 interface PruneWalk {
   readonly path: (string | number)[];
   readonly unknown: string[];
-  /** Whether nulls stay. */
+  /** Whether to keep nulls in non-nullable fields. */
   readonly keepsNulls?: boolean;
 }
 
@@ -24,7 +24,7 @@ export function prune(object: ApiObject, schema: Structural | undefined): string
   return walk.unknown.sort();
 }
 
-/** Drops unknown fields, in place, and nothing else. */
+/** Drops unknown fields in place. Unlike `prune`, it keeps nulls. */
 export function dropUnknown(object: ApiObject, schema: Structural): void {
   pruneValue(object, schema, true, schema.props["x-kubernetes-preserve-unknown-fields"] === true, {
     path: [],
@@ -33,7 +33,7 @@ export function dropUnknown(object: ApiObject, schema: Structural): void {
   });
 }
 
-/** The paths of unknown fields in a value within an object. The value cannot be used afterwards. */
+/** Returns the paths of a value's unknown fields. Prunes the value as a side effect. */
 export function unknownFields(value: unknown, schema: Structural): string[] {
   const walk: PruneWalk = { path: [], unknown: [] };
   const { props } = schema;

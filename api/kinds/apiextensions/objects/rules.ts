@@ -3,10 +3,10 @@ import type { ApiObject } from "../../object.js";
 import { hasRules, validateRules } from "../rules/index.js";
 import type { Structural } from "../structural.js";
 
-/** Broken rules that were tolerated when an object was validated; the client gets them as warnings. */
+/** Rule violations that ratcheting tolerated, by object. They are returned to the client as warnings. */
 const ratcheted = new WeakMap<ApiObject, readonly string[]>();
 
-/** The CEL rules of a schema, as a validation of objects; undefined if it has none. */
+/** Returns a function that validates objects against a schema's CEL rules, or undefined if there are no rules. */
 export const rulesOf = (
   schema: Structural,
 ): ((object: ApiObject, old?: ApiObject) => readonly FieldError[]) | undefined =>
@@ -19,7 +19,7 @@ export const rulesOf = (
     : undefined;
 
 /**
- * Warnings for rules that the object already violated before the update. Source: apiextensions-apiserver
+ * Returns warnings for rules that the object already violated before the update. Source: apiextensions-apiserver
  * pkg/apiserver/schema/cel/validation.go.
  */
 export const ratchetedWarnings = (object: ApiObject): readonly string[] => ratcheted.get(object) ?? [];

@@ -74,14 +74,14 @@ export function validateStatusUpdate(
   return withRules(errors, rules, metadataErrors, object, old);
 }
 
-/** Errors of the OpenAPI schema alone. `base` is the path of the value in its object. */
+/** Validates a value against the OpenAPI schema only. `base` is the value's path in its object. */
 export function validateSchema(value: unknown, { props }: Structural, old?: unknown, base?: string): FieldError[] {
   const report = new SchemaReport();
   validatorOf(props).run(value, "", report, old === undefined ? undefined : new CorrelatedValue(old, props));
   return report.errors.map((violation) => fieldError(violation, base));
 }
 
-/** Duplicates in lists, unless the old lists had duplicates too. */
+/** Reports duplicates in set and map lists, unless the old object already had duplicates. */
 const newDuplicates = (object: ApiObject, old: ApiObject, schema: Structural): FieldError[] => {
   const errors = validateListTypes(object, schema);
   return errors.length > 0 && validateListTypes(old, schema).length > 0 ? [] : errors;

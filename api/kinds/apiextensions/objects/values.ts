@@ -1,7 +1,7 @@
 /** JSON values of custom objects, as Go's `map[string]interface{}` holds them. */
 import { isObject } from "../../go-fmt.js";
 
-/** A JSON object. A value that is nested too deep stays text, and has no fields here. */
+/** A JSON object. Excludes values that are nested so deeply that they remain unparsed. */
 export type JsonMap = { [key: string]: unknown };
 
 export const isMap: (value: unknown) => value is JsonMap = isObject;
@@ -10,7 +10,7 @@ export const isMap: (value: unknown) => value is JsonMap = isObject;
 export const has = (map: object, key: string): boolean =>
   Object.hasOwn(map, key) && (map as JsonMap)[key] !== undefined;
 
-/** A path as `spec.items[0].name`, from its keys and indexes. */
+/** Joins keys and indexes into a path such as `spec.items[0].name`. */
 export function pathText(path: readonly (string | number)[]): string {
   let text = "";
   for (const part of path) text += typeof part === "number" ? `[${part}]` : text ? `.${part}` : part;

@@ -14,7 +14,7 @@ import { type DeclType, declaredType, isEmbedded } from "./types.js";
 import { usesOf } from "./uses.js";
 import { createValueReader, plainValue } from "./values.js";
 
-/** The rules of a node, and how they read its values. */
+/** A node's compiled rules, and the function that converts its values to CEL. */
 interface SchemaRules {
   readonly list: readonly CompiledRule[];
   readonly usesOld: boolean;
@@ -24,7 +24,7 @@ interface SchemaRules {
 /** Functions whose result depends on whether a list is a set or a map. */
 const LIST_TYPE_OPERATORS = new Set(["_==_", "_!=_", "_+_"]);
 
-/** Only the program is kept: the syntax trees and the types of all nodes are much larger. */
+/** Keeps only an expression's program, to free the much larger syntax tree and type information. */
 const runnable = (expression: Runnable | undefined): Runnable | undefined =>
   expression && "program" in expression ? { program: expression.program } : expression;
 
@@ -96,7 +96,7 @@ export class RuleChecks implements ChecksBelow {
     this.all = below.all;
   }
 
-  /** Compiled on first use: many definitions never have an object. */
+  /** The node's rules. They are compiled on first use, because many CRDs never have an object. */
   get rules(): SchemaRules | undefined {
     if (!this.declared || !this.from.props["x-kubernetes-validations"]?.length) return undefined;
     this.compiled ??= rulesOf(this.from, this.node, this.declared, this.isResource);

@@ -25,7 +25,7 @@ export interface CompiledRule<E extends Runnable = Runnable> {
   readonly message: E | undefined;
   /** Whether the rule reads `oldSelf`. */
   readonly usesOld: boolean;
-  /** The path of its errors, below the node; empty for the node itself. */
+  /** The field that errors are reported on, relative to the node. Empty for the node itself. */
   readonly field: string;
 }
 
@@ -85,7 +85,7 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
     : { program, checked };
 }
 
-/** A path as errors write it: `spec.labels[key]`. */
+/** Converts a rule's fieldPath to the notation of error messages, such as `spec.labels[key]`. */
 function fieldOf(path: string | undefined, node: Structural): string {
   if (!path) return "";
   const found = fieldPath(path, node);

@@ -13,7 +13,7 @@ import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
 import { type DeclType, declaredType, isEmbedded, MAX_REQUEST_BYTES, sizesOf } from "./types.js";
 
-/** The limit for the cost of one expression, times the number of values that it may have to validate. */
+/** The limit on an expression's cost after multiplying it by the number of values that it may validate. */
 const EXPRESSION_LIMIT = 10_000_000;
 /** The limit for the cost of all expressions together. */
 const TOTAL_LIMIT = 100_000_000;
@@ -29,13 +29,13 @@ interface CelSchemaContext {
   /** The CEL type of the node's values. Set only if an ancestor has rules. */
   readonly declared: DeclType | undefined;
   readonly isRoot: boolean;
-  /** How many values there can be; Infinity if nothing limits them. */
+  /** The maximum number of values that this node can have in one object, or Infinity if unbounded. */
   readonly cardinality: number;
-  /** The list or map that makes it impossible to find the old value. */
+  /** The path of the enclosing list or map, if any, whose entries cannot be correlated with old values. */
   readonly uncorrelatablePath: string | undefined;
 }
 
-/** The maximum number of items or entries in one value of this node. */
+/** Returns the maximum number of items or entries in one value of this node. */
 function maxElements({ props }: Structural): number {
   const { type, maxItems, maxProperties, additionalProperties } = props;
   const limit =

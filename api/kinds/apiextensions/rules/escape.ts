@@ -16,14 +16,14 @@ const SEQUENCES = new Map(Object.entries(CHARACTERS).map(([char, sequence]) => [
 
 export const isReserved = (word: string): boolean => RESERVED.has(word);
 
-/** The name in expressions; undefined for a property that expressions cannot use. */
+/** Escapes a property name for CEL. Returns undefined if the name cannot be escaped. */
 export function escapeName(name: string): string | undefined {
   if (RESERVED.has(name)) return `__${name}__`;
   if (!/^[A-Za-z_./-][\w./-]*$/.test(name)) return undefined;
   return /__|[./-]/.test(name) ? name.replace(/__|[./-]/g, (c) => CHARACTERS[c]) : name;
 }
 
-/** The property that a name in an expression stands for; undefined when it is none. */
+/** Converts an escaped CEL name back to a property name. Returns undefined for an invalid escape. */
 export function unescapeName(name: string): string | undefined {
   if (!name.includes("__")) return name;
   let ok = true;

@@ -11,7 +11,7 @@ export interface SchemasWithRules {
 
 const hasDirectRules = (props: JSONSchemaProps): boolean => (props["x-kubernetes-validations"]?.length ?? 0) > 0;
 
-/** Whether there are rules in parts of a schema that are not nodes themselves. */
+/** Whether any of these raw subschemas, such as the branches of an `allOf`, contains rules. */
 function containsRules(parts: readonly JSONSchemaProps[] | undefined): boolean {
   return (
     parts?.some((part) => {

@@ -11,8 +11,8 @@ const TEXT = node("string");
 const METADATA = node("object", { name: TEXT, generateName: TEXT });
 
 /**
- * The schema of a whole object: rules can always read apiVersion, kind, metadata.name and metadata.generateName,
- * whatever the definition declares. Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go
+ * Adds apiVersion, kind, metadata.name and metadata.generateName to a schema. Rules can always read these fields, even
+ * if the CRD does not declare them. Source: apiextensions-apiserver pkg/apiserver/schema/cel/model/schemas.go
  * WithTypeAndObjectMeta.
  */
 export const withObjectMeta = compiled((schema: Structural): Structural => {

@@ -15,11 +15,11 @@ import { withObjectMeta } from "./metadata.js";
 export const MAX_REQUEST_BYTES = 3 * 1024 * 1024;
 
 export interface DeclType {
-  /** For objects, maps and lists only the kind of type is set: the names of their types depend on the position. */
+  /** The CEL type. For objects, maps and lists it is a placeholder, because their exact type depends on their path. */
   readonly type: CelType;
   /** Only for objects: the properties, by their names in CEL. */
   readonly fields?: ReadonlyMap<string, DeclType>;
-  /** Only for lists and maps. */
+  /** The element type of a list, or the value type of a map. */
   readonly element?: DeclType;
   /** The maximum number of items, entries or bytes. */
   readonly maxElements: number;
@@ -35,7 +35,7 @@ const NUMBER: DeclType = { type: simpleType("double"), maxElements: 0, minSize: 
 const INTEGER: DeclType = { type: INT, maxElements: 0, minSize: 1 };
 const KEY: DeclType = { type: STRING, maxElements: 0, minSize: 2 };
 
-/** Sizes of formats that have a CEL type of their own, with their quotes. */
+/** String formats that map to CEL time types. Their sizes include the JSON quotes. */
 const TIMES: Readonly<Record<string, DeclType>> = {
   duration: { type: simpleType("duration"), maxElements: 32, minSize: 3 },
   date: { type: simpleType("timestamp"), maxElements: 12, minSize: 12 },
@@ -44,7 +44,7 @@ const TIMES: Readonly<Record<string, DeclType>> = {
 
 const MAX_STRING_BYTES = MAX_REQUEST_BYTES - 2;
 const atLeastZero = (n: number): number => Math.max(0, n);
-/** Lengths count characters, which take up to four bytes. */
+/** Converts `maxLength` from characters to bytes, assuming four bytes per character. */
 const maxBytes = (maxLength: number | undefined): number =>
   maxLength === undefined ? MAX_STRING_BYTES : atLeastZero(maxLength) * 4;
 
@@ -83,8 +83,8 @@ function objectType(node: Structural): DeclType {
 export const isEmbedded = (node: Structural): boolean => node.props["x-kubernetes-embedded-resource"] === true;
 
 /**
- * The type of a node; undefined when expressions cannot read its values. `isResource` for the root of a custom or an
- * embedded object.
+ * Returns a node's CEL type, or undefined if expressions cannot read it. `isResource` is true at the root of a custom
+ * or embedded resource.
  */
 export const declaredType = (node: Structural, isResource: boolean): DeclType | undefined =>
   (isResource ? typeOfResource : typeOfValue)(node);
@@ -109,7 +109,7 @@ function buildDeclType(schema: Structural, isResource: boolean): DeclType | unde
       if (typeof node.additional === "boolean") return objectType(node);
       const element = declaredType(node.additional, isEmbedded(node.additional));
       if (!element) return undefined;
-      // An entry takes its quotes, colon, comma and a key of two characters.
+      // Each entry needs six more bytes: two quotes, a colon, a comma and a two-character key.
       const maxElements =
         props.maxProperties === undefined
           ? Math.floor((MAX_REQUEST_BYTES - 2) / (element.minSize + 6))
@@ -146,7 +146,7 @@ export const sizesOf =
 export class TypeNames {
   private readonly known = new Map<string, DeclType>();
 
-  /** The type of the value at a path. */
+  /** Returns the type of the value at a path. */
   typeAtPath(path: string, declared: DeclType): CelType {
     const { element, fields } = declared;
     if (fields) {

@@ -1,7 +1,7 @@
 /** The fields that a rule uses, so that the other fields of an object need not be converted to CEL values. */
 import { children, type Expr } from "../../../cel/ast.js";
 
-/** The used part of a value: all of it, or some of its fields. */
+/** The parts of a value that rules read: either the entire value or specific fields. */
 export interface Use {
   readonly whole: boolean;
   readonly fields: ReadonlyMap<string, Use>;
@@ -24,7 +24,7 @@ class FieldUses implements Use {
 /** Collects the fields that the expressions read from `variables`, which all have the same type. */
 export function usesOf(trees: readonly Expr[], variables: readonly string[]): Use {
   const root = new FieldUses();
-  /** The part that a chain of field selections leads to. */
+  /** Resolves a chain of field selections to its node in the usage tree. */
   const useOf = (e: Expr): FieldUses | undefined => {
     if (e.kind === "ident") return variables.includes(e.name) ? root : undefined;
     return e.kind === "select" ? useOf(e.operand)?.at(e.field) : undefined;

@@ -224,7 +224,7 @@ class Evaluation {
   }
 
   /**
-   * The result of the rule's messageExpression; undefined when there is none or it fails. An exceeded budget ends the
+   * Evaluates a rule's messageExpression. Returns undefined if it is absent or fails. Exceeding the budget aborts the
    * validation.
    */
   private message(

@@ -75,7 +75,7 @@ const FORMATS: Readonly<Record<string, ValueReader>> = {
 const number: ValueReader = (value) =>
   typeof value === "number" || typeof value === "bigint" ? new Double(Number(value)) : value;
 
-/** Null fields count as absent. */
+/** Wraps a reader so that a null field is treated as absent. */
 const unlessNull =
   (read: ValueReader | undefined): ((value: CelValue) => CelValue | CelError | undefined) =>
   (value) =>
@@ -167,7 +167,7 @@ export function createValueReader(
 const isExactWrapper = (value: unknown): boolean =>
   value instanceof NumberText || value instanceof ExactEntries || value instanceof RawText;
 
-/** Whether a value has parts that JSON.parse would not make. */
+/** Whether a value contains a lossless JSON wrapper, such as `NumberText` or `RawText`. */
 function hasExactWrapper(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return false;
   if (Array.isArray(value)) return value.some(hasExactWrapper);
@@ -192,7 +192,7 @@ function usesExactWrapper(value: unknown, { whole, fields }: Use): boolean {
 }
 
 /**
- * A value as JSON.parse would make it, except that large integers are bigints. Only the used fields are converted, and
- * most values need no conversion.
+ * Replaces lossless JSON wrappers with plain values, using bigints for large integers. Skipped if the fields that rules
+ * read contain no wrappers, which is the common case.
  */
 export const plainValue = (value: unknown, use: Use): unknown => (usesExactWrapper(value, use) ? plain(value) : value);

@@ -14,7 +14,7 @@ import {
   validateAPIServiceUpdate,
 } from "./validate.js";
 
-/** The condition of a group version that the API server itself serves. */
+/** Returns the condition of a group version that the API server itself serves. */
 export const localCondition = (now: number): APIServiceCondition => ({
   type: "Available",
   status: "True",
@@ -23,7 +23,7 @@ export const localCondition = (now: number): APIServiceCondition => ({
   message: "Local APIServices are always available",
 });
 
-/** The Available condition as `kubectl get` shows it. */
+/** Returns the Available condition as `kubectl get` shows it. */
 function availability(object: APIService): string {
   const condition = object.status?.conditions?.find((c: APIServiceCondition) => c.type === "Available");
   if (!condition) return "Unknown";

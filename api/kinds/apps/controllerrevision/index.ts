@@ -44,7 +44,7 @@ export const controllerRevision: Kind<ControllerRevision> = {
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
     ...validateKubeObjectMeta(object.metadata, true, nameIsDNSSubdomain),
     ...validateRevision(object),
-    // compared and printed as JSON text
+    // `data` is arbitrary JSON, so it is compared and printed in serialized form.
     ...(goJson(object.data) === goJson(old.data)
       ? []
       : [invalid("data", new PrintedValue(goJson(object.data ?? null)), FIELD_IS_IMMUTABLE)]),

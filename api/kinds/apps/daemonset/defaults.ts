@@ -14,7 +14,7 @@ export function defaultDaemonSet(object: DaemonSet): void {
     strategy.rollingUpdate ??= {};
     strategy.rollingUpdate.maxUnavailable ??= 1;
   }
-  // In the internal type both fields are plain values: when the block is there, both are set.
+  // These fields are not pointers in upstream's internal type, so missing values become 0.
   if (strategy.rollingUpdate) {
     strategy.rollingUpdate.maxUnavailable ??= 0;
     strategy.rollingUpdate.maxSurge ??= 0;

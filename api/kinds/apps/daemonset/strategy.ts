@@ -11,7 +11,7 @@ import { validateInt64 } from "../../validation/numbers.js";
 
 export const TEMPLATE_GENERATION = "deprecated.daemonset.template.generation";
 
-/** `conversionError` already rejected values that Go's ParseInt would not accept. */
+/** Reads the template generation annotation. `conversionError` has already rejected non-integer values. */
 const templateGeneration = (object: DaemonSet): Int64 =>
   parseInt64(object.metadata.annotations?.[TEMPLATE_GENERATION] ?? "") ?? 0;
 
@@ -20,7 +20,10 @@ export function conversionError(object: DaemonSet): string | undefined {
   return text === undefined ? undefined : validateInt64(text);
 }
 
-/** The internal type always has the number, so a stored object always has the annotation. */
+/**
+ * Ensures that the template generation annotation is set. Upstream always writes it, because it is a field of the
+ * internal type.
+ */
 export const defaultTemplateGeneration = (object: DaemonSet): void =>
   setTemplateGeneration(object, templateGeneration(object));
 

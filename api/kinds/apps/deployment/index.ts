@@ -1,7 +1,7 @@
 /** Deployment. Sources: pkg/registry/apps/deployment, api/discovery/apis__apps__v1.json. */
 
 import { builtInKind } from "../../builtin.js";
-import { internalEqual } from "../../core/pod/internal.js";
+import { internalEqual, STRING_MAP } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
 import { workloadStrategy, workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
@@ -38,7 +38,7 @@ export const deployment: Kind<Deployment> = {
   // Annotation changes increment the generation, because the controller copies annotations to ReplicaSets.
   generation: (object, old) =>
     !internalEqual("DeploymentSpec", object.spec, old.spec) ||
-    !internalEqual("{}s", object.metadata.annotations, old.metadata.annotations),
+    !internalEqual(STRING_MAP, object.metadata.annotations, old.metadata.annotations),
   status: statusView({
     resetFields: [["spec"], ["metadata", "labels"]],
     prepareForUpdate(object, old) {

@@ -12,7 +12,7 @@ const AVAILABLE =
 const SELECTOR =
   "Label selector for pods. Existing ReplicaSets whose pods are selected by this will be the ones affected by this deployment. It must match the pod template's labels.";
 
-/** Unlike the other workloads, an empty selector prints as nothing. */
+/** Formats a Deployment's selector. Unlike for other workloads, an empty selector prints as "". */
 function selectorText(selector: LabelSelector | undefined): string {
   try {
     return labelSelectorAsSelector(selector).toString();

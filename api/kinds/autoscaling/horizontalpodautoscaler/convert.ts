@@ -34,7 +34,7 @@ export const ROUND_TRIP_ANNOTATIONS: readonly string[] = [
   `${PREFIX}scale-up-tolerance`,
 ];
 
-/** The default of v2 for a missing list of metrics. */
+/** Returns the default of v2 for a missing list of metrics. */
 export const DEFAULT_METRICS = (averageUtilization = 80): MetricSpec[] => [
   { type: "Resource", resource: { name: "cpu", target: { type: "Utilization", averageUtilization } } },
 ];
@@ -56,7 +56,7 @@ const isCpuUtilization = (metric: MetricSpec): boolean =>
   metric.resource?.name === "cpu" &&
   (metric.resource.target?.averageUtilization ?? null) !== null;
 
-/** v2's scaling rules with the field names of Go's internal struct, as upstream writes them. */
+/** Converts v2 scaling rules for the v1 annotation, which uses the field names of upstream's internal struct. */
 const rulesToText = (rules: HPAScalingRules | undefined): object | null =>
   rules
     ? {

@@ -44,7 +44,7 @@ export function defaultV2(object: HorizontalPodAutoscaler): void {
     };
 }
 
-/** v1 gets the default metric through v2, which also writes the annotations again. */
+/** Defaults a v1 autoscaler. A round trip through v2 adds the default metric and rewrites the annotations. */
 export function defaultV1(object: AutoscalerV1): void {
   object.spec ??= emptyStruct();
   object.spec.minReplicas ??= 1;

@@ -21,7 +21,7 @@ export const horizontalPodAutoscaler: Kind<HorizontalPodAutoscaler> = {
   namespaced: true,
   defaults: defaultV2,
   prepareForCreate: emptyStatus,
-  // the default would keep the status of v1, which is partly in annotations
+  // Set explicitly, because the default hook would miss the parts of a v1 status that are in annotations.
   prepareForUpdate: keepStatus,
   validate: validateAutoscaler,
   validateUpdate: validateAutoscalerUpdate,

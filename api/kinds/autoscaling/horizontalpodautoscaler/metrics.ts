@@ -23,7 +23,7 @@ const reference = (ref: CrossVersionObjectReference | undefined): CrossVersionOb
   apiVersion: ref?.apiVersion || undefined,
 });
 
-/** An empty selector is dropped, as Go omits nil pointers. */
+/** Builds a metric identifier. A null selector is omitted, like a nil pointer in Go. */
 const identifier = (name: string | undefined, selector: LabelSelector | undefined): MetricIdentifier => ({
   name: name ?? "",
   selector: selector ?? undefined,
@@ -78,7 +78,7 @@ const readReference = (r: JsonObjectReader | undefined): CrossVersionObjectRefer
   apiVersion: r?.text("apiVersion"),
 });
 
-/** A v1 MetricSpec from an annotation. The reader throws on values of the wrong type. */
+/** Converts a v1 MetricSpec from an annotation to v2. Throws if a field has the wrong type. */
 export function specFromV1(r: JsonObjectReader): MetricSpec {
   const utilization = (s: JsonObjectReader): MetricTarget => {
     const averageUtilization = s.int("targetAverageUtilization");
@@ -125,7 +125,7 @@ export function specFromV1(r: JsonObjectReader): MetricSpec {
   };
 }
 
-/** A v1 MetricStatus from an annotation. */
+/** Converts a v1 MetricStatus from an annotation to v2. */
 export function statusFromV1(r: JsonObjectReader): MetricStatus {
   const utilization = (s: JsonObjectReader): MetricValueStatus => ({
     averageValue: s.quantity("currentAverageValue") ?? "0",

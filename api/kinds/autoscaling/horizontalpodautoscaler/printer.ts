@@ -12,7 +12,7 @@ import type {
 const UNKNOWN = "<unknown>";
 const MAX_PRINTED_METRICS = 2;
 
-/** A quantity; Go prints a nil pointer as `<nil>`. */
+/** Formats an optional quantity. Go prints a nil pointer as `<nil>`. */
 const quantity = (text: string | undefined): string => text ?? "<nil>";
 
 function ofUtilization(name: string | undefined, target: MetricTarget, current: MetricValueStatus | undefined): string {

@@ -12,7 +12,7 @@ type JsonFields = Readonly<Record<string, unknown>>;
 
 const isFields = (v: unknown): v is JsonFields => typeof v === "object" && v !== null && !Array.isArray(v);
 
-/** One JSON object. Absent and null are both undefined. */
+/** Reads typed fields from a JSON object. Absent and null fields both yield undefined. */
 export class JsonObjectReader {
   constructor(private readonly fields: JsonFields) {}
 

@@ -247,7 +247,8 @@ function validateSpec(object: HorizontalPodAutoscaler, options: AutoscalerValida
 }
 
 /**
- * An update may keep what the stored object has: zero replicas, an unchanged apiVersion, metrics of invalid objects.
+ * Relaxes validation for values that the stored autoscaler already has: zero minReplicas, an unchanged apiVersion, or
+ * invalid object references in metrics.
  */
 function optionsFor(object: HorizontalPodAutoscaler, old?: HorizontalPodAutoscaler): AutoscalerValidationOptions {
   const ref: PartialObjectReference = object.spec?.scaleTargetRef;

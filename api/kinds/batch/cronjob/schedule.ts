@@ -13,7 +13,10 @@ export class ScheduleError extends Error {}
 
 /** When a schedule fires. */
 export interface Schedule {
-  /** The first moment after `at` (milliseconds since the epoch), undefined when there is none within five years. */
+  /**
+   * Returns the first moment after `at` (milliseconds since the epoch), or undefined if there is none within five
+   * years.
+   */
   next(at: number): number | undefined;
 }
 
@@ -33,7 +36,7 @@ const MONTHS: CronBounds = {
 };
 const WEEKDAYS: CronBounds = { min: 0, max: 6, names: ["sun", "mon", "tue", "wed", "thu", "fri", "sat"] };
 
-/** The values of a field; `star` when the field is "*" or "?". */
+/** The values that a cron field matches. `star` is true for "*" and "?". */
 interface CronField {
   readonly values: ReadonlySet<number>;
   readonly star: boolean;
@@ -147,7 +150,10 @@ export function parseSchedule(text: string, zone: TimeZone = UTC): Schedule {
   return { next: (at) => nextFireTime(fields, location, at) };
 }
 
-/** `@every`: a constant delay in whole seconds, at least one, counted from the current second. */
+/**
+ * Parses an `@every` schedule. The interval is truncated to whole seconds, with a minimum of one, and starts at the
+ * current second.
+ */
 function parseEvery(descriptor: string): Schedule {
   let delay: number;
   try {
@@ -174,13 +180,13 @@ function dayMatches({ day, weekday }: CronFields, local: Date): boolean {
 }
 
 /**
- * Walks from field to field, the largest first, as upstream does, so clock changes have the same effect. `localTime`
- * returns a Date whose UTC fields hold the local time.
+ * Finds the next matching time by advancing one field at a time, largest first. This is upstream's algorithm, so
+ * daylight saving changes have the same effect. `localTime` returns a Date whose UTC fields hold the local time.
  */
 function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number | undefined {
   const localTime = (at: number): Date => new Date(at + zone.offset(at));
   let at = Math.floor(from / 1000) * 1000 + 1000;
-  // the smaller fields start again once a larger one has changed
+  // The first time a field advances, all smaller fields are reset.
   let moved = false;
   const limit = localTime(at).getUTCFullYear() + 5;
   search: for (;;) {
@@ -201,7 +207,7 @@ function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number 
       if (!moved) at = fromLocal(zone, local.getTime() - (local.getTime() % DAY));
       moved = true;
       at = fromLocal(zone, localTime(at).getTime() + DAY);
-      // on days without midnight, because of a clock change
+      // Correct the hour on days when a daylight saving change skips midnight.
       const hour = localTime(at).getUTCHours();
       if (hour !== 0) at += hour > 12 ? (24 - hour) * HOUR : -hour * HOUR;
       local = localTime(at);
@@ -221,7 +227,7 @@ function nextFireTime(fields: CronFields, zone: TimeZone, from: number): number 
       local = localTime(at);
       if (local.getUTCMinutes() === 0) continue search;
     }
-    // these schedules have no seconds: always 0
+    // Schedules have no seconds field, so they always fire at second 0.
     const second = local.getUTCSeconds();
     if (second === 0) return at;
     moved = true;

@@ -7,6 +7,6 @@ export const isConditionTrue = (conditions: JobConditions, type: string): boolea
   (conditions ?? []).some((c) => c.type === type && c.status === "True");
 export const isConditionFalse = (conditions: JobConditions, type: string): boolean =>
   (conditions ?? []).some((c) => c.type === type && c.status === "False");
-/** Complete or Failed: the Job does not change any more. */
+/** Whether a Job has a terminal condition, Complete or Failed. */
 export const isJobFinished = (conditions: JobConditions): boolean =>
   isConditionTrue(conditions, "Complete") || isConditionTrue(conditions, "Failed");

@@ -5,7 +5,7 @@ import type { Job, JobSpec } from "../../schema/api/batch.v1.js";
 
 const MAX_INT32 = 2147483647;
 
-/** Defaults of the parts of a Job's spec; a CronJob's template gets only these. */
+/** Applies the defaults that Jobs share with a CronJob's job template. */
 export function defaultJobParts(spec: JobSpec): void {
   for (const rule of spec.podFailurePolicy?.rules ?? [])
     for (const pattern of rule.onPodConditions ?? []) pattern.status ||= "True";

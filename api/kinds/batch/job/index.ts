@@ -34,7 +34,7 @@ export const job: Kind<Job> = {
     object.metadata.generation = 1;
     dropDisabledTemplateFields(object.spec.template);
   },
-  // by now the template has its generated labels, which become the Job's own
+  // Default again, so that a Job without labels inherits the labels that were generated for its template.
   readBack: defaultJob,
   prepareForUpdate(object, old) {
     keepStatus(object, old);

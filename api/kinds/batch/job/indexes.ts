@@ -37,7 +37,7 @@ function parseInterval(text: string, completions: number): IndexInterval {
   return [first, last];
 }
 
-/** The number of indexes in a list. Throws IndexesError. */
+/** Returns the number of indexes in a list. Throws IndexesError. */
 export function countIndexes(text: string, completions: number): number {
   if (text === "") return 0;
   let previous: number | undefined;
@@ -52,7 +52,7 @@ export function countIndexes(text: string, completions: number): number {
   return total;
 }
 
-/** The first index that is in both lists. Malformed parts are ignored: other checks report them. */
+/** Finds the first index that is both completed and failed. Skips malformed entries, which other checks report. */
 export function overlapAt(completed: string, failed: string, completions: number): number | undefined {
   if (completed === "" || failed === "") return undefined;
   const wellFormed = (text: string): IndexInterval[] =>

@@ -7,7 +7,7 @@ import { isConditionTrue } from "./conditions.js";
 
 const SUCCEEDED =
   "The number of pods which reached phase Succeeded. The value increases monotonically for a given spec. However, it may decrease in reaction to scale down of elastic indexed jobs.";
-/** A CronJob's table has the same column. */
+/** The selector column, shared by Jobs and CronJobs. */
 export const SELECTOR_COLUMN = column(
   "Selector",
   "string",

@@ -62,7 +62,10 @@ function validateCompletionMode(spec: JobSpec, path: string): FieldError[] {
   return out;
 }
 
-/** Pods of a Job must end; defaulting has set a missing policy to "Always", which is rejected. */
+/**
+ * Requires the restart policy OnFailure or Never. "Always" is reported as missing, because defaulting sets it when the
+ * field is omitted.
+ */
 function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
   const policy = spec.template?.spec?.restartPolicy ?? "";
   if (policy === "Always" || policy === "")
@@ -73,7 +76,7 @@ function validateRestartPolicy(spec: JobSpec, path: string): FieldError[] {
     : [];
 }
 
-/** Validates everything except the selector, which a CronJob's template does not have. `path` is the spec's. */
+/** Validates the Job spec at `path`, except for its selector, which a CronJob's template does not have. */
 export function validateJobTemplateParts(spec: JobSpec, path: string, options: PodValidationOptions): FieldError[] {
   const out = [
     ...nonnegative(spec.parallelism, `${path}.parallelism`),
@@ -109,7 +112,7 @@ export function validateJobTemplateParts(spec: JobSpec, path: string, options: P
   ];
 }
 
-/** Validates a Job's own spec: the rules for templates, and a selector that matches the template's pods. */
+/** Validates a Job's spec, including that its selector matches the pod template. */
 export function validateJobSpec(spec: JobSpec, path: string, options: PodValidationOptions): FieldError[] {
   const out = validateJobTemplateParts(spec, path, options);
   const selector = spec.selector;

@@ -40,7 +40,7 @@ function validateIndexesFormat(text: string, completions: number): string | unde
   }
 }
 
-/** The parts of the status that the write changes. */
+/** Determines which parts of the status an update changes. */
 function changesOf(status: JobStatus, old: JobStatus) {
   const condition = (type: string): boolean =>
     isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);

@@ -70,7 +70,7 @@ function validateCompletions(spec: JobSpec, old: JobSpec): FieldError[] {
   return [invalid("spec.completions", spec.completions, "can only be modified in tandem with spec.parallelism")];
 }
 
-/** The stored template with the allowed changes of the new one. */
+/** Copies the mutable scheduling fields from the new template onto the stored template. */
 function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): PodTemplateSpec {
   const spec = template.spec as PodSpec;
   const { affinity: oldAffinity, ...rest } = old.spec as PodSpec;
@@ -97,7 +97,7 @@ function withNewScheduling(old: PodTemplateSpec, template: PodTemplateSpec): Pod
   };
 }
 
-/** The containers with the resources of the new containers that have the same name and index. */
+/** Copies resources from the new containers onto the old containers with the same name and index. */
 const withNewResources = (
   old: readonly Container[] | undefined,
   next: readonly Container[] | undefined,
@@ -130,7 +130,10 @@ const immutablePolicy = (type: string, value: unknown, old: unknown, path: strin
 
 export const validateJob = (job: Job): FieldError[] => validate(job, optionsFor());
 
-/** Upstream validates the new object as on create, and then its spec again with the old one. */
+/**
+ * Validates a Job update. As upstream, it runs the create validation first, and then checks the spec against the old
+ * spec.
+ */
 export function validateJobUpdate(job: Job, oldJob: Job): FieldError[] {
   const options = optionsFor(oldJob);
   const [spec, old] = [job.spec, oldJob.spec];

@@ -31,8 +31,8 @@ function populateTimestamps(
 }
 
 /**
- * Existing approval conditions stay unchanged. When conditions were added or removed, validation reports it. Source:
- * preserveConditionInstances.
+ * Restores the stored conditions of a type. Does nothing if their count changed, so that validation can report it.
+ * Source: preserveConditionInstances.
  */
 function preserveConditions(object: CertificateSigningRequest, old: CertificateSigningRequest, type: string): void {
   const kept = conditionsOf(old).filter((c) => c.type === type);

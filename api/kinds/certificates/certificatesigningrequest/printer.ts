@@ -2,7 +2,7 @@
 import { AGE_COLUMN, column, humanDuration, objectPrinter } from "../../printing.js";
 import type { CertificateSigningRequest } from "../../schema/api/certificates.v1.js";
 
-/** Denied takes precedence over Approved; Failed and Issued are added to either. */
+/** Formats a CSR's status. Denied takes precedence over Approved, and Failed and Issued are appended. */
 function statusOf(object: CertificateSigningRequest): string {
   const types = new Set((object.status?.conditions ?? []).map((c) => c.type));
   const decided = types.has("Denied") ? "Denied" : types.has("Approved") ? "Approved" : "Pending";

@@ -24,7 +24,7 @@ import { DerReader } from "../der.js";
 import { pemBlocks } from "../pem.js";
 import { checkSignature, parseCertificateRequest, RequestError } from "../request.js";
 
-/** Sorted, because the error lists them. */
+/** The valid key usages, sorted as the error message lists them. */
 const USAGES = [
   "any",
   "cert sign",
@@ -156,7 +156,7 @@ export function validateCertificateSigningRequestUpdate(
   for (const type of FINAL)
     if (count(object, type) < count(old, type))
       out.push(forbidden(CONDITIONS, `updates may not remove a condition of type "${type}"`));
-  // without permission to set approval conditions, preserveConditionInstances has already restored the old values
+  // without permission to set approval conditions, `preserveConditions` has already restored the old values
   if (!allowed.approval)
     for (const type of ["Approved", "Denied"])
       if (count(object, type) > count(old, type))

@@ -43,8 +43,8 @@ function validate(object: ConfigMap): FieldError[] {
 }
 
 /**
- * The flag and the data of an immutable object cannot change. Upstream compares with reflect.DeepEqual, so an empty map
- * differs from a missing one.
+ * Rejects changes to the data or the `immutable` flag of an immutable object. Upstream compares with reflect.DeepEqual,
+ * so an empty map differs from a missing one.
  */
 export function validateImmutableData(
   object: ConfigMap,

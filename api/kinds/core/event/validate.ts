@@ -7,7 +7,7 @@ import { validateQualifiedName } from "../../validation/core.js";
 const LIMIT = 128;
 const NOTE_LIMIT = 1024;
 
-/** `component` names the reporter's field, which differs between the two groups. */
+/** Runs the validation that both Event API groups share. `component` is the group's name for the reporter field. */
 export function validateLegacyEvent(
   event: Event,
   component: "reportingComponent" | "reportingController",
@@ -24,7 +24,7 @@ export function validateLegacyEvent(
     checkLength(field, value, LIMIT);
   };
   if (!event.eventTime) {
-    // For legacy Events only the namespaces must match; an object without a namespace goes with "default".
+    // A legacy Event must be in its object's namespace, or in "default" if the object is cluster-scoped.
     if (involved === "" ? namespace !== "" && namespace !== "default" : namespace !== involved) out.push(mismatch());
   } else {
     if (involved === "" && namespace !== "default" && namespace !== "kube-system") out.push(mismatch());

@@ -10,9 +10,7 @@ import { validateKubeObjectMeta } from "../../validation/metadata.js";
 import { roundAmounts } from "../pod/resources.js";
 import { validateLimitRange } from "./validate.js";
 
-/**
- * Missing container limits follow from the other fields: default from max, defaultRequest from default, then from min.
- */
+/** Defaults a container limit. `default` falls back to `max`, and `defaultRequest` to `default` and then `min`. */
 function defaultItem(item: LimitRangeItem): void {
   for (const list of [item.max, item.min, item.default, item.defaultRequest, item.maxLimitRequestRatio])
     roundAmounts(list);

@@ -46,7 +46,7 @@ function validateResource(
       request,
       `default request value ${show(request)} is greater than default limit value ${show(limit)}`,
     );
-  // The error shows the two bounds, not the default, as upstream does.
+  // As upstream, the error reports the violated bound as the invalid value, rather than the default.
   if (above(min, limit)) add("default", min, `min value ${show(min)} is greater than default value ${show(limit)}`);
   if (above(limit, max)) add("default", max, `default value ${show(limit)} is greater than max value ${show(max)}`);
   if (ratio !== undefined && compareQuantity(ratio, "1") < 0)

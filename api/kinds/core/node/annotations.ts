@@ -9,7 +9,7 @@ const PATH = "metadata.annotations";
 
 type AnnotationFields = Readonly<Record<string, unknown>>;
 
-/** Go's decoder matches keys in any case. */
+/** Lowercases keys recursively, because Go's JSON decoder matches them case-insensitively. */
 function lowercaseKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(lowercaseKeys);
   if (!value || typeof value !== "object") return value;

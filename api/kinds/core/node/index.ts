@@ -9,7 +9,10 @@ import { roundAmounts } from "../pod/resources.js";
 import { nodePrinter } from "./printer.js";
 import { validateNode, validateNodeChange, validateNodeUpdate } from "./validate.js";
 
-/** Upstream applies this default again when it reads a node back from storage, which drops an empty map. */
+/**
+ * Defaults an empty `allocatable` to `capacity`. Upstream's storage drops an empty map, and this default is reapplied
+ * on read.
+ */
 function defaultAllocatable({ status }: Node): void {
   if (status?.capacity && Object.keys(status.allocatable ?? {}).length === 0)
     status.allocatable = { ...status.capacity };

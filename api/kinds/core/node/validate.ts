@@ -13,7 +13,10 @@ import { validateNodeAnnotations } from "./annotations.js";
 const EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"];
 const FEATURE = /^[A-Z][a-zA-Z0-9]*(\/[a-zA-Z][a-zA-Z0-9]*)*$/;
 
-/** Key and effect identify a taint. Upstream's path for taints in the spec begins with metadata by mistake. */
+/**
+ * Validates taints, which must be unique by key and effect. The default path reproduces upstream's mistake of reporting
+ * `spec.taints` under `metadata`.
+ */
 function validateTaints(taints: readonly Taint[], list = "metadata.taints"): FieldError[] {
   const seen = new Set<string>();
   return taints.flatMap((taint, i) => {
@@ -87,7 +90,7 @@ export function validateNode(object: Node): FieldError[] {
   return out;
 }
 
-/** Validates an update; for a status update this is the whole validation. */
+/** Runs the checks shared by node updates and status updates. Status updates have no other checks. */
 export function validateNodeChange(object: Node, old: Node): FieldError[] {
   const out = [
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),

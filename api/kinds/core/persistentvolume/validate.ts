@@ -86,7 +86,9 @@ function validateAccessModes(modes: readonly string[], path: string): FieldError
   return out;
 }
 
-/** Validates a volume that is inline in a VolumeAttachment: only CSI, and no fields that serve to match a claim. */
+/**
+ * Validates a VolumeAttachment's inline volume. It must be a CSI volume, without fields that are used to bind claims.
+ */
 export function validateInlineVolumeSpec(spec: Partial<PersistentVolumeSpec>, path: string): FieldError[] {
   const inline = "in the context of inline volumes";
   const never = (field: string): FieldError => forbidden(`${path}.${field}`, `may not be specified ${inline}`);
@@ -101,7 +103,7 @@ export function validateInlineVolumeSpec(spec: Partial<PersistentVolumeSpec>, pa
       ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, `may only be Retain ${inline}`)]
       : []),
     ...(spec.nodeAffinity ? [never("nodeAffinity")] : []),
-    // node affinity does not count here, so a local volume always lacks one
+    // Node affinity is ignored here, so a local volume always gets an error for missing node affinity.
     ...validateSources({ ...spec, nodeAffinity: undefined }, "", path),
     ...(recyclesRoot(spec) ? [forbidden(`${path}.persistentVolumeReclaimPolicy`, RECYCLES_ROOT)] : []),
     ...(spec.storageClassName ? [never("storageClassName")] : []),
@@ -117,7 +119,7 @@ const recyclesRoot = (spec: Partial<PersistentVolumeSpec>): boolean =>
   spec.hostPath != null &&
   posix.normalize(spec.hostPath.path || ".") === "/";
 
-/** `old` only relaxes rules that the stored object already breaks. */
+/** Validates a PersistentVolume's spec. `old` is used only to relax rules that the stored volume already violates. */
 function validateSpec(object: PersistentVolume, old?: PersistentVolume): FieldError[] {
   const spec = object.spec ?? {};
   const out = validateAccessModes(spec.accessModes ?? [], "spec.accessModes");
@@ -152,7 +154,7 @@ export const validatePersistentVolume = (object: PersistentVolume): FieldError[]
   ...validateMountOptions(object),
 ];
 
-/** The volume source alone, as Go prints the internal PersistentVolumeSource: all fields in upstream's order. */
+/** Converts the volume source to upstream's internal PersistentVolumeSource, with all fields in Go's order. */
 function internalSource(spec: PersistentVolume["spec"]): Record<string, unknown> {
   const all = internal("PersistentVolumeSpec", spec ?? {});
   const names = new Set(SOURCE_FIELDS.map((field) => field.toLowerCase()));
@@ -162,7 +164,7 @@ function internalSource(spec: PersistentVolume["spec"]): Record<string, unknown>
 const sourceOf = (spec: PersistentVolume["spec"]): object =>
   Object.fromEntries(SOURCE_FIELDS.map((field) => [field, spec?.[field]]));
 
-/** Whether the affinity is unchanged, except that final label names may replace beta ones. */
+/** Whether the affinity is unchanged, except that GA label names may replace beta names. */
 function sameAffinity(affinity: VolumeNodeAffinity | undefined, old: VolumeNodeAffinity): boolean {
   const renamed: VolumeNodeAffinity = structuredClone(old);
   const terms: NodeSelectorTerm[] = renamed.required?.nodeSelectorTerms ?? [];
@@ -183,7 +185,7 @@ export function validatePersistentVolumeUpdate(object: PersistentVolume, old: Pe
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateSpec(object, old),
   ];
-  // The strategy validates the object, and the validation of the update validates it again.
+  // Upstream validates the object twice during an update, so its errors appear twice.
   const out = [...objectErrors, ...validateMountOptions(object), ...objectErrors];
   const spec = structuredClone(object.spec ?? {});
   // The secret for expansion may be added later, but not changed.

@@ -126,7 +126,7 @@ export function validateClaimUpdate(object: PersistentVolumeClaim, old: Persiste
   ];
 }
 
-/** Names of resources in a claim's status: storage, or a qualified name outside of kubernetes.io. */
+/** Validates a resource name in a claim's status. It must be "storage" or a qualified name outside kubernetes.io. */
 function validateResourceKey(name: string, path: string): FieldError[] {
   const out = validateQualifiedName(name, path);
   if (out.length === 0 && isNativeResource(name) && name !== "storage")

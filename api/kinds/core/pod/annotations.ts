@@ -1,6 +1,5 @@
 /**
- * Annotations of pods that have a meaning, most of them older than the fields that replaced them. Source:
- * pkg/apis/core/validation.
+ * Validates well-known pod annotations, most of which have been replaced by fields. Source: pkg/apis/core/validation.
  */
 import { type FieldError, forbidden, invalid, quote } from "../../../machinery/field.js";
 import type { AppArmorProfile, PodSpec, SeccompProfile, Toleration } from "../../schema/api/core.v1.js";
@@ -94,7 +93,7 @@ export function validatePodAnnotationsUpdate(
   return [...out, ...validatePodAnnotations(annotations, spec, path, options)];
 }
 
-/** The annotation and the field of a container must have the same profile; `localhost/` introduces a path. */
+/** Checks that a seccomp or AppArmor annotation names the same profile as the corresponding field. */
 function mismatch(
   annotation: string,
   field: SeccompProfile | AppArmorProfile,
@@ -150,7 +149,7 @@ export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec
 }
 
 /**
- * The field that replaces an AppArmor annotation; undefined when the annotation names no profile. Source:
+ * Converts an AppArmor annotation to a profile, or returns undefined if it names none. Source:
  * podutil.ApparmorFieldForAnnotation.
  */
 export function appArmorFromAnnotation(annotation: string): AppArmorProfile | undefined {

@@ -22,7 +22,7 @@ interface ClaimOptions {
 }
 const STRICT: ClaimOptions = { anyGroup: false, anyLabelValue: false };
 
-/** The options for an update of a stored claim. */
+/** Returns the options for an update of a stored claim. */
 export function claimOptions(old: Partial<PersistentVolumeClaimSpec>): ClaimOptions {
   const { dataSource, dataSourceRef } = old;
   return {
@@ -44,7 +44,7 @@ function validateReference(ref: TypedObjectReference, path: string, anyGroup: bo
   return out;
 }
 
-/** The group is a pointer: "" differs from a missing one. */
+/** Whether two data source references are equal. `apiGroup` is a pointer in Go, so "" differs from unset. */
 const sameSource = (a: TypedObjectReference, b: TypedObjectReference): boolean =>
   (a.apiGroup ?? null) === (b.apiGroup ?? null) &&
   (a.kind ?? "") === (b.kind ?? "") &&

@@ -133,7 +133,7 @@ function validateContainerCommon(c: Container, path: string, ctx: ContainerConte
   if (termination === "") out.push(required(`${path}.terminationMessagePolicy`));
   else if (termination !== "File" && termination !== "FallbackToLogsOnError")
     out.push(notSupported(`${path}.terminationMessagePolicy`, termination, ["File", "FallbackToLogsOnError"]));
-  // a pod may have thousands of containers, and most omit most of these fields
+  // Skip unset fields for speed, because a pod may have thousands of containers.
   if (c.ports) addTo(out, validateContainerPorts(c.ports, `${path}.ports`));
   if (c.env) addTo(out, validateEnv(c.env, `${path}.env`));
   if (c.envFrom) addTo(out, validateEnvFrom(c.envFrom, `${path}.envFrom`));
@@ -194,8 +194,8 @@ export function validateInitContainers(path: string, ctx: ContainerContext): Fie
       out.push(required(`${itemPath}.restartPolicy`, "must specify restartPolicy when restart rules are used"));
     if (names.has(c.name ?? "")) out.push(duplicate(`${itemPath}.name`, c.name ?? ""));
     else if (c.name) names.add(c.name);
-    // Init containers run one after the other, so only ports within one container can conflict. Errors name the list's
-    // first item.
+    // Init containers run sequentially, so only ports within one container can conflict. Errors always report container
+    // index 0.
     out.push(...hostPortConflicts([c], path));
     if (isSidecar(c))
       out.push(

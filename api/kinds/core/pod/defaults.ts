@@ -71,7 +71,7 @@ function hasSource(volume: Volume): boolean {
   return false;
 }
 
-/** Sources that volumes of pods and PersistentVolumes share. */
+/** Defaults the volume sources that pods and PersistentVolumes share. */
 export function defaultSharedSources({ hostPath, iscsi, rbd, azureDisk, scaleIO }: Partial<Volume>): void {
   if (hostPath) hostPath.type ??= "";
   if (iscsi) iscsi.iscsiInterface ||= "default";
@@ -115,7 +115,7 @@ function defaultVolume(v: Mutable<Volume>): void {
   }
 }
 
-/** Defaults that pods and templates share. */
+/** Applies the defaults that pods and templates share. */
 function defaultPodSpec(spec: Mutable<PodSpec>): void {
   spec.dnsPolicy ||= "ClusterFirst";
   spec.restartPolicy ||= "Always";
@@ -143,14 +143,14 @@ function dropInitContainerAnnotations(annotations: Record<string, string> | unde
   for (const key of INIT_CONTAINER_ANNOTATIONS) if (annotations) delete annotations[key];
 }
 
-/** Defaults of a pod template in a workload; a missing spec is added, because it is a struct in Go. */
+/** Defaults a workload's pod template. A missing spec is created, because it is not a pointer in Go. */
 export function defaultPodTemplate(template: Mutable<PodTemplateSpec>): void {
   template.spec ??= { containers: [] };
   defaultPodSpec(template.spec);
   dropInitContainerAnnotations(template.metadata?.annotations);
 }
 
-/** Missing requests are copied from the limits. Only for pods: templates stay as written. */
+/** Defaults missing requests to the limits. Applies to pods but not to templates. */
 function requestsFromLimits(c: Container): void {
   const limits = c.resources?.limits;
   if (!c.resources || !limits) return;

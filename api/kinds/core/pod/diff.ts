@@ -1,6 +1,7 @@
 /**
- * A unified diff as upstream prints it in error messages: Ratcliff-Obershelp matching, three lines of context, no file
- * header. A "popular" line (more than 1% of at least 200 lines) begins no match, which decides what the message shows.
+ * Produces the unified diffs in upstream's error messages, using Ratcliff-Obershelp matching with three lines of
+ * context and no file header. In inputs of 200 lines or more, a line that makes up over 1% is "popular" and cannot
+ * start a match.
  */
 
 interface DiffMatch {
@@ -11,7 +12,7 @@ interface DiffMatch {
 type OpTag = "equal" | "replace" | "delete" | "insert";
 type OpCode = readonly [tag: OpTag, i1: number, i2: number, j1: number, j2: number];
 
-/** The positions of each line in `b`, without popular lines. */
+/** Returns the positions of each line in `b`, without popular lines. */
 function anchors(b: readonly string[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
   for (const [j, line] of b.entries()) {
@@ -26,7 +27,7 @@ function anchors(b: readonly string[]): Map<string, number[]> {
   return positions;
 }
 
-/** Two texts, and where the lines of `b` are. */
+/** The lines of both inputs, and an index from each line of `b` to its positions. */
 interface ComparedLines {
   readonly a: readonly string[];
   readonly b: readonly string[];
@@ -68,7 +69,7 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
     if (m.a + m.size < ahi && m.b + m.size < bhi) collect(m.a + m.size, ahi, m.b + m.size, bhi);
   };
   collect(0, a.length, 0, b.length);
-  // Adjacent blocks become one; the sentinel ends the last one.
+  // Merge adjacent matches. A final empty match acts as a sentinel.
   const merged: DiffMatch[] = [];
   for (const m of matches) {
     const last = merged[merged.length - 1];
@@ -89,7 +90,7 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
   return codes;
 }
 
-/** Groups of changes, each with `n` equal lines around it; longer runs of equal lines separate groups. */
+/** Groups changes into hunks with `n` lines of context. */
 function grouped(codes: OpCode[], n: number): OpCode[][] {
   const first = codes[0];
   if (first?.[0] === "equal")

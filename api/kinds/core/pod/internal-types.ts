@@ -9,16 +9,21 @@ export interface InternalField {
   readonly go: string;
   readonly json: string;
   /**
-   * s string, n number, b bool, q quantity, i int-or-string, t time, j any JSON unchanged (label selectors in Go's
-   * order), r raw JSON, `?x` pointer to a scalar, `*T` pointer to a struct, `[]x` list, `{}x` map, a bare name is a
-   * struct. The field `~` is inlined object metadata.
+   * The field's type code:
+   * - `s` string, `n` number, `b` bool, `q` quantity, `i` int-or-string, `t` time
+   * - `j` any JSON (label selectors get Go's field order), `r` raw JSON
+   * - `Name` a struct, `*Name` a pointer to a struct, `?x` a pointer to the scalar `x`
+   * - `[]x` a list of `x`, `{}x` a map from strings to `x`
+   *
+   * A field named `~` stands for inlined object metadata.
    */
   readonly type: string;
 }
 
 /**
- * The internal types that differ from v1. One `GoName:jsonName:type` for each field; an empty jsonName is the Go name
- * with a small first letter. Source: pkg/apis/{core,apps,flowcontrol}/types.go of Kubernetes 1.36.3.
+ * The internal types that differ from v1, as space-separated `GoName:jsonName:typeCode` fields. An empty jsonName
+ * defaults to the Go name with a lowercase first letter. See `InternalField.type` for the type codes. Source:
+ * pkg/apis/{core,apps,flowcontrol}/types.go of Kubernetes 1.36.3.
  */
 export const INTERNAL_TYPES: Readonly<Record<string, string>> = {
   LimitedPriorityLevelConfiguration:
@@ -56,7 +61,7 @@ function typeOf(ref: TypeRef, pointer = false): string {
   return name === "LabelSelector" ? "j" : `${pointer ? "*" : ""}${name}`;
 }
 
-/** The fields of an internal type, by its Go name. */
+/** Returns the fields of an internal type, by its Go name. */
 export function internalFields(type: string): readonly InternalField[] {
   const different = INTERNAL_TYPES[type];
   if (different === undefined) {

@@ -12,7 +12,7 @@ import { type InternalField, internalFields } from "./internal-types.js";
 
 type InternalValues = Readonly<Record<string, unknown>>;
 
-// The shape of a value follows from the name of its Go type, which is only known at run time. Nil is empty.
+// Casts a value to a struct, treating nil as empty. Its Go type is known only at run time.
 const structOf = (value: unknown): InternalValues => (value ?? {}) as InternalValues;
 const listOf = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value : []);
 
@@ -30,7 +30,7 @@ function fieldsOf(type: string): readonly InternalField[] {
 
 const types = new Map<string, ReadonlyMap<string, string>>();
 
-/** The types of a struct's fields by their JSON names. It contains `~` if the struct has inlined metadata. */
+/** Returns the types of a struct's fields by their JSON names. It contains `~` if the struct has inlined metadata. */
 function typesOf(type: string): ReadonlyMap<string, string> {
   let found = types.get(type);
   if (!found) {
@@ -41,7 +41,7 @@ function typesOf(type: string): ReadonlyMap<string, string> {
 }
 
 /**
- * Host namespaces and `hostUsers` are in the spec of the API, but in the security context of the internal type. Source:
+ * Moves host namespaces and `hostUsers` into the security context, where upstream's internal type keeps them. Source:
  * pkg/apis/core/v1/conversion.go.
  */
 function internalPodSpec(spec: InternalValues): InternalValues {
@@ -115,7 +115,7 @@ function convert(type: string, value: unknown): unknown {
   }
 }
 
-/** Metadata as Go prints it: in the struct's order, without empty fields. */
+/** Converts metadata to Go's field order, omitting empty fields. */
 export function internalMetadata(meta: unknown): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of schemaFields(OBJECT_META).keys()) {
@@ -131,9 +131,7 @@ export function internalMetadata(meta: unknown): Record<string, unknown> {
   return out;
 }
 
-/**
- * The object as Go prints its internal struct: all fields with Go's names and order, and zero values for unset ones.
- */
+/** Converts an object to its internal Go struct, with Go's field names and order, and zero values for unset fields. */
 export function internal(type: string, value: unknown): Record<string, unknown> {
   const source = internalStruct(type, value);
   const out: Record<string, unknown> = {};
@@ -149,8 +147,8 @@ export const showInternal = (type: string, value: unknown): PrintedValue =>
   new PrintedValue(value === undefined || value === null ? "null" : goJson(convert(type, value)));
 
 /**
- * The diff in Forbidden errors: a unified diff of both internal forms, indented by one, with three lines of context.
- * Source: apimachinery util/diff.
+ * Returns the unified diff of two values' internal JSON, as upstream shows it in Forbidden errors. Source: apimachinery
+ * util/diff.
  */
 export const internalDiff = (type: string, old: unknown, value: unknown): string =>
   unifiedDiff(goJson(convert(type, old), " "), goJson(convert(type, value), " "));
@@ -197,11 +195,14 @@ const differs = (type: string | undefined, a: unknown, b: unknown): boolean =>
  */
 export const internalEqual = (type: string, a: unknown, b: unknown): boolean => equal(type, a, b);
 
-/** The generation rule of most kinds: the spec, of the given type, has changed semantically. */
+/** Creates a `generation` hook that reports whether the spec changed semantically. `type` is the spec's Go type. */
 export const specChanged =
   (type: string) =>
   (object: SpecAndStatus, old: SpecAndStatus): boolean =>
     !equal(type, object.spec, old.spec);
+
+/** The type code of a `map[string]string`. See `InternalField.type`. */
+export const STRING_MAP = "{}s";
 
 /** The type code of a label selector. See `InternalField.type`. */
 const LABEL_SELECTOR = "j";

@@ -1,6 +1,6 @@
 /**
- * Options that let a pod spec keep values of the stored one that newer rules forbid.
- * Source: pkg/api/pod/util.go GetValidationOptionsFromPodSpecAndMeta, with the default feature gates of 1.36.
+ * Validation options that let an update keep stored values that newer rules forbid. Source: pkg/api/pod/util.go
+ * GetValidationOptionsFromPodSpecAndMeta, with the default feature gates of 1.36.
  */
 
 import { isValidLabelValue } from "../../../machinery/names.js";
@@ -36,8 +36,8 @@ const affinityTerms = (affinity: Affinity | undefined) =>
   ]);
 
 /**
- * A pod that uses the host's network or IPC namespace may not set sysctls of that namespace. Source:
- * ValidateHostSysctl.
+ * Returns the host namespace setting that conflicts with a sysctl, if any. Pods may not set sysctls in a namespace that
+ * they share with the host. Source: ValidateHostSysctl.
  */
 export function hostSysctlConflict(name: string, spec: PodSpec): "hostNetwork" | "hostIPC" | undefined {
   const sysctl = name.replace(/\//g, ".");
@@ -60,7 +60,10 @@ function usesIndivisibleHugePages(spec: PodSpec): boolean {
   );
 }
 
-/** Options for validating `spec`; `old` is the stored spec on updates. `resourceIsPod` is false for templates. */
+/**
+ * Returns the validation options for a pod spec. `old` is the stored spec on updates, and `resourceIsPod` is false for
+ * templates.
+ */
 export function podValidationOptions(resourceIsPod: boolean, old?: PodSpec, oldMeta?: ObjectMeta) {
   const strict = {};
   const terms = affinityTerms(old?.affinity);

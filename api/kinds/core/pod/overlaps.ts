@@ -24,13 +24,13 @@ const MAX_WARNINGS = 4096;
 type OverlapPair = readonly [later: number, earlier: number];
 
 /**
- * Pairs of paths of which one equals or contains the other, up to a limit. In sorted order a path comes directly before
- * the paths below it, so a short stack holds the current parents.
+ * Finds pairs of equal or nested paths, up to a limit. Sorting puts each path directly before its descendants, so a
+ * stack can track the current ancestors.
  */
 function overlapping(paths: readonly string[]): OverlapPair[] {
   const sorted = paths.map((path, place) => ({ place, path: `${path}/` })).filter(({ path }) => path !== "/");
   sorted.sort((a, b) => (a.path < b.path ? -1 : a.path > b.path ? 1 : a.place - b.place));
-  /** The number of pairs among the first `limit` paths. */
+  /** Returns the number of pairs among the first `limit` paths. */
   const count = (limit: number, visit?: (a: number, b: number) => void): number => {
     const ancestors: typeof sorted = [];
     let pairs = 0;
@@ -55,7 +55,7 @@ function overlapping(paths: readonly string[]): OverlapPair[] {
   return pairs.sort(([a, b], [c, d]) => a - c || b - d).slice(0, MAX_WARNINGS);
 }
 
-/** The text "a with b" for each pair. */
+/** Describes each pair of overlapping paths as "a with b". */
 const overlaps = (paths: readonly PathAndSource[]): string[] =>
   overlapping(paths.map(({ path }) => path)).map(
     ([later, earlier]) => `${show(paths[later])} with ${show(paths[earlier])}`,

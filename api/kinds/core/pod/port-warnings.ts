@@ -3,11 +3,11 @@ import { quote } from "../../../machinery/field.js";
 import type { ContainerPort, PodSpec } from "../../schema/api/core.v1.js";
 import { visitContainers } from "./visit.js";
 
-/** The text of core.ContainerPort in Go's `%+v`. */
+/** Formats a port like Go's `%+v`. */
 const goPort = (p: ContainerPort): string =>
   `{Name:${p.name ?? ""} HostPort:${p.hostPort ?? 0} ContainerPort:${p.containerPort ?? 0} Protocol:${p.protocol ?? ""} HostIP:${p.hostIP ?? ""}}`;
 
-/** The kind of conflict between two ports. */
+/** Returns the kind of conflict between two ports. */
 function conflict(a: ContainerPort, b: ContainerPort): string {
   const [ipA, ipB, portA, portB] = [a.hostIP ?? "", b.hostIP ?? "", a.hostPort ?? 0, b.hostPort ?? 0];
   if (ipA === ipB && portA === portB) return "duplicate";
@@ -25,7 +25,7 @@ class PortIndex {
   private readonly lists = new Map<string, IndexedPort[]>();
   private count = 0;
 
-  /** The earlier ports that conflict with this one, in their order. */
+  /** Returns the previously added ports that conflict with a port, in insertion order. */
   findConflicts({ containerPort = 0, protocol = "", hostPort = 0, hostIP = "" }: ContainerPort): IndexedPort[] {
     const names =
       hostPort === 0 ? ["all"] : hostIP === "" ? ["0", `${hostPort}`] : ["0", `${hostPort} ${hostIP}`, `${hostPort} `];

@@ -1,4 +1,4 @@
-/** `kubectl get pods`. Source: pkg/printers/internalversion printPod. */
+/** The table printer for `kubectl get pods`. Source: pkg/printers/internalversion printPod. */
 import type { PrintContext, Printer } from "../../kind.js";
 import { AGE_COLUMN, age, column, NAME_COLUMN, translateTimestampSince } from "../../printing.js";
 import type { ContainerState, Pod, PodStatus } from "../../schema/api/core.v1.js";
@@ -51,8 +51,8 @@ function ended(state: NonNullable<ContainerState["terminated"]>): string {
 }
 
 /**
- * The status of the first init container that is not done, as `Init:…`; sidecars before it count too. Undefined when
- * all are done.
+ * Returns the `Init:…` status of the first unfinished init container, or undefined if all have finished. Also adds the
+ * preceding containers to the restart and ready counts.
  */
 function initReason(
   pod: Pod,
@@ -110,7 +110,7 @@ function gates(pod: Pod, status: PodStatus): string {
   return `${met}/${all.length}`;
 }
 
-/** The cells of a pod in the table. Pure: the age of restarts counts from `ctx.now`. */
+/** Computes a pod's READY, STATUS and RESTARTS cells. The age of the last restart is relative to `ctx.now`. */
 export function podSummary(
   pod: Pod,
   ctx: PrintContext,

@@ -20,8 +20,8 @@ function validateHTTPGet(http: HTTPGetAction, path: string): FieldError[] {
 }
 
 /**
- * Exactly one handler is allowed; the first in upstream's order is validated, the others are forbidden. `grace` is the
- * pod's grace period, for sleep.
+ * Checks that exactly one handler is set. Only the first handler in upstream's order is validated. `grace` is the pod's
+ * grace period, which limits a sleep handler.
  */
 function validateHandler(
   handler: Partial<LifecycleHandler> & Pick<Probe, "grpc">,

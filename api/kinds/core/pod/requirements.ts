@@ -60,15 +60,18 @@ function resourcesDuringResize(status: PodStatus | undefined, field: ResourceFie
   };
 }
 
-/** Of the init containers, only sidecars count with their actual resources. Source: AggregateContainerRequests. */
+/**
+ * Wraps `resourcesOf` so that non-sidecar init containers use the resources in their spec. Source:
+ * AggregateContainerRequests.
+ */
 const exceptInitContainers =
   (spec: PodSpec, field: ResourceField, resourcesOf: (c: Container) => SomeList): ((c: Container) => SomeList) =>
   (c) =>
     (spec.initContainers ?? []).includes(c) && !isSidecar(c) ? c.resources?.[field] : resourcesOf(c);
 
 /**
- * The pod's requests or limits: pod-level values replace those of containers, and overhead is added. `useStatus`
- * includes resizes that are in progress.
+ * Returns the pod's requests or limits: pod-level values replace those of containers, and overhead is added.
+ * `useStatus` includes resizes that are in progress.
  */
 export function podRequirements(pod: Pod, field: ResourceField, useStatus = false): ResourceList {
   const spec: PodSpec = pod.spec ?? { containers: [] };

@@ -109,7 +109,7 @@ export function validateResourceName(name: string, path: string): FieldError[] {
   return out;
 }
 
-/** Names of resources that containers request. */
+/** Validates the name of a resource that a container requests. */
 export function validateContainerResourceName(name: string, path: string): FieldError[] {
   const out = validateResourceName(name, path);
   if (!name.includes("/")) {
@@ -225,7 +225,7 @@ export const validateContainerResources = (
     options.allowIndivisibleHugePagesValues,
   );
 
-/** Validates overhead like limits; RuntimeClass uses this too. */
+/** Validates a pod's or RuntimeClass's overhead, by the same rules as limits. */
 export const validateOverhead = (
   overhead: ResourceAmounts | undefined,
   path: string,
@@ -241,7 +241,7 @@ export const validateOverhead = (
       )
     : [];
 
-/** Validates `spec.resources`: names, quantities, and whether the containers fit in. */
+/** Validates pod-level resources, and checks that the containers' resources fit within them. */
 export function validatePodResources(
   spec: PodSpec,
   podClaims: ReadonlySet<string>,
@@ -294,7 +294,7 @@ export function validatePodResources(
   return out;
 }
 
-/** A pod's quality-of-service class. Source: pkg/apis/core/helper/qos ComputePodQOS. */
+/** Returns a pod's quality-of-service class. Source: pkg/apis/core/helper/qos ComputePodQOS. */
 export function podQOS(spec: PodSpec): "BestEffort" | "Burstable" | "Guaranteed" {
   const compute = (list: ResourceAmounts | undefined): Record<string, string> =>
     Object.fromEntries(

@@ -163,7 +163,10 @@ export function validateMatchLabelKeys(
   return out;
 }
 
-/** The older rule, for pods that were stored before the server merged the keys. */
+/**
+ * Applies the legacy matchLabelKeys validation, for pods stored before the server began merging those keys into the
+ * selector.
+ */
 function validateMatchLabelKeysInTopologySpread(
   path: string,
   keys: readonly string[] | undefined,
@@ -293,7 +296,7 @@ export function validateTolerations(
   });
 }
 
-/** The identity of a toleration: all fields except tolerationSeconds. */
+/** Returns the identity of a toleration: all fields except tolerationSeconds. */
 export const tolerationText = ({ key = "", operator = "", value = "", effect = "" }: Toleration): string =>
   JSON.stringify([key, operator, value, effect]);
 
@@ -319,7 +322,7 @@ export function validateTopologySpreadConstraints(
   path: string,
   options: PodValidationOptions,
 ): FieldError[] {
-  // the error names the first of two equal constraints
+  // Search in reverse, because upstream reports the first of two duplicate constraints.
   const isRepeated = repeats(
     (constraints ?? []).map((c) => JSON.stringify([c.topologyKey ?? "", c.whenUnsatisfiable ?? ""])).reverse(),
   ).toReversed();

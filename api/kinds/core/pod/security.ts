@@ -312,8 +312,8 @@ export function validateOS(spec: PodSpec, path: string): FieldError[] {
     >;
     const key = field.slice(field.lastIndexOf(".") + 1);
     const value = holder[key];
-    // hostPID and hostIPC are plain booleans in the internal type, and sysctls count when not empty; other fields count
-    // when present.
+    // Decide what counts as set: true for hostPID and hostIPC (plain booleans upstream), non-empty for sysctls, and
+    // present for other fields.
     const set =
       key === "hostPID" || key === "hostIPC"
         ? value === true

@@ -67,7 +67,7 @@ export function cacheBySpec<Result, Args extends readonly unknown[]>(
     if (key === undefined) return check(pod, ...args);
     if (passed.some((cached) => sameSpec(key, cached))) return [];
     const results = check(pod, ...args);
-    // a copy, because the object is still being edited
+    // Cache a copy, because the pod may still be modified.
     if (results.length === 0)
       passed = [{ spec: cloneJson(key.spec), token: key.token }, ...passed.slice(0, MAX_ENTRIES - 1)];
     return results;

@@ -52,7 +52,7 @@ function validateResourceClaims(
 ): FieldError[] {
   const seen = new Set<string>();
   return (claims ?? []).flatMap((claim, i) => {
-    // Go's root path has no name.
+    // Upstream reports this error with an empty field path.
     if (meta?.annotations && MIRROR_POD in meta.annotations)
       return [forbidden(EMPTY_PATH, "static pods do not support resource claims")];
     const itemPath = `${path}[${i}]`;

@@ -82,8 +82,8 @@ function policyRestarts(policy: string | undefined, exitCode: number): boolean |
 }
 
 /**
- * The container's restart rules come first, then its policy, then the pod's. Source: pkg/api/v1/pod
- * ContainerShouldRestart.
+ * Whether a container restarts after an exit code. Consults its restart rules, then its restart policy, then the pod's
+ * policy. Source: pkg/api/v1/pod ContainerShouldRestart.
  */
 function restartsAfter(c: Container, spec: PodSpec, exitCode: number): boolean {
   if (c.restartPolicy !== undefined) {
@@ -121,7 +121,8 @@ function validateTransitions(
     const notTerminated = (next ?? []).filter((s) => (s.name ?? "") === (before.name ?? "") && !s.state?.terminated);
     if (!terminated || notTerminated.length === 0) return [];
     const error = forbidden(`${path}[${i}].state`, "may not be transitioned to non-terminated state");
-    // Ephemeral containers never restart; upstream reports every status with such a name.
+    // Ephemeral containers never restart. Upstream reports one error per non-terminated status with the container's
+    // name.
     if (!spec) return notTerminated.map(() => error);
     const container = containers?.find((c) => (c.name ?? "") === (before.name ?? ""));
     return container && restartsAfter(container, spec, terminated.exitCode ?? 0) ? [] : [error];

@@ -10,7 +10,7 @@ import {
   validateSeccompMatch,
 } from "./annotations.js";
 import { validateImageSpaces } from "./containers.js";
-import { internalDiff, internalEqual, showInternal } from "./internal.js";
+import { internalDiff, internalEqual, STRING_MAP, showInternal } from "./internal.js";
 import { type PodValidationOptions, podValidationOptions } from "./options.js";
 import { validateOnlyAddedTolerations, validateOnlyDeletedSchedulingGates } from "./scheduling.js";
 import { validatePodSpec } from "./spec.js";
@@ -125,13 +125,13 @@ function validateNodeAffinityMutation(next: NodeAffinity | undefined, old: NodeA
  */
 function validateGatedChanges(munged: PodSpec, old: PodSpec): FieldError[] {
   const out: FieldError[] = [];
-  if (!internalEqual("{}s", munged.nodeSelector, old.nodeSelector)) {
+  if (!internalEqual(STRING_MAP, munged.nodeSelector, old.nodeSelector)) {
     const selector = munged.nodeSelector ?? {};
     if (Object.entries(old.nodeSelector ?? {}).some(([key, value]) => selector[key] !== value))
       out.push(
         invalid(
           "spec.nodeSelector",
-          showInternal("{}s", munged.nodeSelector),
+          showInternal(STRING_MAP, munged.nodeSelector),
           "only additions to spec.nodeSelector are allowed (no mutations or deletions)",
         ),
       );

@@ -88,7 +88,7 @@ function prepareResize(object: Pod, old: Pod): void {
   const sameCount =
     (spec.containers?.length ?? 0) === (stored.containers?.length ?? 0) &&
     (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
-  // When the number of containers changed, validation gets the request unchanged.
+  // If the number of containers changed, leave the request as it is, so that validation rejects it.
   if (sameCount) {
     const next: PodSpec = { ...stored, containers: resizable(spec.containers, stored.containers) ?? spec.containers };
     if (stored.initContainers)
@@ -117,7 +117,7 @@ function withOldCPUAndMemory(next: OptionalAmounts, old: OptionalAmounts): Recor
   };
 }
 
-/** Claims are left out: upstream rebuilds the requirements from limits and requests only. */
+/** Restores the old CPU and memory in limits and requests. As upstream, claims are dropped. */
 const mungedRequirements = (
   next: ResourceRequirements | undefined,
   old: ResourceRequirements | undefined,

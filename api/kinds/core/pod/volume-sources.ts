@@ -117,7 +117,7 @@ export function validateCSIDriverName(name: string | undefined, path: string): F
   ];
 }
 
-/** Checks by JSON field; each gets the volume and the path of its source. */
+/** Validators for volume sources, keyed by JSON field name. */
 export const PLAIN_SOURCES = {
   hostPath: (v, at) => {
     const source = v.hostPath;

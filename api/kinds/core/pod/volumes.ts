@@ -54,8 +54,8 @@ function validateDownwardFile(file: DownwardAPIVolumeFile, path: string): FieldE
 }
 
 /**
- * Two projected sources may not write the same file. The strategy has dropped cluster trust bundles and pod
- * certificates, because their feature gates are off.
+ * Validates a projected volume, whose sources must write distinct files. Cluster trust bundles and pod certificates
+ * have already been dropped, because their feature gates are off.
  */
 function validateProjected(
   projected: ProjectedVolumeSource,
@@ -114,8 +114,8 @@ function validateEphemeral(source: EphemeralVolumeSource, path: string): FieldEr
 }
 
 /**
- * The JSON field, the path in errors when it differs from the field, and the path in "more than 1" errors when that
- * differs too.
+ * A volume source's field and validator. `at` overrides the field name in validation errors, and `forbiddenAt`
+ * overrides it in "more than 1 volume type" errors.
  */
 type SourceRule = readonly [
   field: keyof Volume & string,
@@ -124,7 +124,7 @@ type SourceRule = readonly [
   forbiddenAt?: string,
 ];
 
-/** In upstream's order: the first source of a volume is validated, the others are forbidden. */
+/** Volume sources in upstream's order. The first source that is set is validated, and any others are errors. */
 const SOURCES: readonly SourceRule[] = [
   [
     "emptyDir",
@@ -194,7 +194,7 @@ const SOURCES: readonly SourceRule[] = [
 
 const SOURCE_INDEXES: ReadonlyMap<string, number> = new Map(SOURCES.map(([field], i) => [field, i]));
 
-/** The rules for the sources that a volume has, in order. Nearly every volume has one. */
+/** Returns the rules for the sources that a volume has, in order. Nearly every volume has one. */
 function sourcesOf(volume: Volume): (typeof SOURCES)[number][] {
   const indexes: number[] = [];
   for (const field in volume) {
@@ -234,8 +234,7 @@ function validateSource(volume: Volume, path: string, podName: string, options: 
 }
 
 /**
- * Validates all volumes, and returns the valid ones by name. `meta` is the pod's; templates have none, because the
- * names of their pods are not known yet.
+ * Validates all volumes, and returns the valid ones by name. `meta` is the pod's metadata, or undefined for a template.
  */
 export function validateVolumes(
   volumes: readonly Volume[] | undefined,

@@ -45,7 +45,7 @@ function fractionalBytes(
   });
 }
 
-/** Warns about fractional bytes in a claim's storage; for claims and templates. `path` is the spec's. */
+/** Warns about fractional byte values in the claim spec at `path`. */
 export const claimSpecWarnings = (
   spec: { resources?: { requests?: object; limits?: object } } | undefined,
   path: string,
@@ -218,7 +218,7 @@ function specWarnings(spec: PodSpec, meta: ObjectMeta, root: string): string[] {
   return out;
 }
 
-/** Only creates of pods get warnings: updates mostly come from controllers. */
+/** Returns the warnings for a new pod. Updates get none, because they mostly come from controllers. */
 export function podWarnings(object: Pod, old?: Pod): string[] {
   if (old) return [];
   const messages = isDNS1123Label(object.metadata.name ?? "");
@@ -228,6 +228,6 @@ export function podWarnings(object: Pod, old?: Pod): string[] {
 
 const podSpecWarnings = cacheBySpec(({ metadata, spec }) => specWarnings(spec, metadata, ""));
 
-/** Warnings about the pod template at `path`, such as `spec.template`. */
+/** Returns warnings about the pod template at `path`, such as `spec.template`. */
 export const podTemplateWarnings = (template: PodTemplateSpec | undefined, path: string): string[] =>
   template ? specWarnings(template.spec ?? ({} as PodSpec), template.metadata ?? {}, `${path}.`) : [];

@@ -20,7 +20,10 @@ import { type PodValidationOptions, podValidationOptions } from "../pod/options.
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { dropDisabledPodFields } from "../pod/strategy.js";
 
-/** Options for a template; `old` is the stored one on updates. Source: GetValidationOptionsFromPodTemplate. */
+/**
+ * Returns the validation options for a pod template. `old` is the stored template on updates. Source:
+ * GetValidationOptionsFromPodTemplate.
+ */
 export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions =>
   podValidationOptions(false, old?.spec, old?.metadata);
 
@@ -33,7 +36,7 @@ export function dropDisabledTemplateFields(template: PodTemplateSpec | undefined
 export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
   internalEqual("PodTemplateSpec", a, b);
 
-/** The create and update hooks that workloads share. `status` is the initial status. */
+/** Returns the create and update hooks that workloads share. `status` is the initial status. */
 export const workloadStrategy = <T extends TemplateOwner>(
   status: T["status"],
 ): Pick<Kind<T>, "prepareForCreate" | "prepareForUpdate"> => ({
@@ -48,10 +51,7 @@ export const workloadStrategy = <T extends TemplateOwner>(
   },
 });
 
-/**
- * The compiled selector; undefined when malformed. A missing selector selects nothing, so it does not match the
- * template either.
- */
+/** Compiles a selector, or returns undefined if it is malformed. A missing selector matches nothing. */
 export function compileSelector(selector: LabelSelector | undefined): Selector | undefined {
   try {
     return labelSelectorAsSelector(selector);
@@ -127,7 +127,7 @@ export function validateReplicaCounters(
   return out;
 }
 
-/** collisionCount can only grow, because names contain a hash of it. */
+/** Checks that collisionCount does not decrease. It is an input to the hash in generated names. */
 export function validateCollisionCount(
   status: { collisionCount?: number } | undefined,
   old: { collisionCount?: number } | undefined,
@@ -147,7 +147,7 @@ export function workloadWarnings(object: ApiObject, old: ApiObject | undefined, 
   return [...(messages.length > 0 ? [`${name}: [${messages.join(" ")}]`] : []), ...ofTemplate()];
 }
 
-/** Names and images of a template's containers, for the wide table. */
+/** Returns the names and images of a template's containers, for the wide table. */
 export const templateCells = (object: TemplateOwner): [string, string] => containerCells(object.spec?.template?.spec);
 
 /** The kinds that have a pod template in `spec.template`. */

@@ -22,7 +22,7 @@ import { statusView } from "../../status.js";
 import { validateKubeObjectMetaUpdate, validateNonnegative } from "../../validation/metadata.js";
 import { validateCounters } from "../../validation/numbers.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
-import { internalEqual, specChanged } from "../pod/internal.js";
+import { internalEqual, STRING_MAP, specChanged } from "../pod/internal.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
 import {
@@ -100,7 +100,7 @@ function validate(object: ReplicationController, old?: ReplicationController): F
 
 const NON_CONVERTIBLE = "non-convertible.kubernetes.io";
 
-/** An annotation with fields that could not be converted cannot change. */
+/** Rejects changes to fields that a `non-convertible.kubernetes.io` annotation marks. */
 function validateNonConvertible(object: ReplicationController, old: ReplicationController): FieldError[] {
   return Object.entries(old.metadata.annotations ?? {})
     .sort(([a], [b]) => (a < b ? -1 : 1))
@@ -112,7 +112,7 @@ function validateNonConvertible(object: ReplicationController, old: ReplicationC
         return [
           { ...notFound(broken, value), message: `${notFound(broken, value).message}: unknown non-convertible field` },
         ];
-      const same = internalEqual("{}s", object.spec?.selector, old.spec?.selector);
+      const same = internalEqual(STRING_MAP, object.spec?.selector, old.spec?.selector);
       return same ? [] : [invalid("spec.selector", object.spec?.selector, "cannot update non-convertible selector")];
     });
 }

@@ -62,7 +62,7 @@ function validateScopes(spec: PartialQuotaSpec): FieldError[] {
   ];
 }
 
-/** The internal ScopeSelector with its Go names. */
+/** Formats a scope selector with Go's field names, for error messages. */
 const printSelector = (selector: ScopeSelector): PrintedValue =>
   new PrintedValue(
     goJson({

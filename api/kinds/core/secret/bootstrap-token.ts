@@ -15,7 +15,9 @@ interface BootstrapToken {
   readonly secret: string;
 }
 
-/** The two parts of a token such as `07401b.f395accd246ae52d`; undefined for other tokens. */
+/**
+ * Splits a token such as `07401b.f395accd246ae52d` into its ID and secret. Returns undefined if it has another format.
+ */
 export function parseBootstrapToken(text: string): BootstrapToken | undefined {
   const [, id, secret] = /^([a-z0-9]{6})\.([a-z0-9]{16})$/.exec(text) ?? [];
   return id !== undefined && secret !== undefined ? { id, secret } : undefined;
@@ -39,7 +41,7 @@ export function bootstrapExpiry(secret: Secret): number | undefined {
 }
 
 /**
- * The token in a Secret and the groups of its user; undefined if it is not valid for authentication. Source:
+ * Returns the token in a Secret and the groups of its user, or undefined if it is not valid for authentication. Source:
  * token/bootstrap AuthenticateToken.
  */
 export function bootstrapLogin(

@@ -8,7 +8,7 @@ import { validateCertificateStructure } from "./x509.js";
 
 const types = (blocks: readonly PemBlock[]): string => `[${blocks.map(({ type }) => type).join(" ")}]`;
 
-/** Returns the first error. Both arguments are base64, as in `data`. */
+/** Returns a warning for the first problem in a TLS key pair. Both arguments are base64-encoded. */
 export function tlsKeyPairWarnings(certificate: string | undefined, key: string | undefined): string[] {
   const certs = pemBlocks(certificate);
   const cert = certs.find(({ type }) => type === "CERTIFICATE");

@@ -39,7 +39,7 @@ function check(der: Buffer): void {
   if (!input.atEnd) throw new DerError("x509: trailing data");
 }
 
-/** The error in the outer structure of a certificate; undefined when it is valid. */
+/** Returns an error message if a certificate's outer structure is malformed. */
 export function validateCertificateStructure(der: Buffer): string | undefined {
   try {
     check(der);

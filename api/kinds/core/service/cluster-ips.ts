@@ -53,7 +53,7 @@ export function validateClusterIPFields(spec: PartialServiceSpec, old?: PartialS
   // After an invalid address, further checks would only add confusing errors.
   if (bad) return out;
   if (ips.length > 1) {
-    // a value of the stored Service is not validated again, so "None" can get here
+    // Values from the stored Service skip validation, so the list can still contain "None".
     const unparsed = ips.findIndex((ip) => !parseIPSloppy(ip));
     if (unparsed >= 0)
       out.push(internal(field, `failed to check for dual stack with error:invalid IP[${unparsed}]: ${ips[unparsed]}`));

@@ -20,8 +20,8 @@ import {
 const specOf = (object: Service): PartialServiceSpec => object.spec ?? {};
 
 /**
- * Synchronizes clusterIP and clusterIPs where the client's intent is clear. First step of a create; after
- * patchAllocatedValues on updates.
+ * Synchronizes clusterIP and clusterIPs where the client's intent is clear. Runs first on a create, and after
+ * `patchAllocatedValues` on an update.
  */
 export function normalizeClusterIPs(object: Service, old?: Service): void {
   const spec = specOf(object);

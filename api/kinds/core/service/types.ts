@@ -17,7 +17,7 @@ export const needsClusterIP = (spec: PartialServiceSpec): boolean => spec.type !
 /** Whether the Service needs node ports: NodePort always, LoadBalancer unless it disables them. */
 export const needsNodePort = (spec: PartialServiceSpec): boolean =>
   spec.type === "NodePort" || (spec.type === "LoadBalancer" && spec.allocateLoadBalancerNodePorts !== false);
-/** Whether the Service is headless, by clusterIPs, which the strategy has filled in from clusterIP. */
+/** Whether the Service is headless. Requires `clusterIPs` to have been filled in from `clusterIP`. */
 export const isHeadless = (spec: PartialServiceSpec): boolean =>
   spec.clusterIPs?.length === 1 && spec.clusterIPs[0] === "None";
 

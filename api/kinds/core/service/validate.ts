@@ -95,10 +95,7 @@ function validateAffinity(spec: PartialServiceSpec): FieldError[] {
   ];
 }
 
-/**
- * The internal ServicePort in the error about a duplicate: only protocol and port are set, with Go's field names and
- * order.
- */
+/** Formats a port for a duplicate error, as upstream's internal ServicePort with only the protocol and port set. */
 const printPort = (port: ServicePort): PrintedValue =>
   new PrintedValue(
     `{"Name":"","Protocol":${goJson(port.protocol ?? "")},"AppProtocol":null,"Port":${port.port ?? 0},"TargetPort":0,"NodePort":0}`,
@@ -126,7 +123,7 @@ function validatePortSet(spec: PartialServiceSpec): FieldError[] {
   return out;
 }
 
-/** Source ranges are in the spec or in an old annotation; both may contain spaces. */
+/** Validates load balancer source ranges in the spec or in the legacy annotation. Both may contain spaces. */
 function validateSourceRanges(object: Service, spec: PartialServiceSpec, old: Service | undefined): FieldError[] {
   const ranges = spec.loadBalancerSourceRanges ?? [];
   const out: FieldError[] = [];

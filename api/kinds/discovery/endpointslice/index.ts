@@ -33,7 +33,7 @@ const MANAGED_BY = "endpointslice.kubernetes.io/managed-by";
 const endpointsOf = (object: EndpointSlice): Endpoint[] => object.endpoints ?? [];
 
 /**
- * v1 cannot write topology: values from clients are dropped, but a node name in the stored topology moves to its field.
+ * Drops `deprecatedTopology`, which v1 clients cannot write. A node name from the stored topology moves to `nodeName`.
  */
 function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   if (old && internalEqual("[]Endpoint", old.endpoints, object.endpoints)) return;
@@ -45,7 +45,7 @@ function dropTopology(object: EndpointSlice, old?: EndpointSlice): void {
   }
 }
 
-/** The generation counts changes of all fields except metadata, and changes of labels. */
+/** Whether an update increments the generation, which it does if labels or any non-metadata field changed. */
 const changed = (object: EndpointSlice, old: EndpointSlice): boolean =>
   !internalEqual(
     "EndpointSlice",
@@ -89,7 +89,7 @@ export const endpointSlice: Kind<EndpointSlice> = {
     dropTopology(object);
   },
   prepareForUpdate(object, old) {
-    // upstream compares first, so a change of the dropped topology counts
+    // Upstream compares before dropping the topology, so a topology change also increments the generation.
     if (changed(object, old)) object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     dropTopology(object, old);
   },

@@ -5,7 +5,7 @@
 import type { ApiObject, Unstructured } from "../../object.js";
 import type { coreV1, eventsV1 } from "../../schema/api/index.js";
 
-/** Names in events.k8s.io → names in core; all other fields have the same name. */
+/** Pairs of an events.k8s.io field name and its core/v1 name. Other fields have the same name in both groups. */
 const NAMES: readonly (readonly [string, string])[] = [
   ["regarding", "involvedObject"],
   ["note", "message"],
@@ -26,6 +26,6 @@ function rename<T extends ApiObject>(object: ApiObject, names: ReadonlyMap<strin
 const TO_CORE = new Map(NAMES);
 const FROM_CORE = new Map(NAMES.map(([a, b]): [string, string] => [b, a]));
 
-/** Returns a new object that shares its parts with the given one. */
+/** Converts an Event to core/v1. The result is a shallow copy. */
 export const eventToCore = (object: eventsV1.Event): coreV1.Event => rename(object, TO_CORE, "v1");
 export const eventFromCore = (object: coreV1.Event): eventsV1.Event => rename(object, FROM_CORE, "events.k8s.io/v1");

@@ -28,7 +28,7 @@ function validateSeries(core: coreV1.Event): FieldError[] {
   ];
 }
 
-/** Errors use the field names of core: upstream validates the internal object. */
+/** Validates a new Event. Errors use core/v1 field names, because upstream validates the internal type. */
 function validate(object: Event): FieldError[] {
   const core = eventToCore(object);
   const unset = (field: string, isSet: boolean): FieldError[] =>

@@ -48,7 +48,7 @@ function validateServiceAccount(account: ServiceAccountSubject, path: string): F
   return out;
 }
 
-/** Kinds of subjects and their fields, in the order in which errors name the fields of other kinds. */
+/** Maps each subject kind to its field, in the order in which errors are reported. */
 const SUBJECT_FIELDS = { ServiceAccount: "serviceAccount", User: "user", Group: "group" } as const;
 
 function validateSubject(subject: Subject, path: string): FieldError[] {

@@ -20,7 +20,8 @@ export const ingress: Kind<Ingress> = {
   shortNames: ["ing"],
   namespaced: true,
   defaults(object) {
-    // the decoder keeps an empty list for validation; beside a default backend it has no meaning, and is not stored
+    // The decoder keeps an empty `rules` list for validation. With a default backend, the empty list is irrelevant and
+    // is not stored.
     if (object.spec?.defaultBackend && object.spec.rules?.length === 0) delete object.spec.rules;
   },
   validate: validateIngress,

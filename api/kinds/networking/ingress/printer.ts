@@ -18,7 +18,9 @@ function hosts(object: Ingress): string {
   return more ? `${names.join(",")} + ${rules.length - SHOWN_HOSTS} more...` : names.join(",");
 }
 
-/** Addresses in order, each once. The server always prints the wide form, so none are cut off. */
+/**
+ * Joins the sorted, unique addresses. The list is never truncated, because the server always prints the wide format.
+ */
 const addresses = (object: Ingress): string =>
   [...new Set(loadBalancerIngress(object).flatMap((point) => point.ip || point.hostname || []))].sort().join(",");
 

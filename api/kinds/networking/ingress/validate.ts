@@ -149,7 +149,7 @@ export const validateIngressUpdate = (object: Ingress, old: Ingress): FieldError
   ...validateSpec(object.spec ?? {}, optionsForUpdate(old.spec)),
 ];
 
-/** The load balancer's addresses in the status of an Ingress. */
+/** Returns the load balancer's addresses in the status of an Ingress. */
 export const loadBalancerIngress = (object: Ingress): readonly IngressLoadBalancerIngress[] =>
   object.status?.loadBalancer?.ingress ?? [];
 

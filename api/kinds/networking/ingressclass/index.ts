@@ -9,7 +9,7 @@ import { validateIngressClass, validateIngressClassUpdate } from "./validate.js"
 
 const DEFAULT_ANNOTATION = "ingressclass.kubernetes.io/is-default-class";
 
-/** Whether Ingresses without a class get this one. */
+/** Whether this is the default class for Ingresses that specify none. */
 export const isDefaultIngressClass = (object: IngressClass): boolean =>
   object.metadata.annotations?.[DEFAULT_ANNOTATION] === "true";
 

@@ -20,13 +20,13 @@ export const isAllocated = (object: IPAddress): boolean => object.metadata.label
 export const hasAllocatorLabels = (object: IPAddress, address: string): boolean =>
   isAllocated(object) && object.metadata.labels?.[FAMILY_LABEL] === familyOf(address);
 
-/** The name of an address's IPAddress: its canonical text. */
+/** Returns the name of an address's IPAddress: its canonical text. */
 export const addressName = (text: string): string => {
   const ip = parseIPSloppy(text);
   return ip ? ipText(ip) : text;
 };
 
-/** The IPAddress that assigns an address to a Service. */
+/** Returns the IPAddress that assigns an address to a Service. */
 export const addressObject = (address: string, { metadata: { namespace = "", name = "" } }: ApiObject): IPAddress => ({
   metadata: {
     name: addressName(address),

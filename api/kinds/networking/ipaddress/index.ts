@@ -10,7 +10,7 @@ import { validateDNS1123Subdomain, validatePathSegment } from "../../validation/
 import { semanticEqual } from "../../validation/equality.js";
 import { FIELD_IS_IMMUTABLE, validateKubeObjectMeta, validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 
-/** The name is an address in canonical form. */
+/** Requires the object's name to be a canonical IP address. */
 const nameIsAddress: NameRule = (name) => canonicalIPErrors(name);
 
 const PARENT = "spec.parentRef";
@@ -29,7 +29,7 @@ function validate(object: IPAddress): FieldError[] {
   ];
 }
 
-/** The internal struct, as the error prints it. */
+/** Converts a parent reference to upstream's internal struct, for error messages. */
 const internal = (parent: ParentReference | undefined): object | null =>
   parent
     ? {

@@ -17,7 +17,7 @@ const TYPES = ["Ingress", "Egress"];
 /** Options that let an update keep invalid values of the stored policy. */
 interface NetworkPolicyValidationOptions {
   readonly labelValues: boolean;
-  /** All CIDRs of the stored policy: rules can change their order, so each CIDR is accepted in every rule. */
+  /** The stored policy's CIDRs. Each is accepted in any rule, because an update may reorder the rules. */
   readonly cidrs: readonly string[];
 }
 
@@ -82,7 +82,7 @@ interface NetworkPolicyRule {
   readonly peers: readonly NetworkPolicyPeer[];
 }
 
-/** Ingress rules, then egress rules, each with the path of its peers. */
+/** Lists the ingress rules and then the egress rules, with their field paths. */
 const rulesOf = (spec: Partial<NetworkPolicySpec> | undefined): NetworkPolicyRule[] => [
   ...(spec?.ingress ?? []).map((r, i) => ({
     field: `spec.ingress[${i}]`,

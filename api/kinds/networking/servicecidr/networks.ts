@@ -33,7 +33,7 @@ function isAssignable(network: ParsedCIDR, ip: ParsedIP): boolean {
   return low !== 2 ** host - 1;
 }
 
-/** Names of the ServiceCIDRs with this address, one for each network that contains it. */
+/** Returns the names of the ServiceCIDRs that can assign an address, once per matching network. */
 export function findServiceCIDRsOf(address: string, all: readonly ServiceCIDR[]): string[] {
   const ip = parseIPSloppy(address);
   return ip

@@ -17,7 +17,7 @@ export const hostPathVolumes: PodSecurityCheck = ({ spec }) => {
   return bad.length > 0 ? { reason: "hostPath volumes", detail: formatNames("volume", bad) } : undefined;
 };
 
-/** The text `container "a" uses WHAT "x"`, for the containers with forbidden values. */
+/** Builds the start of a violation message, such as `container "a" uses hostPort`. */
 const describeUsage = (names: readonly string[], what: string, values: readonly string[]): string =>
   `${formatNames("container", names)} ${names.length === 1 ? "uses" : "use"} ${plural(what, values)}`;
 
@@ -30,7 +30,10 @@ export const hostPorts: PodSecurityCheck = ({ containers }) => {
   return { reason: "hostPort", detail: `${describeUsage(namesOf(bad), "hostPort", ports)} ${ports.join(", ")}` };
 };
 
-/** The hosts that probes and lifecycle handlers connect to; without one they connect to the pod. */
+/**
+ * Returns the explicit hosts of a container's probes and lifecycle handlers. Handlers without a host connect to the
+ * pod.
+ */
 function hostsOf({ livenessProbe, readinessProbe, startupProbe, lifecycle }: Container): string[] {
   const hosts: string[] = [];
   const add = (handler: LifecycleHandler | undefined): void => {

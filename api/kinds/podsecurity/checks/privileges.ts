@@ -40,7 +40,7 @@ const DEFAULT_CAPABILITIES = [
   "SYS_CHROOT",
 ];
 
-/** A sentence about the containers that add forbidden capabilities. */
+/** Describes the containers that add forbidden capabilities, if there are any. */
 function describeForbiddenCapabilities(
   containers: readonly Container[],
   allowed: readonly string[],

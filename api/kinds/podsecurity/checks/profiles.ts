@@ -73,7 +73,7 @@ const SECCOMP_CONTAINER = "container.seccomp.security.alpha.kubernetes.io/";
 const isAllowedSeccomp = (profile: string): boolean =>
   profile === "runtime/default" || profile === "docker/default" || profile.startsWith("localhost/");
 
-/** Before 1.19 seccomp profiles were annotations. */
+/** Checks the annotations that specified seccomp profiles before Kubernetes 1.19. */
 export const seccompAnnotations: PodSecurityCheck = ({ containers, annotations }) => {
   const keys = [SECCOMP_POD, ...namesOf(containers).map((name) => SECCOMP_CONTAINER + name)];
   const bad = sorted(

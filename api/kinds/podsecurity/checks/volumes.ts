@@ -14,7 +14,7 @@ const ALLOWED = [
   "secret",
 ] as const;
 
-/** A volume has one source beside its name. */
+/** Returns a volume's source type, which is its only field other than `name`. */
 const typeOf = ({ name: _, ...sources }: Volume): string => Object.keys(sources)[0] ?? "unknown";
 
 export const restrictedVolumes: PodSecurityCheck = ({ spec }) => {

@@ -8,7 +8,7 @@ export const DISRUPTION_ALLOWED = "DisruptionAllowed";
 
 type DisruptionCondition = Pick<Condition, "status" | "reason" | "message">;
 
-/** The condition for a number of allowed disruptions. */
+/** Returns the condition for a number of allowed disruptions. */
 export const disruptionCondition = (allowed: number): DisruptionCondition =>
   allowed > 0
     ? { status: "True", reason: "SufficientPods", message: "" }

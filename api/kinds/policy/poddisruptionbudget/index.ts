@@ -22,7 +22,10 @@ const EVICTION_POLICIES = ["AlwaysAllow", "IfHealthyBudget"];
 const validateAmount = (value: number | string | undefined, path: string): FieldError[] =>
   value === undefined ? [] : [...validatePositiveIntOrPercent(value, path), ...validateAtMost100Percent(value, path)];
 
-/** `old` is the stored spec on updates: an invalid selector that it has may stay. */
+/**
+ * Validates the spec. On updates, `old` is the stored spec, and an invalid selector is tolerated if `old` already had
+ * one.
+ */
 function validateSpec(spec: PodDisruptionBudgetSpec = {}, old?: PodDisruptionBudgetSpec): FieldError[] {
   const out: FieldError[] = [];
   if (spec.minAvailable !== undefined && spec.maxUnavailable !== undefined)

@@ -42,7 +42,7 @@ const validate = (object: ClusterRole, allowInvalid = false): FieldError[] => [
   ...validateAggregation(object.aggregationRule, allowInvalid),
 ];
 
-/** A stored role with an invalid selector, which older servers accepted, may keep it. */
+/** Whether the stored role has an invalid selector. Older servers accepted these, so updates may keep them. */
 const hasInvalidSelector = (old: ClusterRole): boolean =>
   (old.aggregationRule?.clusterRoleSelectors ?? []).some((s) => validateLabelSelector(s, {}, "").length > 0);
 

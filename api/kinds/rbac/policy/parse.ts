@@ -28,7 +28,7 @@ const GROUPS: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8
 /** The annotation of roles that the server keeps up to date. */
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
-/** All roles, then all bindings, each with its kind. Returns new objects at each call. */
+/** Builds fresh copies of the default roles, followed by the default bindings. */
 export function bootstrapPolicy(): RbacObject[] {
   const roles = rolesOf(ROLES);
   const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));

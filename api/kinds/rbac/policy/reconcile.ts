@@ -16,9 +16,7 @@ type Reconciliation =
 
 const NONE: Reconciliation = { action: "none" };
 
-/**
- * Adds missing rules and subjects, and keeps additional ones; an object whose annotation says "false" stays unchanged.
- */
+/** Adds missing rules and subjects, and keeps extra ones. Skips objects whose autoupdate annotation is "false". */
 export function reconcilePolicy(existing: RbacObject, expected: RbacObject): Reconciliation {
   if (existing.metadata.annotations?.[AUTO_UPDATE] === "false") return NONE;
   if (expected.roleRef && !semanticEqual(existing.roleRef, expected.roleRef)) return { action: "recreate" };

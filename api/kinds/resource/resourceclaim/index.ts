@@ -14,7 +14,7 @@ import { dropDeallocatedDevices, validateClaimStatusUpdate } from "./status.js";
 
 const SPEC = "ResourceClaimSpec";
 
-/** The state as `kubectl get` shows it: "allocated,reserved" and so on. */
+/** Returns the state as `kubectl get` shows it: "allocated,reserved" and so on. */
 function state(object: ResourceClaim): string {
   const deleted = Boolean(object.metadata.deletionTimestamp);
   const words = deleted ? ["deleted"] : [];

@@ -56,7 +56,7 @@ interface DeviceName {
   readonly shareID?: string;
 }
 
-/** Go's structured.SharedDeviceID as JSON: it serves as a key, and errors print it. */
+/** Serializes a device ID like Go's structured.SharedDeviceID, for use as a map key and in errors. */
 const deviceID = ({ driver = "", pool = "", device = "", shareID = "" }: DeviceName): string =>
   goJson({ Driver: driver, Pool: pool, Device: device, ShareID: shareID });
 
@@ -76,7 +76,10 @@ export function dropDeallocatedDevices(object: ResourceClaim, old: ResourceClaim
 const validateConsumer = (consumer: ResourceClaimConsumerReference, path: string): FieldError[] =>
   (["resource", "name", "uid"] as const).flatMap((field) => (consumer[field] ? [] : [required(`${path}.${field}`)]));
 
-/** An address with a prefix length, in canonical form. Source: apimachinery util/validation IsValidInterfaceAddress. */
+/**
+ * Validates that an address with a prefix length is in canonical form. Source: apimachinery util/validation
+ * IsValidInterfaceAddress.
+ */
 function validateInterfaceAddress(value: string, path: string): FieldError[] {
   const cidr = parseCIDRSloppy(value);
   if (!cidr)
@@ -149,7 +152,7 @@ function validateAllocation(allocation: AllocationResult, path: string, names: R
       (result, at) => validateResult(result, at, names),
       `${path}.devices.results`,
     ),
-    // configurations of the class and of the claim
+    // The limit is doubled, because the list combines the class's and the claim's configurations.
     ...validateSlice(
       config,
       2 * MAX_CONFIGURATIONS,

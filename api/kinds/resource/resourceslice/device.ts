@@ -37,7 +37,7 @@ const isSet = (value: unknown): boolean => value !== undefined && value !== null
 const tooLongValue = (value: string, path: string): FieldError[] =>
   byteLength(value) > MAX_VALUE ? [tooLong(path, MAX_VALUE)] : [];
 
-/** Lists of values were dropped before (DRAListTypeAttributes is off). */
+/** Validates a device attribute. List values have already been dropped, because DRAListTypeAttributes is off. */
 function validateAttribute(attribute: DeviceAttribute, path: string): FieldError[] {
   const { bool, int, string, version } = attribute;
   const out: FieldError[] = [];
@@ -62,7 +62,7 @@ function validateAttribute(attribute: DeviceAttribute, path: string): FieldError
 const COUNTER_NAMES: KeyRules = { max: MAX_COUNTERS, maxKeyLength: MAX_LABEL_LENGTH, rule: validateLabelLike };
 const QUALIFIED_NAMES: KeyRules = { max: -1, maxKeyLength: MAX_NAME_LENGTH, rule: validateQualifiedName };
 
-/** Any quantity that parses will do. */
+/** Accepts any counter, because decoding has already checked its quantity. */
 const anyCounter = (_: Counter): FieldError[] => [];
 
 function validateCounters(
@@ -106,7 +106,7 @@ function validateDeviceNodes({ nodeName, nodeSelector, allNodes }: Device, path:
 const NOT_PER_DEVICE =
   "`nodeName`, `nodeSelector` and `allNodes` can only be set if `perDeviceNodeSelection` is set to true in the ResourceSlice spec";
 
-/** `old` is the stored device of the same name. */
+/** Validates a device. `old` is the stored device with the same name. */
 export function validateDevice(
   device: Device,
   old: Device | undefined,

@@ -32,15 +32,15 @@ const COLUMNS: readonly TableColumn[] = [
 
 const devicesOf = (object: ResourceSlice): Device[] => object.spec?.devices ?? [];
 
-/** Not part of defaulting, which has no access to the clock. */
+/** Defaults each taint's `timeAdded`. This is separate from `defaults`, which has no clock. */
 function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
   for (const device of devicesOf(object))
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);
 }
 
 /**
- * Drops the fields of gates that are off (DRAListTypeAttributes, DRANodeAllocatableResources). None can be stored, so
- * none is in use.
+ * Drops the fields of disabled feature gates (DRAListTypeAttributes, DRANodeAllocatableResources). No stored slice can
+ * have them, so updates need no exception.
  */
 function dropDisabled(object: ResourceSlice): void {
   for (const device of devicesOf(object)) {
@@ -59,7 +59,7 @@ export const resourceSlice: Kind<ResourceSlice> = {
   },
   prepareForUpdate(object, old, ctx) {
     setTaintTimes(object, ctx);
-    // upstream compares first, so a change of a dropped field counts
+    // Upstream compares before dropping disabled fields, so changing such a field also increments the generation.
     if (!internalEqual("ResourceSliceSpec", object.spec, old.spec))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
     dropDisabled(object);

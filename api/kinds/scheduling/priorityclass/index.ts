@@ -88,7 +88,7 @@ export const priorityClass: Kind<PriorityClass> = {
   defaults(object) {
     object.preemptionPolicy ??= "PreemptLowerPriority";
   },
-  // always 1: updates do not raise it
+  // The generation stays at 1, because updates do not increment it.
   prepareForCreate(object) {
     object.metadata.generation = 1;
   },

@@ -71,7 +71,7 @@ export const csiDriver: Kind<CSIDriver> = {
   prepareForCreate: (object) => dropDisabled(object),
   prepareForUpdate(object, old) {
     dropDisabled(object, old);
-    // a new object has no generation: it counts only changes of the spec
+    // A new CSIDriver has no generation, so the first spec change sets it to 1.
     if (!semanticEqual(comparable(object), comparable(old)))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
   },

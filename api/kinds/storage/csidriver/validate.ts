@@ -9,7 +9,7 @@ const MIN_EXPIRATION = 600;
 const MAX_EXPIRATION = 2 ** 32;
 const MIN_UPDATE_PERIOD = 10;
 
-/** Upstream's path for the field attachRequired is wrong. */
+/** The error path for `attachRequired`, misspelled as in upstream. */
 const ATTACH = "spec.attachedRequired";
 
 function validateTokenRequests(requests: readonly TokenRequest[]): FieldError[] {

@@ -21,7 +21,7 @@ function validateNodeID(id: string, field: string): FieldError[] {
   return byteLength(id) > MAX_NODE_ID ? [invalid(field, id, `must be ${MAX_NODE_ID} characters or less`)] : [];
 }
 
-/** Errors about a topology key have the path of its driver. */
+/** Validates a driver's topology keys. Errors use the driver's path. */
 function validateKeys(keys: readonly string[], field: string): FieldError[] {
   const isDuplicate = repeats(keys);
   return keys.flatMap((key, i) => [
@@ -49,7 +49,7 @@ function validate(object: CSINode): FieldError[] {
   });
 }
 
-/** The internal struct as the error prints it; `allocatable` may change, so it is left out. */
+/** Converts a driver's immutable fields to upstream's internal struct. `allocatable` is mutable, so it is cleared. */
 const fixedPart = (driver: CSINodeDriver) => ({
   Name: driver.name ?? "",
   NodeID: driver.nodeID ?? "",

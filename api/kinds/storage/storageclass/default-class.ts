@@ -8,7 +8,7 @@ const BETA_DEFAULT_CLASS = "storageclass.beta.kubernetes.io/is-default-class";
 export const isDefaultClass = ({ metadata: { annotations } }: StorageClass): boolean =>
   annotations?.[DEFAULT_CLASS] === "true" || annotations?.[BETA_DEFAULT_CLASS] === "true";
 
-/** The most recently created class; the first by name if there is a tie. */
+/** Returns the most recently created class; the first by name if there is a tie. */
 export function newestClass<T extends ApiObject>(classes: readonly T[]): T | undefined {
   const created = ({ metadata }: T): number => Date.parse(metadata.creationTimestamp ?? "") || 0;
   return classes.toSorted(

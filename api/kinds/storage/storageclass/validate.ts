@@ -2,7 +2,7 @@
 import { duplicate, type FieldError, invalid, notSupported, required, tooLong } from "../../../machinery/field.js";
 import { repeats } from "../../../machinery/lists.js";
 import { byteLength, nameIsDNSSubdomain } from "../../../machinery/names.js";
-import { internalEqual } from "../../core/pod/internal.js";
+import { internalEqual, STRING_MAP } from "../../core/pod/internal.js";
 import type { TopologySelectorTerm } from "../../schema/api/core.v1.js";
 import type { StorageClass } from "../../schema/api/storage.v1.js";
 import { validateQualifiedName } from "../../validation/core.js";
@@ -46,8 +46,8 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
       if (byKey.has(requirement.key)) out.push(duplicate(`${path}[${j}].key`, requirement.key));
       byKey.set(requirement.key, [...new Set(values)].sort());
     }
-    // Terms are compared as sets. Upstream allocates one empty term for each term of the list, so an empty term equals
-    // those.
+    // Terms are compared as sets. Upstream's list of seen terms starts with one empty entry per term, so an empty term
+    // is always a duplicate.
     const termKey = JSON.stringify([...byKey].sort(([a], [b]) => (a < b ? -1 : 1)));
     const duplicates = seen.filter((other) => other === termKey).length + (byKey.size === 0 ? terms.length : 0);
     for (let n = 0; n < duplicates; n++) out.push(duplicate(path, ""));
@@ -56,7 +56,7 @@ function validateTopologies(terms: readonly TopologySelectorTerm[]): FieldError[
   return out;
 }
 
-/** A driver's name: a qualified name in any case. */
+/** Validates a provisioner name, which is a case-insensitive qualified name. */
 export const validateProvisioner = (name: string, field: string): FieldError[] =>
   name ? validateQualifiedName(name.toLowerCase(), field) : [required(field)];
 
@@ -78,7 +78,7 @@ export function validateStorageClassUpdate(object: StorageClass, old: StorageCla
     ...validateKubeObjectMeta(object.metadata, false, nameIsDNSSubdomain),
     ...validateStorageClass(object),
     ...validateKubeObjectMetaUpdate(object.metadata, old.metadata),
-    ...(internalEqual("{}s", object.parameters, old.parameters)
+    ...(internalEqual(STRING_MAP, object.parameters, old.parameters)
       ? []
       : [invalid("parameters", sortedMap(object.parameters), FIELD_IS_IMMUTABLE)]),
     ...validateImmutableField(object.provisioner ?? "", old.provisioner ?? "", "provisioner"),

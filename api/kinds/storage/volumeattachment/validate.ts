@@ -65,7 +65,7 @@ export function validateVolumeAttachment(object: VolumeAttachment): FieldError[]
   ];
 }
 
-/** The internal struct, as the error prints it. */
+/** Converts the spec to upstream's internal struct, for error messages. */
 const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
   Attacher: spec.attacher ?? "",
   Source: {
@@ -77,7 +77,7 @@ const internalSpec = (spec: Partial<VolumeAttachmentSpec>): object => ({
   NodeName: spec.nodeName ?? "",
 });
 
-/** For updates of the object and of its status: the status strategy inherits this validation. */
+/** Validates both regular updates and status updates. */
 export function validateVolumeAttachmentUpdate(object: VolumeAttachment, old: VolumeAttachment): FieldError[] {
   const spec: Partial<VolumeAttachmentSpec> = object.spec ?? {};
   const oldSpec: Partial<VolumeAttachmentSpec> = old.spec ?? {};

@@ -1,4 +1,7 @@
-/** `allOf`, `anyOf`, `oneOf` and `not`. Source: kube-openapi pkg/validation/validate/schema_props.go. */
+/**
+ * Validates values against `allOf`, `anyOf`, `oneOf` and `not`. Source: kube-openapi
+ * pkg/validation/validate/schema_props.go.
+ */
 import { quote } from "../../../../machinery/field.js";
 import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { generalError } from "./errors.js";

@@ -6,24 +6,24 @@ import type { JSONSchemaProps } from "../../../schema/api/apiextensions.v1.js";
 import { canonicalJson } from "../go-text.js";
 import { has, isMap, type JsonMap } from "../values.js";
 
-/** The schema of all items; definitions cannot have one for each item. */
+/** Returns a list's item schema. CRDs do not support an array of schemas here. */
 export const itemsOf = ({ items }: JSONSchemaProps): JSONSchemaProps | undefined =>
   Array.isArray(items) ? undefined : items;
 
-/** The schema of a map's values, where there is one. */
+/** Returns the schema of a map's values, where there is one. */
 export const valuesOf = ({ additionalProperties }: JSONSchemaProps): JSONSchemaProps | undefined =>
   typeof additionalProperties === "object" ? additionalProperties : undefined;
 
 const propertyOf = (schema: JSONSchemaProps, key: string): JSONSchemaProps | undefined =>
   schema.properties && has(schema.properties, key) ? schema.properties[key] : valuesOf(schema);
 
-/** Results that one validation needs several times. */
+/** Caches comparisons and map list indexes during one validation. */
 class CorrelationCache {
   readonly equal = new Map<object, boolean>();
   readonly keyed = new Map<object, Map<string, unknown>>();
 }
 
-/** The keys of an item as one scalar for lookups; undefined when a key is missing. */
+/** Joins an item's key fields into a lookup key. Returns undefined if a key field is missing. */
 function keyOf(item: unknown, keys: readonly string[]): string | undefined {
   if (!isMap(item)) return undefined;
   let text = "";
@@ -42,7 +42,7 @@ export class CorrelatedValue {
     readonly cache = new CorrelationCache(),
   ) {}
 
-  /** The old value of the field, if it can be compared. `newValue` is the new value of the whole object. */
+  /** Returns the old value of field `key`, if it can be correlated. `newValue` is the new parent object. */
   field(newValue: JsonMap, key: string): CorrelatedValue | undefined {
     const schema = propertyOf(this.schema, key);
     return schema && isMap(this.value) && has(this.value, key) && has(newValue, key)
@@ -50,7 +50,7 @@ export class CorrelatedValue {
       : undefined;
   }
 
-  /** The old value of this item: only items of map lists can be matched. */
+  /** Returns the old value of a list item. Only items of map lists can be correlated. */
   item(newValue: unknown): CorrelatedValue | undefined {
     const { value, schema, cache } = this;
     const items = itemsOf(schema);

@@ -29,7 +29,7 @@ export const generalError = (message: string): SchemaViolation => ({
   error: (field) => invalid(field, "", message),
 });
 
-/** `value` is the name of the type that was found, or a string that does not have the format. */
+/** Creates a type error. `value` is the actual type's name, or the string that violates a format. */
 export function wrongType(name: string, type: string, value: string): SchemaViolation {
   const message = `${name} in body must be of type ${type}: ${quote(value)}`;
   return violation(name, message, (field) => typeInvalid(field, value, message));
@@ -62,13 +62,13 @@ export function constraintError(name: string, value: unknown, rule: string): Sch
   );
 }
 
-/** `additionalProperties: false` allows no fields but the named ones. */
+/** Creates the error for a field that `additionalProperties: false` forbids. */
 export function notAllowed(name: string, key: string): SchemaViolation {
   const message = `${name}.${key} in body is a forbidden property`;
   return violation(name, message, (field) => invalid(field, key, message));
 }
 
-/** A `multipleOf` that is not positive. */
+/** Creates the error for a `multipleOf` that is not positive. */
 export function notPositive(name: string, factor: PrintedValue): SchemaViolation {
   const message = `factor MultipleOf declared for ${name} must be positive: ${factor.text}`;
   return violation(name, message, (field) => invalid(field, factor, message));

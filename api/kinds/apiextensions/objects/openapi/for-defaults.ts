@@ -4,7 +4,7 @@ const cache = new WeakMap<JSONSchemaProps, JSONSchemaProps>();
 const results = new WeakSet<JSONSchemaProps>();
 
 /**
- * The schema that defaults are validated with. It has no type for int-or-string, and keeps unknown formats.
+ * Returns the schema that defaults are validated with. It has no type for int-or-string, and keeps unknown formats.
  * Source: Structural.ToKubeOpenAPI; objects are validated with what NewSchemaValidator makes of the definition.
  */
 export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {

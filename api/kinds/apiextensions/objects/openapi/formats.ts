@@ -1,5 +1,5 @@
 /**
- * Formats of strings. The regular expressions here cannot match a string in two ways, so none is slow. Sources:
+ * Validates string formats. The regular expressions are unambiguous, to prevent catastrophic backtracking. Sources:
  * kube-openapi pkg/validation/strfmt, pkg/internal/third_party/govalidator, apiextensions-apiserver
  * pkg/apiserver/validation/formats.go.
  */
@@ -150,5 +150,5 @@ const FORMATS: ReadonlyMap<string, FormatCheck> = new Map<string, FormatCheck>([
   ["k8slongname", (text) => text.length <= 253 && LONG.test(text)],
 ]);
 
-/** The check of a string format; undefined for a format that Kubernetes does not know and ignores. */
+/** Returns the validator for a string format, or undefined if Kubernetes ignores that format. */
 export const formatTest = (format: string): FormatCheck | undefined => FORMATS.get(format.replaceAll("-", ""));

@@ -19,7 +19,7 @@ export function isNearlyInteger(value: number): boolean {
   return (value - whole) / (value + whole) < 1e-9;
 }
 
-/** Go's conversion to int64: a value that is too large becomes the smallest int64. */
+/** Converts a number to int64 as Go does. An out-of-range float becomes the minimum int64. */
 export const toInt64 = (value: number | bigint): bigint =>
   typeof value === "bigint" ? value : Math.abs(value) < 2 ** 63 ? BigInt(Math.trunc(value)) : -(2n ** 63n);
 
@@ -43,7 +43,7 @@ export interface NumberRules {
   readonly format: string;
 }
 
-/** `value` is an int64 or a float. */
+/** Checks an integer or float against a schema's numeric constraints. */
 export function checkNumber(
   value: number | bigint,
   { props, type, format }: NumberRules,
@@ -57,7 +57,7 @@ export function checkNumber(
   };
   check("Checked", value);
   const { multipleOf, minimum, maximum } = props;
-  // limits are compared as int64 when the value is one, unless a limit is not a valid value of the type
+  // An integer is compared with its limits as an int64, unless a limit is invalid for the schema's type.
   const whole = isInt(value);
   if (multipleOf !== undefined)
     checkMultiple(value, multipleOf, check("MultipleOf", multipleOf) && whole, path, report);
@@ -83,7 +83,7 @@ type NumberFormatter = (value: number | bigint) => PrintedValue;
 const intText: NumberFormatter = (value) => new PrintedValue(String(value));
 const floatText: NumberFormatter = (value) => new PrintedValue(goFloat(Number(value)));
 
-/** A value and its limit as int64, or both as floats, and how Go prints them. */
+/** Converts a value and its limit to a common type, int64 or float, and returns them with that type's formatter. */
 const comparable = (
   value: number | bigint,
   limit: number,

@@ -20,7 +20,7 @@ export class SchemaReport {
     return this.errors.length;
   }
 
-  /** Whether more errors would not be reported. */
+  /** Whether the error limit has been reached. */
   get isFull(): boolean {
     return this.errors.length >= MAX_FIELD_ERRORS;
   }

@@ -1,6 +1,6 @@
 /**
- * Validation by OpenAPI schema, with the errors of kube-openapi in its order: type, alternatives, text, format, number,
- * list, enum, object. Source: kube-openapi
+ * Validates values against an OpenAPI schema. Errors follow kube-openapi's order: type, alternatives, string, format,
+ * number, list, enum, object. Source: kube-openapi
  * pkg/validation/validate/{schema,type,validator,slice_validator,object_validator}.go.
  */
 import { NumberText } from "../../../../machinery/exact.js";
@@ -52,7 +52,7 @@ function typeOf(value: unknown): ValueFormat {
   return Array.isArray(value) ? LIST : OBJECT;
 }
 
-/** The format, if it is known for the type. Source: StripUnsupportedFormatsPostProcessorForVersion. */
+/** Returns the format, if it is known for the type. Source: StripUnsupportedFormatsPostProcessorForVersion. */
 function knownFormat({ type, format = "", "x-kubernetes-int-or-string": intOrString }: JSONSchemaProps): string {
   if (intOrString || !type || type === "string") return formatTest(format) ? format : "";
   if (type === "integer") return format === "int32" || format === "int64" ? format : "";
@@ -88,7 +88,7 @@ class SchemaValidator {
     this.hasAlternatives = Boolean(allOf?.length || anyOf?.length || oneOf?.length || not);
   }
 
-  /** `before` is the value before an update, where it is known. */
+  /** Validates a value. Its errors are discarded if it equals `before`, its value before the update (ratcheting). */
   run(value: unknown, path: string, report: SchemaReport, before?: CorrelatedValue): void {
     const size = report.size;
     this.check(value, path, report, before);
@@ -151,7 +151,7 @@ class SchemaValidator {
     else report.matches++;
   }
 
-  /** Only the first error is reported. */
+  /** Checks a string's length and pattern, and reports only the first error. */
   private checkText(text: string, path: string, report: SchemaReport): void {
     const { maxLength, minLength, pattern } = this.props;
     if (maxLength !== undefined && text.length > maxLength && countRunes(text) > maxLength)
@@ -195,7 +195,7 @@ class SchemaValidator {
     }
     if (this.props.additionalProperties === false)
       for (const key in object) if (has(object, key) && !child(properties, key)) report.add(notAllowed(path, key));
-    // an object's own apiVersion and kind never count as unchanged
+    // Errors in the root object's apiVersion and kind are never ratcheted.
     const oldValueOf = (key: string): CorrelatedValue | undefined =>
       path === "" && (key === "kind" || key === "apiVersion") ? undefined : before?.field(object, key);
     const values = valuesOf(this.props);
@@ -231,7 +231,7 @@ function validatePattern(pattern: string, text: string): string | undefined {
   }
 }
 
-/** The number of characters, as Go counts them. */
+/** Returns the number of characters, as Go counts them. */
 function countRunes(text: string): number {
   let count = text.length;
   for (let i = 1; i < text.length; i++)

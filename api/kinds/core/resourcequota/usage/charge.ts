@@ -1,5 +1,5 @@
 /**
- * Whether a write fits into the quotas of its namespace, and how it changes their usage. Source: apiserver
+ * Checks a request against its namespace's quotas, and computes their new usage. Source: apiserver
  * pkg/admission/plugin/resourcequota CheckRequest.
  */
 
@@ -34,7 +34,10 @@ const print = (list: ResourceList): string =>
     .map(([name, amount]) => `${name}=${amount}`)
     .join(",");
 
-/** Returns the new usage of each quota that a write affects, or a denial. `quotas` are those of its namespace. */
+/**
+ * Returns the new usage of each quota that a write affects, or a denial. `quotas` are the quotas in the object's
+ * namespace.
+ */
 export function chargeQuotas(
   evaluator: QuotaEvaluator,
   quotas: readonly ResourceQuota[],

@@ -13,7 +13,7 @@ const STORAGE = "requests.storage";
 /** The suffix of per-class quota names, as in `gold.storageclass.storage.k8s.io/requests.storage`. */
 const OF_CLASS = ".storageclass.storage.k8s.io/";
 
-/** The requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */
+/** Returns the requested storage in whole bytes, or the allocated storage during an expansion, if that is more. */
 function storageOf({ spec, status }: PersistentVolumeClaim): string | undefined {
   const requested: string | undefined = spec?.resources?.requests?.storage;
   if (requested === undefined) return undefined;
@@ -32,7 +32,7 @@ function usage(claim: PersistentVolumeClaim): ResourceList {
   return out;
 }
 
-/** The current, requested and target volume attributes classes of a claim. */
+/** Returns the current, requested and target volume attributes classes of a claim. */
 const attributesClasses = ({ spec, status }: PersistentVolumeClaim): string[] =>
   [
     spec?.volumeAttributesClassName,

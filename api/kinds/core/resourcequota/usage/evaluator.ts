@@ -32,7 +32,7 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   readonly resource: string;
   /** Whether the request can change quota usage. */
   handles(request: QuotaRequest<T>): boolean;
-  /** The resources of a quota that this evaluator measures. */
+  /** Returns the resources of a quota that this evaluator measures. */
   matching(names: readonly string[], facts: QuotaEvaluationContext): string[];
   /** Returns an error message if the object lacks a value that the quota requires. */
   missing?(required: readonly string[], object: T): string | undefined;
@@ -45,7 +45,7 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
 export const objectCountName = (group: string, resource: string): string =>
   `count/${resource}${group ? `.${group}` : ""}`;
 
-/** An evaluator that counts objects, also under an older quota name where there is one. */
+/** Returns an evaluator that counts objects, also under an older quota name where there is one. */
 export function countEvaluator(group: string, resource: string, alias?: string): QuotaEvaluator {
   const names = [objectCountName(group, resource), ...(alias ? [alias] : [])];
   const usage: ResourceList = Object.fromEntries(names.map((name) => [name, "1"]));
@@ -58,7 +58,7 @@ export function countEvaluator(group: string, resource: string, alias?: string):
   };
 }
 
-/** A quota's scopes, from both of its fields. */
+/** Returns a quota's scopes from both `scopes` and `scopeSelector`. */
 const scopesOf = (spec: Partial<ResourceQuotaSpec> | undefined): ScopeRequirement[] => [
   ...(spec?.scopes ?? []).map((scopeName) => ({ scopeName, operator: "Exists" })),
   ...(spec?.scopeSelector?.matchExpressions ?? []),
@@ -72,7 +72,7 @@ export const coveredBy = (
 ): boolean => scopesOf(spec).every((scope) => evaluator.inScope?.(scope, object) ?? false);
 
 /**
- * Whether a scope with values matches the one value that an object has for it (or none). Source:
+ * Whether a scope requirement matches an object's value for that scope, such as its priority class name. Source:
  * ScopedResourceSelectorRequirementsAsSelector.
  */
 export function scopeSelects({ operator, values = [] }: ScopeRequirement, value: string | undefined): boolean {

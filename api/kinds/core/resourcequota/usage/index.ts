@@ -37,7 +37,7 @@ const IGNORED = new Set([
   "events.k8s.io/events",
 ]);
 
-/** The evaluator of a namespaced resource; undefined for those that quotas do not count. */
+/** Returns the evaluator for a namespaced resource, or undefined if quotas ignore the resource. */
 export function evaluatorOf(group: string, resource: string): QuotaEvaluator | undefined {
   const id = `${group}/${resource}`;
   return IGNORED.has(id) ? undefined : (EVALUATORS.get(id) ?? countEvaluator(group, resource));

@@ -39,7 +39,7 @@ export function isCharged(pod: Pod, now: number): boolean {
   return now <= Date.parse(deletionTimestamp) + milliseconds(grace);
 }
 
-/** Requests and limits under the names that quotas use. */
+/** Converts requests and limits to quota usage, with names such as `requests.cpu`. */
 function computeUsage(requests: SomeList, limits: SomeList): ResourceList {
   const out: Record<string, string> = { pods: "1" };
   for (const [name, amount] of sortedAmounts(requests)) {

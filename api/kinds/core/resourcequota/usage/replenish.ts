@@ -1,6 +1,4 @@
-/**
- * Finds changes of objects after which quotas must be computed again. Source: pkg/quota/v1/install/update_filter.go.
- */
+/** Detects object changes that require recomputing quota usage. Source: pkg/quota/v1/install/update_filter.go. */
 
 import type { KindHook } from "../../../kind.js";
 import type { ApiObject } from "../../../object.js";

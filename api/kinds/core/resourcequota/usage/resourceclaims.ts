@@ -32,11 +32,11 @@ const MAX_DEVICES = 32;
 
 const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
 
-/** The extended resource of a device class; "" for none. */
+/** Returns the extended resource of a device class, or "" for none. */
 const extendedResourceOf = (facts: QuotaEvaluationContext, className: string): string =>
   facts.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
 
-/** Whether a device class provides a resource, by its own name or by the implicit one. */
+/** Whether any device class provides a resource, through its extendedResourceName or its implicit resource name. */
 const isDeviceResource = (facts: QuotaEvaluationContext, resource: string): boolean =>
   facts
     .deviceClasses()
@@ -45,7 +45,9 @@ const isDeviceResource = (facts: QuotaEvaluationContext, resource: string): bool
 const devicesOf = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
   allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MAX_DEVICES : 0;
 
-/** The number of devices by class; for alternatives the maximum of each class. */
+/**
+ * Counts the requested devices per class. For `firstAvailable`, it takes each class's maximum across the alternatives.
+ */
 function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string, number> {
   const out = new Map<string, number>();
   if (firstAvailable?.length) {
@@ -58,7 +60,7 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
 }
 
 /**
- * Returns the usage already charged to the pod for whose extended resource this claim was created. Verifies that the
+ * For a claim that backs a pod's extended resources, returns the usage already charged to that pod. Verifies that the
  * claim belongs to the pod.
  */
 function chargedToPod(claim: ResourceClaim, facts: QuotaEvaluationContext): ResourceList {

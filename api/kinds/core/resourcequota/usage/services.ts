@@ -5,11 +5,14 @@ import { objectCountName, type QuotaEvaluator } from "./evaluator.js";
 const COUNT = objectCountName("", "services");
 const RESOURCES = [COUNT, "services", "services.nodeports", "services.loadbalancers"];
 
-/** The service types with an additional charge. Source: GetQuotaServiceType. */
+/**
+ * Returns the Service's type if it uses extra quota (NodePort or LoadBalancer), otherwise "". Source:
+ * GetQuotaServiceType.
+ */
 export const chargedType = ({ spec }: Service): string =>
   spec?.type === "NodePort" || spec?.type === "LoadBalancer" ? spec.type : "";
 
-/** Node ports count before they are allocated, by the Service's spec. */
+/** Counts the node ports that a Service needs, even if they are not allocated yet. */
 function nodePorts(spec: Partial<ServiceSpec>): number {
   const ports = spec.ports ?? [];
   if (spec.type === "NodePort") return ports.length;
