@@ -102,13 +102,13 @@ export class Checker {
   }
 
   /** Returns the type of the variable that a name resolves to. A leading dot means the outermost scope. */
-  private lookup(e: Expr, name: string): CelType | undefined {
-    const found = this.declared(name);
+  private resolveVariable(e: Expr, name: string): CelType | undefined {
+    const found = this.findDeclaredType(name);
     if (found) this.names.set(e, name.replace(/^\./, ""));
     return found;
   }
 
-  private declared(name: string): CelType | undefined {
+  private findDeclaredType(name: string): CelType | undefined {
     const plain = name.startsWith(".") ? name.slice(1) : name;
     for (const scope of this.scopes) {
       const found = scope.get(plain);
@@ -136,10 +136,10 @@ export class Checker {
       case "literal":
         return simpleType(e.type);
       case "ident":
-        return this.lookup(e, e.name) ?? this.undeclared(e.at, e.name);
+        return this.resolveVariable(e, e.name) ?? this.undeclared(e.at, e.name);
       case "select": {
         const name = qualifiedName(e);
-        const known = name === undefined ? undefined : this.lookup(e, name);
+        const known = name === undefined ? undefined : this.resolveVariable(e, name);
         if (known) return known;
         const field = this.select(e, e.operand, e.field, false);
         return e.testOnly ? BOOL : substitute(this.unifier.bindings, field, false);
@@ -187,18 +187,18 @@ export class Checker {
     for (const arg of e.args) this.check(arg);
     if (!e.target) {
       const overloads = this.overloads(e.name);
-      return overloads ? this.resolve(e, e.name, overloads, undefined) : this.undeclared(e.at, e.name);
+      return overloads ? this.resolveOverload(e, e.name, overloads, undefined) : this.undeclared(e.at, e.name);
     }
     // `a.b.c()` calls the function named `a.b.c` if it exists. Otherwise it calls the method `c` on the value `a.b`.
     const prefix = qualifiedName(e.target);
     const qualified = prefix === undefined ? undefined : this.overloads(`${prefix}.${e.name}`);
-    if (qualified) return this.resolve(e, `${prefix}.${e.name}`.replace(/^\./, ""), qualified, undefined);
+    if (qualified) return this.resolveOverload(e, `${prefix}.${e.name}`.replace(/^\./, ""), qualified, undefined);
     this.check(e.target);
     const overloads = this.overloads(e.name);
-    return overloads ? this.resolve(e, e.name, overloads, e.target) : this.undeclared(e.at, e.name);
+    return overloads ? this.resolveOverload(e, e.name, overloads, e.target) : this.undeclared(e.at, e.name);
   }
 
-  private resolve(
+  private resolveOverload(
     e: Expr & { kind: "call" },
     name: string,
     overloads: readonly Overload[],
@@ -239,7 +239,7 @@ export class Checker {
   }
 
   /** Returns the common type of two values in a list or map. Another check reports mixed types in literals. */
-  private join(previous: CelType | undefined, current: CelType): CelType {
+  private commonType(previous: CelType | undefined, current: CelType): CelType {
     if (!previous) return current;
     return this.isAssignable([previous], [current]) ? mostGeneral(previous, current) : DYN;
   }
@@ -256,7 +256,7 @@ export class Checker {
     e.elements.forEach((element, i) => {
       this.check(element);
       const elementType = this.rawType(element);
-      type = this.join(type, e.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
+      type = this.commonType(type, e.optional.has(i) ? this.optionalValue(element, elementType) : elementType);
     });
     return listType(type ?? this.newVariable());
   }
@@ -266,15 +266,15 @@ export class Checker {
     let values: CelType | undefined;
     for (const { key, value, optional } of e.entries) {
       this.check(key);
-      keys = this.join(keys, this.rawType(key));
+      keys = this.commonType(keys, this.rawType(key));
       this.check(value);
-      values = this.join(values, optional ? this.optionalValue(value, this.rawType(value)) : this.rawType(value));
+      values = this.commonType(values, optional ? this.optionalValue(value, this.rawType(value)) : this.rawType(value));
     }
     return mapType(keys ?? this.newVariable(), values ?? this.newVariable());
   }
 
   private struct(e: Expr & { kind: "struct" }): CelType {
-    const named = this.declared(e.name);
+    const named = this.findDeclaredType(e.name);
     if (!named) return this.undeclared(e.at, e.name);
     let type = ERROR;
     if (named.kind !== "type") {
@@ -318,7 +318,7 @@ export class Checker {
     }
   }
 
-  private assert(e: Expr, type: CelType): void {
+  private assertType(e: Expr, type: CelType): void {
     if (!this.isAssignable([type], [this.rawType(e)])) this.mismatch(e.at, type, this.rawType(e));
   }
 
@@ -333,9 +333,9 @@ export class Checker {
     if (e.iter2 !== undefined && second) inner.set(e.iter2, second);
     this.scopes = [inner, ...withAccu];
     this.check(e.condition);
-    this.assert(e.condition, BOOL);
+    this.assertType(e.condition, BOOL);
     this.check(e.step);
-    this.assert(e.step, accu);
+    this.assertType(e.step, accu);
     this.scopes = withAccu;
     this.check(e.result);
     this.scopes = outer;

@@ -265,13 +265,13 @@ const overloads = new Map<string, readonly Overload[]>();
 
 /** Returns the overloads of a function. Its signatures are parsed on first use. */
 export function overloadsOf(name: string): readonly Overload[] | undefined {
-  const known = overloads.get(name);
-  if (known) return known;
+  const cached = overloads.get(name);
+  if (cached) return cached;
   const text = SIGNATURES.get(name);
   if (text === undefined) return undefined;
-  const found = text.split(" | ").map(parseOverload);
-  overloads.set(name, found);
-  return found;
+  const parsed = text.split(" | ").map(parseOverload);
+  overloads.set(name, parsed);
+  return parsed;
 }
 
 /** Names of types in expressions. */

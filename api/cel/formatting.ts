@@ -64,7 +64,7 @@ function findUnsupported(e: Expr, kinds: readonly TypeKind[], deep: boolean, che
 }
 
 /** Checks the formatting clause that follows a percent sign, and returns the clause's length. */
-function clause(text: string, arg: Expr, checker: Checker): number {
+function checkClause(text: string, arg: Expr, checker: Checker): number {
   const failed = (reason: string): FormatStringError =>
     new FormatStringError(`could not parse formatting clause: ${reason}`);
   let i = 0;
@@ -99,7 +99,7 @@ function countArguments(text: string, args: readonly Expr[], checker: Checker): 
       const arg = args[count];
       if (!arg) throw new FormatStringError(`index ${count} out of range`);
       count++;
-      i += 1 + clause(text.slice(i + 1), arg, checker);
+      i += 1 + checkClause(text.slice(i + 1), arg, checker);
     }
   }
   return count;

@@ -59,7 +59,7 @@ class CelParser extends PrimaryParser {
       this.match(40, ":", EXPR);
       return this.call(op.at, "_?_:_", [condition, yes, this.expr(41, END)]);
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -83,7 +83,7 @@ class CelParser extends PrimaryParser {
       }
       return this.balanced(`_${op}_`, terms, ops, 0, ops.length - 1);
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -113,7 +113,7 @@ class CelParser extends PrimaryParser {
       }
       return left;
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -137,7 +137,7 @@ class CelParser extends PrimaryParser {
         this.sync(85, AFTER_CALC);
       }
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -181,7 +181,7 @@ class CelParser extends PrimaryParser {
       const operand = this.member(98, END);
       return ops.length % 2 === 0 ? operand : this.call(ops[0].at, "-_", [operand]);
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return this.errorNode();
     } finally {
       this.exitRule();
@@ -209,7 +209,7 @@ class CelParser extends PrimaryParser {
       }
       return out;
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return out ?? this.errorNode();
     } finally {
       this.exitRule();

@@ -150,7 +150,7 @@ export abstract class PrimaryParser extends Recovery {
       this.reportError(at, reserved);
       return this.arguments(open, "", OF_FUNCTION);
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return partial ?? this.errorNode();
     } finally {
       this.exitRule();

@@ -53,7 +53,7 @@ const quoted = (text: string): string =>
   `'${text.replaceAll("\t", "\\t").replaceAll("\n", "\\n").replaceAll("\r", "\\r")}'`;
 const displayToken = (token: CelToken): string => quoted(token.type === "EOF" ? "<EOF>" : token.text);
 
-function verbose(set: ReadonlySet<CelTokenKind>): string {
+function formatTokenSet(set: ReadonlySet<CelTokenKind>): string {
   const names = [...set].sort((a, b) => order(a) - order(b)).map(display);
   return names.length === 1 ? names[0] : `{${names.join(", ")}}`;
 }
@@ -117,7 +117,7 @@ export class Recovery {
   }
 
   /** Reports a Mismatch and skips tokens to recover. Rethrows other errors. */
-  protected skip(e: unknown): void {
+  protected recoverFrom(e: unknown): void {
     if (!(e instanceof Mismatch)) throw e;
     if (!this.recovering) {
       this.recovering = true;
@@ -135,7 +135,7 @@ export class Recovery {
     try {
       return read();
     } catch (e) {
-      this.skip(e);
+      this.recoverFrom(e);
       return broken();
     } finally {
       this.exitRule();
@@ -208,7 +208,7 @@ export class Recovery {
     this.recovering = true;
     this.syntaxError(
       this.token(),
-      `extraneous input ${displayToken(this.token())} expecting ${verbose(this.expected(local))}`,
+      `extraneous input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(local))}`,
     );
   }
 
@@ -223,7 +223,7 @@ export class Recovery {
   protected mismatch(local: TokenSet): Mismatch {
     return new Mismatch(
       this.token(),
-      `mismatched input ${displayToken(this.token())} expecting ${verbose(this.expected(local))}`,
+      `mismatched input ${displayToken(this.token())} expecting ${formatTokenSet(this.expected(local))}`,
     );
   }
 
@@ -269,7 +269,7 @@ export class Recovery {
     if (!this.expected(after).has(this.peek())) throw this.mismatch(local);
     if (!this.recovering) {
       this.recovering = true;
-      this.syntaxError(token, `missing ${verbose(this.expected(local))} at ${displayToken(token)}`);
+      this.syntaxError(token, `missing ${formatTokenSet(this.expected(local))} at ${displayToken(token)}`);
     }
     const before = this.tokens[this.index - 1];
     return { type, text: `<missing ${display(type)}>`, at: token.type === "EOF" && before ? before.at : token.at };

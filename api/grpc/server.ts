@@ -24,7 +24,7 @@ interface GrpcOptions {
   readonly tls: GrpcTls | undefined;
 }
 
-function serverOf({ services, serving }: GrpcOptions): Server {
+function createServer({ services, serving }: GrpcOptions): Server {
   // Silence grpc-js, which would otherwise print errors that we already return to the caller.
   setLogVerbosity(logVerbosity.NONE);
   const server = new Server();
@@ -39,7 +39,7 @@ function serverOf({ services, serving }: GrpcOptions): Server {
   return server;
 }
 
-function credentialsOf({ tls }: GrpcOptions): ServerCredentials {
+function createCredentials({ tls }: GrpcOptions): ServerCredentials {
   if (!tls) return ServerCredentials.createInsecure();
   const keyPairs = [{ cert_chain: Buffer.from(tls.cert), private_key: Buffer.from(tls.key) }];
   return tls.callers === undefined
@@ -52,9 +52,9 @@ export async function listenGrpc(
   options: GrpcOptions & { readonly host: string; readonly port: number },
 ): Promise<{ readonly port: number; stop(): Promise<void> }> {
   const { host, port } = options;
-  const server = serverOf(options);
+  const server = createServer(options);
   const bound = await new Promise<number>((resolve, reject) => {
-    server.bindAsync(`${isIPv6(host) ? `[${host}]` : host}:${port}`, credentialsOf(options), (error, boundPort) => {
+    server.bindAsync(`${isIPv6(host) ? `[${host}]` : host}:${port}`, createCredentials(options), (error, boundPort) => {
       if (error) reject(error);
       else resolve(boundPort);
     });
@@ -70,8 +70,8 @@ export async function listenGrpc(
 
 /** Serves gRPC on connections that another server has accepted. */
 export function createGrpcInjector(options: GrpcOptions): { enter(socket: Socket): void; stop(): void } {
-  const server = serverOf(options);
-  const injector = server.createConnectionInjector(credentialsOf(options));
+  const server = createServer(options);
+  const injector = server.createConnectionInjector(createCredentials(options));
   return {
     enter: (socket) => injector.injectConnection(socket),
     stop() {

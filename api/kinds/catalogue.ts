@@ -166,13 +166,13 @@ export class KindCatalogue {
   }
 
   get #derived(): Lists {
-    this.#lists ??= listsOf([...this.#resources.values()]);
+    this.#lists ??= buildLists([...this.#resources.values()]);
     return this.#lists;
   }
 
   /** Separate from the sorted lists, so that a request after a CRD change does not trigger a sort. */
   get #servedGroups(): ServedGroups {
-    this.#groups ??= groupsIn(this.#resources.values());
+    this.#groups ??= collectGroups(this.#resources.values());
     return this.#groups;
   }
 }
@@ -193,7 +193,7 @@ interface Lists {
 
 const byName = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
-function groupsIn(kinds: Iterable<Kind>): ServedGroups {
+function collectGroups(kinds: Iterable<Kind>): ServedGroups {
   const versions = new Map<string, Set<string>>();
   const builtIn = new Set<string>();
   for (const { group, version, schema } of kinds) {
@@ -205,7 +205,7 @@ function groupsIn(kinds: Iterable<Kind>): ServedGroups {
   return { versions, builtIn };
 }
 
-function listsOf(kinds: readonly Kind[]): Lists {
+function buildLists(kinds: readonly Kind[]): Lists {
   const custom = kinds.filter((kind) => !kind.schema.builtIn);
   custom.sort(
     (a, b) => byName(a.group, b.group) || compareVersions(a.version, b.version) || byName(a.resource, b.resource),
@@ -216,5 +216,5 @@ function listsOf(kinds: readonly Kind[]): Lists {
     if (!kind.storedAs || !stored.has(kind.storedAs.kind)) stored.set(storedKind(kind), kind);
   }
   const multiVersion = new Set(all.flatMap((kind) => (kind.storedAs ? [kind.storedAs.kind] : [])));
-  return { all, stored: [...stored.values()], groups: groupsOf(groupsIn(all).versions), multiVersion };
+  return { all, stored: [...stored.values()], groups: groupsOf(collectGroups(all).versions), multiVersion };
 }

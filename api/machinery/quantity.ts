@@ -56,7 +56,7 @@ export function parseQuantity(text: string): Quantity {
   return q;
 }
 
-function suffixOf(suffix: string): { base: 2 | 10; exponent: number; format: QuantityFormat } | undefined {
+function parseSuffix(suffix: string): { base: 2 | 10; exponent: number; format: QuantityFormat } | undefined {
   if (Object.hasOwn(DECIMAL, suffix)) return { base: 10, exponent: DECIMAL[suffix], format: "DecimalSI" };
   if (Object.hasOwn(BINARY, suffix)) return { base: 2, exponent: BINARY[suffix], format: "BinarySI" };
   if (/^[eE][-+]?\d+$/.test(suffix) && Math.abs(Number(suffix.slice(1))) <= 2 ** 63)
@@ -85,7 +85,7 @@ function parse(text: string): Quantity {
   if (!SUFFIX.test(rest)) throw new QuantityError(WRONG_FORMAT);
   const negative = parts[1] === "-";
   const whole = parts[2] || "0";
-  const suffix = suffixOf(rest);
+  const suffix = parseSuffix(rest);
   if (!suffix) throw new QuantityError(WRONG_SUFFIX);
   const { base, exponent, format } = suffix;
   // Such large numbers are always mistakes, and computing with them would take too long.

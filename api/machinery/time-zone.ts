@@ -17,8 +17,8 @@ export class ZoneError extends Error {}
  * usual case of their parts. Offsets (`+01:00`) are not files. Throws ZoneError.
  */
 export function loadLocation(name: string): TimeZone {
-  const known = loaded.get(name);
-  if (known) return known;
+  const cached = loaded.get(name);
+  if (cached) return cached;
   const zone = load(name);
   loaded.set(name, zone);
   return zone;

@@ -4,7 +4,7 @@ import { type RegExpAssertion, RegExpError } from "./syntax.js";
 
 /** The category of the character next to a position, as needed to evaluate assertions. */
 type Side = "none" | "newline" | "word" | "other";
-const sideOf = (rune: number): Side =>
+const classifyRune = (rune: number): Side =>
   rune === 10 ? "newline" : rune < 128 && includes(WORD, rune) ? "word" : "other";
 
 function assertionMatches(assertion: RegExpAssertion, before: Side, after: Side): boolean {
@@ -77,7 +77,7 @@ export class RegExpMachine {
     }
     if (looksAround) for (const rune of [10, 11, ...WORD.map((r, i) => r + (i & 1))]) classStarts.add(rune);
     this.classStarts = [...classStarts].sort((a, b) => a - b);
-    this.sides = this.classStarts.map((rune) => (looksAround ? sideOf(rune) : "other"));
+    this.sides = this.classStarts.map((rune) => (looksAround ? classifyRune(rune) : "other"));
     for (let rune = 0; rune < 128; rune++) this.low[rune] = this.search(rune);
     this.reached = new Uint32Array(program.steps.length);
     this.stack = new Uint32Array(2 * program.steps.length + 2);
@@ -131,8 +131,8 @@ export class RegExpMachine {
     if (this.cacheResets > MAX_CACHE_RESETS) return { before, steps, next: [] };
     steps.sort((a, b) => a - b);
     const key = `${before} ${steps.join(" ")}`;
-    const known = this.states.get(key);
-    if (known) return known;
+    const cached = this.states.get(key);
+    if (cached) return cached;
     const size = this.classStarts.length + steps.length;
     if (this.cacheSize + size > MAX_CACHE_SIZE) {
       this.states = new Map();
@@ -200,10 +200,10 @@ export class RegExpMachine {
     /** The active threads in priority order, with the start position of each match. */
     let threads: number[] = [];
     let starts: number[] = [];
-    let before: Side = from === 0 ? "none" : sideOf(text.charCodeAt(from - 1));
+    let before: Side = from === 0 ? "none" : classifyRune(text.charCodeAt(from - 1));
     for (let at = from; ; ) {
       const rune = at < text.length ? (text.codePointAt(at) as number) : -1;
-      const after: Side = rune < 0 ? "none" : sideOf(rune);
+      const after: Side = rune < 0 ? "none" : classifyRune(rune);
       const next: number[] = [];
       const nextStarts: number[] = [];
       this.nextGeneration();

@@ -17,20 +17,20 @@ interface CelCall {
 
 type Arguments = Parameters<Estimate>[0];
 
-const traversal = (size: CostRange): CostRange => scale(size, STRING_FACTOR);
+const traversalCost = (size: CostRange): CostRange => scale(size, STRING_FACTOR);
 const pattern = (text: CostRange, regex: CostRange): CostRange =>
-  multiply(traversal(add(text, ONE)), scale(regex, PATTERN_FACTOR));
+  multiply(traversalCost(add(text, ONE)), scale(regex, PATTERN_FACTOR));
 const isText = (kind: string | undefined): boolean => kind === "string" || kind === "bytes";
 
 const entriesFor = (names: string, estimate: Estimate): [string, Estimate][] =>
   names.split(" ").map((name) => [name, estimate]);
 
 /** Estimates the cost of traversing a list, including the characters of string elements. */
-const overElements: Estimate = (args) => {
+const estimateListTraversal: Estimate = (args) => {
   const { type, size, element } = args[0];
   const elementType = type.params[0];
-  if (!elementType) return { cost: traversal(size) };
-  return { cost: multiply(size, isText(elementType.kind) ? add(ONE, traversal(element)) : ONE) };
+  if (!elementType) return { cost: traversalCost(size) };
+  return { cost: multiply(size, isText(elementType.kind) ? add(ONE, traversalCost(element)) : ONE) };
 };
 
 /** Estimates `replace`. The result's size is the size of the replacements plus the retained text. */
@@ -66,18 +66,18 @@ const join: Estimate = (args) => {
   const texts = type.params.length > 0 ? multiply(size, element) : ZERO;
   const separators = { min: Math.max(0, size.min - 1), max: Math.max(0, size.max - 1) };
   const total = args[1] ? add(texts, multiply(args[1].size, separators)) : texts;
-  return { cost: traversal(total), size: total };
+  return { cost: traversalCost(total), size: total };
 };
 
 const ADDRESS: CostRange = { min: 4, max: 16 };
-const PREFIXES = traversal(add(ADDRESS, ADDRESS));
+const PREFIXES = traversalCost(add(ADDRESS, ADDRESS));
 /** Returns the extra cost of parsing the second argument, if that argument is a string. */
 const parseCost = (args: Arguments, overload: Overload | undefined): CostRange =>
-  overload?.args[1]?.kind === "string" ? traversal(args[1].size) : ZERO;
+  overload?.args[1]?.kind === "string" ? traversalCost(args[1].size) : ZERO;
 
 const selector: Estimate = (args) => {
   const { size } = args[1];
-  return { cost: add(fixed(LIST_COST), traversal(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
+  return { cost: add(fixed(LIST_COST), traversalCost(size), scale(scale(size, 0.5), LIST_COST + STRUCT_COST)) };
 };
 
 /** The longest pattern of a named format. Source: apiserver pkg/cel/limits.go. */
@@ -88,12 +88,14 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
   ...COLLECTIONS,
   ["check", () => ({ cost: fixed(CHECK_COST) })],
   ...entriesFor("fieldSelector labelSelector", selector),
-  ...entriesFor("isSorted sum max min indexOf lastIndexOf", overElements),
+  ...entriesFor("isSorted sum max min indexOf lastIndexOf", estimateListTraversal),
   ...entriesFor("url jsonpatch.escapeKey lowerAscii upperAscii substring trim", (args) => ({
-    cost: traversal(args[0].size),
+    cost: traversalCost(args[0].size),
     size: args[0].size,
   })),
-  ...entriesFor("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({ cost: traversal(args[0].size) })),
+  ...entriesFor("cidr isIP isCIDR quantity isQuantity semver isSemver", (args) => ({
+    cost: traversalCost(args[0].size),
+  })),
   ["replace", replace],
   ["split", split],
   ["join", join],
@@ -101,11 +103,14 @@ const BY_NAME: ReadonlyMap<string, Estimate> = new Map<string, Estimate>([
     cost: pattern(args[0].size, args[1].size),
     size: { min: 0, max: args[0].size.max },
   })),
-  ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversal(args[0].size) })],
+  ["ip", (args, overload) => ({ cost: overload?.member ? ONE : traversalCost(args[0].size) })],
   ["ip.isCanonical", (args) => ({ cost: scale(args[0].size, 2 * STRING_FACTOR) })],
   ["containsIP", (args, overload) => ({ cost: add(PREFIXES, parseCost(args, overload)) })],
-  ["containsCIDR", (args, overload) => ({ cost: add(PREFIXES, traversal(ADDRESS), ONE, parseCost(args, overload)) })],
-  ["validate", (args) => ({ cost: scale(traversal(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
+  [
+    "containsCIDR",
+    (args, overload) => ({ cost: add(PREFIXES, traversalCost(ADDRESS), ONE, parseCost(args, overload)) }),
+  ],
+  ["validate", (args) => ({ cost: scale(traversalCost(args[1].size), FORMAT_PATTERN * PATTERN_FACTOR) })],
 ]);
 
 /** Returns the cost of comparing two values of a Kubernetes library type, or undefined for other types. */
@@ -124,42 +129,42 @@ const comparisonCost = (args: Arguments): CostRange => {
 
 /** Returns the cost of a call whose overload is known, without the cost of its arguments. */
 export function estimateCall({ name, overload, member, args }: CelCall): CallEstimate {
-  const known = BY_NAME.get(name);
-  if (known) return known(args, overload);
+  const estimator = BY_NAME.get(name);
+  if (estimator) return estimator(args, overload);
   const kind = overload?.args[0]?.kind;
   switch (name) {
     case "format":
-      return { cost: traversal(args[0].size) };
+      return { cost: traversalCost(args[0].size) };
     case "bytes":
       return kind === "string"
         ? {
-            cost: traversal(args[0].size),
+            cost: traversalCost(args[0].size),
             size: { min: args[0].size.min, max: Math.min(args[0].size.max * 4, MAX_COST) },
           }
         : { cost: ONE };
     case "string":
       return kind === "bytes"
-        ? { cost: traversal(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
+        ? { cost: traversalCost(args[0].size), size: { min: Math.floor(args[0].size.min / 4), max: args[0].size.max } }
         : { cost: ONE };
     case "strings.quote":
       // Upstream's sum overflows for a string of unknown size, and becomes zero.
       return {
-        cost: traversal(args[0].size),
+        cost: traversalCost(args[0].size),
         size: { min: args[0].size.min + 2, max: (args[0].size.max * 2 + 2) % (2 * MAX_COST) },
       };
     case "startsWith":
     case "endsWith":
-      return { cost: traversal(args[1].size) };
+      return { cost: traversalCost(args[1].size) };
     case "@in":
       return { cost: overload?.args[1]?.kind === "list" ? args[1].size : ONE };
     case "matches":
       return { cost: member ? pattern(args[0].size, args[1].size) : ONE };
     case "contains":
-      return { cost: multiply(traversal(args[0].size), traversal(args[1].size)) };
+      return { cost: multiply(traversalCost(args[0].size), traversalCost(args[1].size)) };
     case "_+_": {
       if (!isText(kind) && kind !== "list") return { cost: ONE };
       const size = add(args[0].size, args[1].size);
-      return { cost: kind === "list" ? ONE : traversal(size), size };
+      return { cost: kind === "list" ? ONE : traversalCost(size), size };
     }
     case "_==_":
       return { cost: libraryEqualityCost(args) ?? comparisonCost(args) };

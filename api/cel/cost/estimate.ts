@@ -58,13 +58,13 @@ class Estimator {
   cost(e: Expr): CostRange {
     let cost = this.costs.get(e);
     if (!cost) {
-      cost = this.costOf(e);
+      cost = this.computeCost(e);
       this.costs.set(e, cost);
     }
     return cost;
   }
 
-  private costOf(e: Expr): CostRange {
+  private computeCost(e: Expr): CostRange {
     // A qualified name such as `a.b` costs the same as a single variable.
     if (e.kind === "ident" || this.facts.names.has(e)) {
       const name = this.facts.names.get(e) ?? (e as { name: string }).name;
@@ -176,16 +176,18 @@ class Estimator {
 
   private bind(e: Comprehension): CostRange {
     const cost = add(this.cost(e.range), this.cost(e.init));
-    const result = this.within([[e.accu, this.local(e.init)]], () => this.cost(e.result));
-    this.within([[e.accu, this.local(e.init)]], () => this.copySizes(e, e.result));
+    const result = this.withLocals([[e.accu, this.local(e.init)]], () => this.cost(e.result));
+    this.withLocals([[e.accu, this.local(e.init)]], () => this.copySizes(e, e.result));
     return add(cost, result);
   }
 
   private loop(e: Comprehension): CostRange {
     const [range, init] = [this.cost(e.range), this.cost(e.init)];
     const accu: [string, Local] = [e.accu, this.local(e.init)];
-    const iteration = this.within([accu, ...this.variables(e)], () => add(this.cost(e.condition), this.cost(e.step)));
-    const result = this.within([accu], () => this.cost(e.result));
+    const iteration = this.withLocals([accu, ...this.variables(e)], () =>
+      add(this.cost(e.condition), this.cost(e.step)),
+    );
+    const result = this.withLocals([accu], () => this.cost(e.result));
     const count = this.sizeOf(e.range) ?? UNKNOWN;
     if (e.init.kind === "literal") this.setSize(e, this.sizeOf(e.init));
     else if (e.init.kind === "list" || e.init.kind === "map") {
@@ -217,7 +219,7 @@ class Estimator {
     return { path: this.pathOf(e), size: this.sizeOf(e), entry: this.entryOf(e) };
   }
 
-  private within<T>(locals: readonly [string, Local][], run: () => T): T {
+  private withLocals<T>(locals: readonly [string, Local][], run: () => T): T {
     const outer = this.locals;
     this.locals = new Map([...outer, ...locals]);
     const result = run();

@@ -30,7 +30,7 @@ function sizeOf(value: CelResult | undefined): number {
   return isMap(value) ? mapSize(value) : ((value as SpecialValue).size ?? 1);
 }
 
-const traversal = (value: CelResult): number => Math.ceil(sizeOf(value) * STRING_FACTOR);
+const traversalCost = (value: CelResult): number => Math.ceil(sizeOf(value) * STRING_FACTOR);
 const doubleTraversal = (value: CelResult): number => Math.ceil(sizeOf(value) * 2 * STRING_FACTOR);
 const pattern = (text: CelResult, regex: number): number =>
   Math.ceil((1 + sizeOf(text)) * STRING_FACTOR) * Math.ceil(regex * PATTERN_FACTOR);
@@ -44,29 +44,29 @@ export const surcharge = (parts: number, per = 200): number => (parts < 1000 ? 0
 export const KEYS_PER_COST_UNIT = 5;
 
 /** Returns the cost of traversing a value recursively. Strings are charged by byte length, rounded down. */
-function deepTraversal(value: CelResult): number {
+function deepTraversalCost(value: CelResult): number {
   if (typeof value === "string") return Math.trunc(Buffer.byteLength(value) * STRING_FACTOR);
   if (value instanceof Uint8Array) return Math.trunc(value.length * STRING_FACTOR);
-  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + deepTraversal(item), 0);
+  if (Array.isArray(value)) return value.reduce<number>((sum, item) => sum + deepTraversalCost(item), 0);
   if (value instanceof CelError || !isMap(value)) return 1;
   let sum = 0;
-  for (const [key, item] of mapEntries(value)) sum += deepTraversal(key) + deepTraversal(item);
+  for (const [key, item] of mapEntries(value)) sum += deepTraversalCost(key) + deepTraversalCost(item);
   return sum;
 }
 
 /** Source: library/cost.go selectorCostEstimate. */
-function selector(_: CelResult, text: CelResult): number {
+function selectorCost(_: CelResult, text: CelResult): number {
   const length = sizeOf(text);
   return LIST_COST + Math.ceil(length * STRING_FACTOR) + Math.ceil(length * 0.5) * (LIST_COST + STRUCT_COST);
 }
 
 /** Returns the cost of comparing two prefixes: twice the bytes of the shorter one. */
-const prefixes = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRING_FACTOR);
+const prefixComparisonCost = (cidr: CelResult): number => Math.ceil(2 * sizeOf(cidr) * STRING_FACTOR);
 
 /** Returns the cost of allocating a list, plus `work`. Source: cel-go ext/lists.go trackAllocatingListCall. */
-const newList = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
+const newListCost = (work: number): number => Math.trunc(work) + 1 + LIST_COST;
 /** Returns the cost of comparing all pairs of elements. As upstream, an error argument aborts the evaluation. */
-const selfCompare = (list: CelResult): number => {
+const selfCompareCost = (list: CelResult): number => {
   if (list instanceof CelError)
     throw new Aborted(
       "internal error: interface conversion: *types.Err is not traits.Lister: missing method Add",
@@ -74,40 +74,40 @@ const selfCompare = (list: CelResult): number => {
     );
   const first = Array.isArray(list) ? list[0] : undefined;
   const isLong = typeof first === "string" || first instanceof Uint8Array;
-  return newList(sizeOf(list) ** 2 * (isLong ? 2 + STRING_FACTOR : 2));
+  return newListCost(sizeOf(list) ** 2 * (isLong ? 2 + STRING_FACTOR : 2));
 };
 
-const each = (names: string, cost: Cost): [string, Cost][] => names.split(" ").map((name) => [name, cost]);
+const entriesFor = (names: string, cost: Cost): [string, Cost][] => names.split(" ").map((name) => [name, cost]);
 
 /** Functions whose cost is not 1, by name. */
 const BY_NAME: ReadonlyMap<string, Cost> = new Map([
   ["check", CHECK_COST],
-  ...each("fieldSelector labelSelector", selector),
+  ...entriesFor("fieldSelector labelSelector", selectorCost),
   // The traversal cost of short strings rounds down to zero, so very long lists get a surcharge.
-  ...each(
+  ...entriesFor(
     "isSorted sum max min indexOf lastIndexOf",
-    (list) => deepTraversal(list) + (Array.isArray(list) ? surcharge(list.length) : 0),
+    (list) => deepTraversalCost(list) + (Array.isArray(list) ? surcharge(list.length) : 0),
   ),
-  ...each(
+  ...entriesFor(
     "url lowerAscii upperAscii substring trim jsonpatch.escapeKey cidr isIP isCIDR quantity isQuantity semver isSemver",
-    traversal,
+    traversalCost,
   ),
-  ...each("replace split ip.isCanonical", doubleTraversal),
+  ...entriesFor("replace split ip.isCanonical", doubleTraversal),
   ["join", (_a, _b, result) => doubleTraversal(result)],
-  ...each("find findAll", (text, regex) => pattern(text, sizeOf(regex))),
-  ["ip", (value) => (typeof value === "string" ? traversal(value) : 1)],
-  ["containsIP", prefixes],
-  ["containsCIDR", (cidr) => prefixes(cidr) + traversal(cidr) + 1],
+  ...entriesFor("find findAll", (text, regex) => pattern(text, sizeOf(regex))),
+  ["ip", (value) => (typeof value === "string" ? traversalCost(value) : 1)],
+  ["containsIP", prefixComparisonCost],
+  ["containsCIDR", (cidr) => prefixComparisonCost(cidr) + traversalCost(cidr) + 1],
   ["validate", (format, text) => pattern(text, (format as { maxRegexSize?: number }).maxRegexSize ?? 0)],
 ]);
 
 /** Costs that apply only if the call resolves to a single overload. Otherwise the call costs 1. */
 const BY_OVERLOAD: ReadonlyMap<string, Cost> = new Map([
-  ...each("lists.range reverse slice", (_a, _b, result) => newList(sizeOf(result))),
-  ...each("distinct sort", selfCompare),
-  ["@sortByAssociatedKeys", (_, keys) => selfCompare(keys)],
-  ["flatten", (list, depth) => newList(sizeOf(list) * (typeof depth === "number" ? depth : 1))],
-  ...each("sets.contains sets.intersects", (a, b) => 1 + sizeOf(a) * sizeOf(b)),
+  ...entriesFor("lists.range reverse slice", (_a, _b, result) => newListCost(sizeOf(result))),
+  ...entriesFor("distinct sort", selfCompareCost),
+  ["@sortByAssociatedKeys", (_, keys) => selfCompareCost(keys)],
+  ["flatten", (list, depth) => newListCost(sizeOf(list) * (typeof depth === "number" ? depth : 1))],
+  ...entriesFor("sets.contains sets.intersects", (a, b) => 1 + sizeOf(a) * sizeOf(b)),
   ["sets.equivalent", (a, b) => 1 + 2 * sizeOf(a) * sizeOf(b)],
 ]);
 
@@ -119,7 +119,7 @@ const comparisonCost = (a: CelResult, b: CelResult): number => {
 };
 
 /** Comparing two values of Kubernetes' own types costs 1, whatever their size. */
-const equality = (a: CelResult, b: CelResult): number => (isLibraryValue(a) ? 1 : comparisonCost(a, b));
+const equalityCost = (a: CelResult, b: CelResult): number => (isLibraryValue(a) ? 1 : comparisonCost(a, b));
 
 const concatCost = (a: CelResult, b: CelResult): number =>
   1 + (Array.isArray(a) && Array.isArray(b) ? surcharge(a.length + b.length) : 0);
@@ -131,17 +131,17 @@ const isText = (kind: string | undefined): boolean => kind === "string" || kind 
 
 /** Returns a call's cost. Standard functions have a specific cost only if the call resolves to a single overload. */
 export function callCost({ name, overloads, member }: Callee): Cost {
-  const known = BY_NAME.get(name);
+  const namedCost = BY_NAME.get(name);
   // If the address or prefix is passed as a string, add the cost of parsing it.
   if (
-    typeof known === "function" &&
+    typeof namedCost === "function" &&
     /^contains./.test(name) &&
     overloads.length === 1 &&
     overloads[0]?.args[1]?.kind === "string"
   )
-    return (cidr, other, result) => known(cidr, other, result) + traversal(other);
-  if (known !== undefined) return known;
-  if (name === "_==_") return equality;
+    return (cidr, other, result) => namedCost(cidr, other, result) + traversalCost(other);
+  if (namedCost !== undefined) return namedCost;
+  if (name === "_==_") return equalityCost;
   if (name === "_!=_") return comparisonCost;
   const overloadCost = overloads.length === 1 ? BY_OVERLOAD.get(name) : undefined;
   if (overloadCost !== undefined) return overloadCost;
@@ -156,15 +156,15 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "charAt":
       return scanCost;
     case "format":
-      return (format, _, result) => traversal(format) - 1 + scanCost(result);
+      return (format, _, result) => traversalCost(format) - 1 + scanCost(result);
     case "startsWith":
     case "endsWith":
     case "strings.quote":
-      return traversal;
+      return traversalCost;
     case "bytes":
-      return kind === "string" ? traversal : 1;
+      return kind === "string" ? traversalCost : 1;
     case "string":
-      return kind === "bytes" ? traversal : 1;
+      return kind === "bytes" ? traversalCost : 1;
     case "@in":
       return overloads.length === 1 && overloads[0]?.args[1]?.kind === "list" ? (_, list) => sizeOf(list) : 1;
     case "_<_":
@@ -177,7 +177,7 @@ export function callCost({ name, overloads, member }: Callee): Cost {
     case "matches":
       return member ? (text, regex) => pattern(text, sizeOf(regex)) : 1;
     case "contains":
-      return (text, part) => traversal(text) * traversal(part);
+      return (text, part) => traversalCost(text) * traversalCost(part);
     default:
       return 1;
   }

@@ -21,7 +21,7 @@ const conversionError = (value: CelValue, to: string): never =>
   fail(`type conversion error from '${typeName(value)}' to '${to}'`);
 
 /** Converts a timestamp to Unix seconds, rounded down. */
-const unix = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
+const unixSeconds = ({ ns }: Timestamp): bigint => (ns - (((ns % SECOND) + SECOND) % SECOND)) / SECOND;
 
 function toInt(value: CelValue): CelValue {
   if (typeof value === "number" || typeof value === "bigint") return value;
@@ -30,7 +30,7 @@ function toInt(value: CelValue): CelValue {
   // Reject the bounds too, because neighbouring integers round to the same double.
   if (value instanceof Double)
     return Math.abs(value.value) < 2 ** 63 ? intOf(BigInt(Math.trunc(value.value))) : fail("integer overflow");
-  if (value instanceof Timestamp) return intOf(unix(value));
+  if (value instanceof Timestamp) return intOf(unixSeconds(value));
   return value instanceof CelDuration ? intOf(value.ns) : conversionError(value, "int");
 }
 

@@ -162,7 +162,7 @@ export class Planner {
     if (callee.member && (name === "or" || name === "orValue"))
       return PlanNode.step(alternativeStep(name === "orValue", first.run, second.run, isOptional));
     if (name === "@in" && callee.overloads.length === 1) {
-      const known = membership(first.run, second.constant);
+      const known = planMembership(first.run, second.constant);
       if (known) return known;
     }
     const pattern = REGEX_FUNCTIONS.has(name) ? second?.constant : undefined;
@@ -195,7 +195,7 @@ export class Planner {
       }
       return list;
     };
-    return constructed(elements, make, LIST_COST);
+    return planCollection(elements, make, LIST_COST);
   }
 
   private map(e: Expr & { kind: "map" }, scope: CelScope): PlanNode {
@@ -221,7 +221,7 @@ export class Planner {
       return map;
     };
     const parts = [...entries.map(([key]) => key), ...entries.map(([, value]) => value)];
-    return constructed(parts, make, MAP_COST);
+    return planCollection(parts, make, MAP_COST);
   }
 
   private struct(e: Expr & { kind: "struct" }, scope: CelScope): PlanNode {
@@ -329,7 +329,11 @@ function access(target: PlanNode, key: PlanNode, optional: boolean): PlanNode {
 }
 
 /** Compiles a list or map literal, and folds it to a constant if all its parts are constant. */
-function constructed(parts: readonly PlanNode[], make: (frame: EvaluationFrame) => CelResult, cost: number): PlanNode {
+function planCollection(
+  parts: readonly PlanNode[],
+  make: (frame: EvaluationFrame) => CelResult,
+  cost: number,
+): PlanNode {
   if (parts.every((part) => part.constant !== undefined)) {
     const value = make(new EvaluationFrame([], Number.POSITIVE_INFINITY));
     if (!isFailed(value)) return PlanNode.constant(value);
@@ -344,7 +348,7 @@ function constructed(parts: readonly PlanNode[], make: (frame: EvaluationFrame) 
 /**
  * Compiles `in` over a constant list to a set lookup, which is free. Source: decorators.go maybeOptimizeSetMembership.
  */
-function membership(value: CelStep, list: CelValue | undefined): PlanNode | undefined {
+function planMembership(value: CelStep, list: CelValue | undefined): PlanNode | undefined {
   if (!Array.isArray(list)) return undefined;
   if (list.length === 0) return PlanNode.constant(false);
   if (!list.every((item) => typeof item !== "object" || item instanceof Uint || item instanceof Double))

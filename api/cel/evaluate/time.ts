@@ -47,7 +47,7 @@ export function parseTimestamp(text: string): { readonly ns: bigint; readonly of
 
 /** Source: time.RFC3339Nano. */
 export function timestampText({ ns, offset }: Timestamp): string {
-  const { millis, nanos } = split(ns);
+  const { millis, nanos } = splitSeconds(ns);
   const fraction = nanos === 0 ? "" : `.${String(nanos).padStart(9, "0").replace(/0+$/, "")}`;
   const twoDigits = (n: number): string => String(Math.trunc(n)).padStart(2, "0");
   const zone =
@@ -58,7 +58,7 @@ export function timestampText({ ns, offset }: Timestamp): string {
 }
 
 /** Splits a time into whole seconds, expressed in milliseconds, and the remaining nanoseconds. */
-function split(ns: bigint): { readonly millis: number; readonly nanos: number } {
+function splitSeconds(ns: bigint): { readonly millis: number; readonly nanos: number } {
   const nanos = ((ns % SECOND) + SECOND) % SECOND;
   return { millis: Number((ns - nanos) / 1_000_000n), nanos: Number(nanos) };
 }
@@ -109,7 +109,7 @@ const atoi = (text: string): number =>
   /^[+-]?\d+$/.test(text) ? Number(text) : fail(`strconv.Atoi: parsing ${JSON.stringify(text)}: invalid syntax`);
 
 /** Returns the UTC offset in seconds of a zone name, or of an offset string such as `-08:00`. */
-function offsetOf(zone: string, millis: number): number {
+function resolveUtcOffset(zone: string, millis: number): number {
   const colon = zone.indexOf(":");
   if (colon < 0) return zoneOffset(zone, millis);
   const hours = atoi(zone.slice(0, colon));
@@ -136,8 +136,8 @@ export function timePart(name: string, value: Timestamp | CelDuration, zone = "U
     const unit = { getHours: "h", getMinutes: "m", getSeconds: "s" }[name] ?? "ms";
     return Number(value.ns / UNITS[unit]);
   }
-  const { millis, nanos } = split(value.ns);
-  const offset = offsetOf(zone, millis);
+  const { millis, nanos } = splitSeconds(value.ns);
+  const offset = resolveUtcOffset(zone, millis);
   return name === "getMilliseconds" ? Math.trunc(nanos / 1_000_000) : PARTS[name](new Date(millis + offset * 1000));
 }
 

@@ -7,19 +7,19 @@ import { type CelLibrary, type CelList, fail } from "../evaluate/values.js";
 const isAscii = (text: string): boolean => /^[\x00-\x7f]*$/.test(text);
 
 /** Splits a string into code points. An ASCII string is returned unchanged, because it can be indexed directly. */
-const charactersOf = (text: string): string | readonly string[] => (isAscii(text) ? text : Array.from(text));
+const toCodePoints = (text: string): string | readonly string[] => (isAscii(text) ? text : Array.from(text));
 const part = (chars: string | readonly string[], from: number, to = chars.length): string =>
   typeof chars === "string" ? chars.slice(from, to) : chars.slice(from, to).join("");
 
 const outOfRange = (index: number): never => fail(`index out of range: ${index}`);
 
 function charAt(text: string, index: number): string {
-  const chars = charactersOf(text);
+  const chars = toCodePoints(text);
   return index < 0 || index > chars.length ? outOfRange(index) : (chars[index] ?? "");
 }
 
 function substring(text: string, start: number, end?: number): string {
-  const chars = charactersOf(text);
+  const chars = toCodePoints(text);
   if (end !== undefined && start > end) fail(`invalid substring range. start: ${start}, end: ${end}`);
   for (const index of [start, end ?? start]) if (index < 0 || index > chars.length) outOfRange(index);
   return part(chars, start, end);
@@ -27,32 +27,32 @@ function substring(text: string, start: number, end?: number): string {
 
 /** Converts a UTF-16 index to a code point index. */
 const codePointIndex = (text: string, unit: number): number =>
-  unit < 0 ? -1 : charactersOf(text.slice(0, unit)).length;
+  unit < 0 ? -1 : toCodePoints(text.slice(0, unit)).length;
 /** Converts a code point index to a UTF-16 index. */
-const unitOf = (chars: string | readonly string[], index: number): number =>
+const utf16Index = (chars: string | readonly string[], index: number): number =>
   typeof chars === "string" ? index : part(chars, 0, index).length;
 
 /** Finds the first occurrence of `wanted` at or after `offset`. */
 export function textIndexOf(text: string, wanted: string, offset = 0): number {
   if (wanted === "") return offset;
   if (offset < 0) outOfRange(offset);
-  const chars = charactersOf(text);
-  return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(wanted, unitOf(chars, offset)));
+  const chars = toCodePoints(text);
+  return offset >= chars.length ? -1 : codePointIndex(text, text.indexOf(wanted, utf16Index(chars, offset)));
 }
 
 /** Finds the last occurrence of `wanted` at or before `offset`. */
 export function textLastIndexOf(text: string, wanted: string, offset?: number): number {
-  const chars = charactersOf(text);
+  const chars = toCodePoints(text);
   if (wanted === "") return offset ?? chars.length;
   if (offset === undefined) return codePointIndex(text, text.lastIndexOf(wanted));
   if (offset < 0) outOfRange(offset);
-  return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(wanted, unitOf(chars, offset)));
+  return offset >= chars.length ? -1 : codePointIndex(text, text.lastIndexOf(wanted, utf16Index(chars, offset)));
 }
 
 /** Source: strings.Replace. */
 function replace(text: string, old: string, by: string, times = -1): string {
-  if (times < 0) return old === "" ? ["", ...charactersOf(text), ""].join(by) : text.replaceAll(old, () => by);
-  const parts = old === "" ? ["", ...charactersOf(text), ""] : text.split(old, Math.min(times, text.length) + 1);
+  if (times < 0) return old === "" ? ["", ...toCodePoints(text), ""].join(by) : text.replaceAll(old, () => by);
+  const parts = old === "" ? ["", ...toCodePoints(text), ""] : text.split(old, Math.min(times, text.length) + 1);
   if (old === "") return parts.reduce((all, char, i) => all + (i > 0 && i <= times ? by : "") + char, "");
   const end = parts.length > times ? parts.slice(0, times).reduce((sum, item) => sum + item.length + old.length, 0) : 0;
   return parts.length > times ? [...parts.slice(0, times), text.slice(end)].join(by) : parts.join(by);

@@ -102,8 +102,8 @@ class CompositedVariables extends CelMap {
    * Evaluates a variable on first use. An error is returned as a value, so that the calling expression can absorb it.
    */
   override get(name: CelValue): CelValue | undefined {
-    const known = super.get(name);
-    if (known !== undefined) return known;
+    const cached = super.get(name);
+    if (cached !== undefined) return cached;
     const expression = this.expressions.get(String(name));
     if (!expression) return undefined;
     const value = this.#compute(expression, `composited variable "${name}"`) as CelValue;

@@ -151,10 +151,10 @@ function makeKind(
     // if this request may not write the status, it has already been reset
     generation: (object, old) => !sameJson({ ...object, metadata: undefined }, { ...old, metadata: undefined }),
     allowUnconditionalUpdate: false,
-    status: subresources?.status ? statusOf(rules, readBack) : undefined,
-    scale: subresources?.scale && scaleOf(subresources.scale, spec),
+    status: subresources?.status ? createStatusSubresource(rules, readBack) : undefined,
+    scale: subresources?.scale && createScaleSubresource(subresources.scale, spec),
     selectable: Object.fromEntries(
-      (selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), textAt(path)]),
+      (selectableFields ?? []).map(({ jsonPath: path }) => [path.replace(/^\./, ""), createFieldGetter(path)]),
     ),
     printer: customPrinter(version.additionalPrinterColumns),
     deprecated: version.deprecated ? version.deprecationWarning || deprecation(definition, version.name) : undefined,
@@ -162,7 +162,7 @@ function makeKind(
 }
 
 /** Creates the status subresource. It accepts changes only to the status and managedFields. */
-const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource<Unstructured> => ({
+const createStatusSubresource = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresource<Unstructured> => ({
   name: "status",
   verbs: VIEW_VERBS,
   resetFields: [["metadata"], ["spec"]],
@@ -182,7 +182,7 @@ const statusOf = (rules: ObjectRules, readBack: Kind["readBack"]): ViewSubresour
 });
 
 /** Returns a getter for a selectable field's string value, which is "" if the field is absent. */
-function textAt(path: string): (object: ApiObject) => string {
+function createFieldGetter(path: string): (object: ApiObject) => string {
   const find = jsonPath(path);
   return (object) => {
     const value = find?.(object)[0];
@@ -190,7 +190,7 @@ function textAt(path: string): (object: ApiObject) => string {
   };
 }
 
-function scaleOf(
+function createScaleSubresource(
   { specReplicasPath, statusReplicasPath, labelSelectorPath }: CustomResourceSubresourceScale,
   { group, versions }: CustomResourceDefinition["spec"],
 ): ScaleSubresource {

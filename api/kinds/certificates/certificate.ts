@@ -1,6 +1,6 @@
 /** X.509 certificates: the parts that are needed to verify a client. Source: crypto/x509 parseCertificate. */
 import type { KeyObject, X509Certificate } from "node:crypto";
-import { type DerElement, DerError, DerReader, oidOf, TAG } from "./der.js";
+import { type DerElement, DerError, DerReader, parseOid, TAG } from "./der.js";
 import { readAlgorithm, readKey } from "./key.js";
 import type { SignedContent } from "./signature.js";
 import { type NameAttributes, readAttributes } from "./subject.js";
@@ -18,7 +18,7 @@ export interface Certificate extends SignedContent {
   /** Absent for a key that cannot sign or has an unknown algorithm. */
   readonly key?: KeyObject;
   /** Whether the certificate may sign others. Always true before X.509 version 3. */
-  readonly signs: boolean;
+  readonly canSign: boolean;
   /** Whether the certificate says that it is a certificate authority. */
   readonly isAuthority: boolean;
   /** The maximum number of intermediate CAs between this certificate and the leaf. */
@@ -28,7 +28,7 @@ export interface Certificate extends SignedContent {
   /** The key identifier, or an empty buffer if there is none. */
   readonly keyId: Buffer;
   /** Critical extensions that are not understood. */
-  readonly unknown: readonly string[];
+  readonly unhandledExtensions: readonly string[];
 }
 
 const KEY_ID = "2.5.29.14";
@@ -80,15 +80,15 @@ export function readCertificate({ raw, validFrom, validTo }: X509Certificate): C
       algorithm,
       key,
     },
-    ...constraintsOf(extensions, version),
+    ...parseConstraints(extensions, version),
     purposes:
       extensions
         .get(PURPOSES)
         ?.value.sequence("")
         .reader.rest()
-        .map(({ content }) => oidOf(content)) ?? [],
+        .map(({ content }) => parseOid(content)) ?? [],
     keyId: extensions.get(KEY_ID)?.value.octets() ?? Buffer.alloc(0),
-    unknown: [...extensions]
+    unhandledExtensions: [...extensions]
       .filter(([type, { critical }]) => critical && !KNOWN_EXTENSIONS.has(type))
       .map(([type]) => type),
   };
@@ -111,10 +111,10 @@ function readExtensions(field: DerElement | undefined): ReadonlyMap<string, DerE
 }
 
 /** Sources: parseBasicConstraintsExtension, parseKeyUsageExtension, CheckSignatureFrom. */
-function constraintsOf(
+function parseConstraints(
   extensions: ReadonlyMap<string, DerExtension>,
   version: number,
-): Pick<Certificate, "signs" | "isAuthority" | "maxPath"> {
+): Pick<Certificate, "canSign" | "isAuthority" | "maxPath"> {
   const constraints = extensions.get(CONSTRAINTS)?.value.sequence("").reader;
   const isAuthority = constraints?.optionalBoolean() ?? false;
   const maxPath =
@@ -122,5 +122,5 @@ function constraintsOf(
   // KeyUsage bits are numbered from the most significant bit of the first byte.
   const usage = extensions.get(KEY_USAGE)?.value.expect(TAG.bitString, false, "BitString").content;
   const mayUseKey = !usage?.subarray(1).some((byte) => byte !== 0) || ((usage[1] ?? 0) & CERT_SIGN) !== 0;
-  return { signs: mayUseKey && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
+  return { canSign: mayUseKey && (isAuthority || (!constraints && version < 2)), isAuthority, maxPath };
 }

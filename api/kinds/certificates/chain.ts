@@ -46,7 +46,7 @@ const SIGNATURE_LIMIT = "x509: signature check attempts limit reached while veri
 
 /** Checks whether a certificate may extend the chain. Does not check its signature. Source: isValid. */
 function validateChainCertificate(
-  { unknown, notBefore, notAfter, maxPath }: Certificate,
+  { unhandledExtensions: unknown, notBefore, notAfter, maxPath }: Certificate,
   before: readonly Certificate[],
   now: number,
 ): string | undefined {
@@ -93,7 +93,7 @@ class ChainSearch {
     const child = chain.at(-1) as Certificate;
     if (!candidate.subject.equals(child.issuer)) return false;
     this.#signatures++;
-    if (this.exhausted || !candidate.key || chain.some((link) => isSame(link, candidate))) return false;
+    if (this.exhausted || !candidate.key || chain.some((link) => hasSameSubjectAndKey(link, candidate))) return false;
     const error = checkSignatureFrom(child, candidate) ?? validateChainCertificate(candidate, chain, this.now);
     this.#firstError ??= error;
     return error === undefined;
@@ -101,12 +101,12 @@ class ChainSearch {
 }
 
 /** Source: CheckSignatureFrom. */
-function checkSignatureFrom(child: Certificate, { signs, key }: Certificate): string | undefined {
+function checkSignatureFrom(child: Certificate, { canSign: signs, key }: Certificate): string | undefined {
   return signs
     ? verifySignature(child, key, "no sha1")
     : "x509: invalid signature: parent certificate cannot sign this kind of certificate";
 }
 
 /** Whether two certificates have the same subject and key. A chain may not contain both. Source: alreadyInChain. */
-const isSame = (a: Certificate, b: Certificate): boolean =>
+const hasSameSubjectAndKey = (a: Certificate, b: Certificate): boolean =>
   a.subject.equals(b.subject) && a.key !== undefined && b.key !== undefined && a.key.equals(b.key);

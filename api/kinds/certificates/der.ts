@@ -42,7 +42,7 @@ interface DerHeader {
 }
 
 /** Source: parseBase128Int. */
-function base128At(bytes: Buffer, offset: number): { readonly value: number; readonly next: number } {
+function parseBase128(bytes: Buffer, offset: number): { readonly value: number; readonly next: number } {
   let value = 0;
   for (let at = offset; at < bytes.length; at++) {
     const byte = bytes[at];
@@ -57,12 +57,12 @@ function base128At(bytes: Buffer, offset: number): { readonly value: number; rea
 }
 
 /** Source: parseTagAndLength. */
-function headerAt(bytes: Buffer, offset: number): DerHeader {
+function parseHeader(bytes: Buffer, offset: number): DerHeader {
   const lead = bytes[offset];
   let at = offset + 1;
   let tag = lead & 0x1f;
   if (tag === 0x1f) {
-    const long = base128At(bytes, at);
+    const long = parseBase128(bytes, at);
     if (long.value < 0x1f) throw syntax("non-minimal tag");
     tag = long.value;
     at = long.next;
@@ -96,18 +96,18 @@ export class DerReader {
 
   any(): DerElement {
     if (this.atEnd) throw syntax("sequence truncated");
-    return this.#take(headerAt(this.bytes, this.#offset));
+    return this.#take(parseHeader(this.bytes, this.#offset));
   }
 
   /** Reads an element with the expected tag. `name` is the Go type shown in errors. */
   expect(tag: number, compound: boolean, name: string): DerElement {
     if (this.atEnd) throw syntax("sequence truncated");
-    const found = headerAt(this.bytes, this.#offset);
-    if (found.class !== 0 || found.tag !== tag || found.compound !== compound) {
-      const printed = `{class:${found.class} tag:${found.tag} length:${found.length} isCompound:${found.compound}}`;
-      throw structure(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${found.at}`);
+    const header = parseHeader(this.bytes, this.#offset);
+    if (header.class !== 0 || header.tag !== tag || header.compound !== compound) {
+      const printed = `{class:${header.class} tag:${header.tag} length:${header.length} isCompound:${header.compound}}`;
+      throw structure(`tags don't match (${tag} vs ${printed}) ${NO_PARAMETERS} ${name} @${header.at}`);
     }
-    return this.#take(found);
+    return this.#take(header);
   }
 
   /**
@@ -116,10 +116,10 @@ export class DerReader {
    */
   rest(tag?: number): DerElement[] {
     for (let offset = this.#offset; offset < this.bytes.length; ) {
-      const found = headerAt(this.bytes, offset);
-      if (tag !== undefined && (found.class !== 0 || !found.compound || found.tag !== tag))
+      const header = parseHeader(this.bytes, offset);
+      if (tag !== undefined && (header.class !== 0 || !header.compound || header.tag !== tag))
         throw structure("sequence tag mismatch");
-      offset = found.at + found.length;
+      offset = header.at + header.length;
       if (offset > this.bytes.length) throw syntax("truncated sequence");
     }
     const out: DerElement[] = [];
@@ -130,10 +130,10 @@ export class DerReader {
   /** Reads an element with a context-specific tag. */
   context(tag: number): DerReader {
     if (this.atEnd) throw syntax("sequence truncated");
-    const found = headerAt(this.bytes, this.#offset);
+    const header = parseHeader(this.bytes, this.#offset);
     // Go's message also includes a memory address, which is omitted here.
-    if (found.class !== 2 || found.tag !== tag || !found.compound) throw structure("tags don't match");
-    return new DerReader(this.#take(found).content);
+    if (header.class !== 2 || header.tag !== tag || !header.compound) throw structure("tags don't match");
+    return new DerReader(this.#take(header).content);
   }
 
   sequence(name: string): { readonly reader: DerReader; readonly full: Buffer } {
@@ -143,20 +143,20 @@ export class DerReader {
 
   /** Reads an object identifier, in dotted notation. */
   oid(): string {
-    return oidOf(this.expect(TAG.oid, false, "ObjectIdentifier").content);
+    return parseOid(this.expect(TAG.oid, false, "ObjectIdentifier").content);
   }
 
   bits(): Buffer {
-    return bitsOf(this.expect(TAG.bitString, false, "BitString").content);
+    return parseBitString(this.expect(TAG.bitString, false, "BitString").content);
   }
 
   integer(name: string): Buffer {
-    return integerOf(this.expect(TAG.integer, false, name).content);
+    return parseInteger(this.expect(TAG.integer, false, name).content);
   }
 
   /** Reads an integer that fits in 64 bits. */
   int64(name: string): Buffer {
-    return int64Of(this.expect(TAG.integer, false, name).content);
+    return parseInt64(this.expect(TAG.integer, false, name).content);
   }
 
   octets(): Buffer {
@@ -165,9 +165,9 @@ export class DerReader {
 
   optionalBoolean(): boolean {
     if (this.atEnd) return false;
-    const found = headerAt(this.bytes, this.#offset);
-    if (found.class !== 0 || found.tag !== TAG.boolean || found.compound) return false;
-    return booleanOf(this.#take(found).content);
+    const header = parseHeader(this.bytes, this.#offset);
+    if (header.class !== 0 || header.tag !== TAG.boolean || header.compound) return false;
+    return parseBoolean(this.#take(header).content);
   }
 
   #take(header: DerHeader): DerElement {
@@ -190,13 +190,13 @@ const NO_PARAMETERS =
   "{optional:false explicit:false application:false private:false defaultValue:<nil> tag:<nil> stringType:0 timeType:0 set:false omitEmpty:false}";
 
 /** Source: parseBool. */
-export function booleanOf(content: Buffer): boolean {
+export function parseBoolean(content: Buffer): boolean {
   if (content.length !== 1 || (content[0] !== 0 && content[0] !== 0xff)) throw syntax("invalid boolean");
   return content[0] === 0xff;
 }
 
 /** Checks that an integer is minimally encoded, and returns its bytes. Source: checkInteger. */
-function integerOf(content: Buffer): Buffer {
+function parseInteger(content: Buffer): Buffer {
   if (content.length === 0) throw structure("empty integer");
   const [first, second] = [content[0], content[1]];
   if (second !== undefined && ((first === 0 && second < 0x80) || (first === 0xff && second >= 0x80)))
@@ -205,13 +205,13 @@ function integerOf(content: Buffer): Buffer {
 }
 
 /** Source: parseInt64. */
-export function int64Of(content: Buffer): Buffer {
-  if (integerOf(content).length > 8) throw structure("integer too large");
+export function parseInt64(content: Buffer): Buffer {
+  if (parseInteger(content).length > 8) throw structure("integer too large");
   return content;
 }
 
 /** Decodes a bit string and right-aligns it. Source: parseBitString, RightAlign. */
-export function bitsOf(content: Buffer): Buffer {
+export function parseBitString(content: Buffer): Buffer {
   const padding = content[0];
   if (padding === undefined) throw syntax("zero length BIT STRING");
   const last = content[content.length - 1];
@@ -223,11 +223,11 @@ export function bitsOf(content: Buffer): Buffer {
 }
 
 /** Decodes an object identifier to dotted notation. Source: parseObjectIdentifier. */
-export function oidOf(content: Buffer): string {
+export function parseOid(content: Buffer): string {
   if (content.length === 0) throw syntax("zero length OBJECT IDENTIFIER");
   const parts: number[] = [];
   for (let at = 0; at < content.length; ) {
-    const { value, next } = base128At(content, at);
+    const { value, next } = parseBase128(content, at);
     parts.push(value);
     at = next;
   }

@@ -18,7 +18,7 @@ const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const TAGS = { email: 1, dns: 2, uri: 6, ip: 7 } as const;
 
 /** Returns the value of a PKCS#10 attribute that requests extensions; other and malformed attributes are ignored. */
-function requestedBy(attribute: Buffer): Buffer | undefined {
+function readExtensionRequest(attribute: Buffer): Buffer | undefined {
   try {
     const reader = new DerReader(attribute).sequence("").reader;
     const type = reader.oid();
@@ -34,7 +34,7 @@ function requestedBy(attribute: Buffer): Buffer | undefined {
 export function readNames(attributes: readonly Buffer[]): AlternativeNames {
   const extensions = new Map<string, Buffer>();
   for (const attribute of attributes) {
-    const requested = requestedBy(attribute);
+    const requested = readExtensionRequest(attribute);
     if (!requested) continue;
     const found = new DerReader(requested)
       .sequence("")
@@ -51,10 +51,10 @@ export function readNames(attributes: readonly Buffer[]): AlternativeNames {
     }
   }
   const value = extensions.get(ALTERNATIVE_NAMES);
-  return value ? namesOf(value) : { dns: [], email: [], ip: [], uri: [] };
+  return value ? parseGeneralNames(value) : { dns: [], email: [], ip: [], uri: [] };
 }
 
-function namesOf(value: Buffer): AlternativeNames {
+function parseGeneralNames(value: Buffer): AlternativeNames {
   const out = { dns: [] as string[], email: [] as string[], ip: [] as Buffer[], uri: [] as string[] };
   const names = malformedAs("x509: invalid subject alternative names", () => new DerReader(value).sequence("").reader);
   while (!names.atEnd) {
@@ -63,8 +63,8 @@ function namesOf(value: Buffer): AlternativeNames {
     if (name.class !== 2 || name.compound) continue;
     if (name.tag === TAGS.email) out.email.push(ascii(name, "rfc822Name"));
     if (name.tag === TAGS.dns) out.dns.push(ascii(name, "dNSName"));
-    if (name.tag === TAGS.uri) out.uri.push(uriOf(ascii(name, "uniformResourceIdentifier")));
-    if (name.tag === TAGS.ip) out.ip.push(addressOf(name.content));
+    if (name.tag === TAGS.uri) out.uri.push(parseUri(ascii(name, "uniformResourceIdentifier")));
+    if (name.tag === TAGS.ip) out.ip.push(parseAddress(name.content));
   }
   return out;
 }
@@ -82,7 +82,7 @@ function ascii({ content }: DerElement, name: string): string {
   return content.toString("latin1");
 }
 
-function addressOf(bytes: Buffer): Buffer {
+function parseAddress(bytes: Buffer): Buffer {
   if (bytes.length !== 4 && bytes.length !== 16)
     throw new DerError(`x509: cannot parse IP address of length ${bytes.length}`);
   return bytes;
@@ -91,7 +91,7 @@ function addressOf(bytes: Buffer): Buffer {
 /** Source: domainNameValid: visible characters in labels that are not empty. */
 const DOMAIN = /^(?:[!-\-/-~]+(?:\.[!-\-/-~]+)*)?$/;
 
-function uriOf(text: string): string {
+function parseUri(text: string): string {
   const url = parseURL(text);
   const parseError = (reason: string) => new DerError(`x509: cannot parse URI ${quote(text)}: ${reason}`);
   if ("error" in url) throw parseError(url.error);

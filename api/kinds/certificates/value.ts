@@ -1,5 +1,5 @@
 /** Decodes attribute values in distinguished names. Source: encoding/asn1 parseField on `any`. */
-import { bitsOf, booleanOf, type DerElement, DerError, int64Of, oidOf, syntax, TAG } from "./der.js";
+import { type DerElement, DerError, parseBitString, parseBoolean, parseInt64, parseOid, syntax, TAG } from "./der.js";
 import { checkGeneralizedTime, checkUTCTime } from "./time.js";
 
 const latin1 = (content: Buffer): string => content.toString("latin1");
@@ -44,10 +44,10 @@ const STRINGS: Readonly<Record<number, (content: Buffer) => string>> = {
 };
 /** Types that are not strings, but must be well-formed. */
 const NON_STRING_VALIDATORS: Readonly<Record<number, (content: Buffer) => unknown>> = {
-  [TAG.boolean]: booleanOf,
-  [TAG.integer]: int64Of,
-  [TAG.bitString]: bitsOf,
-  [TAG.oid]: oidOf,
+  [TAG.boolean]: parseBoolean,
+  [TAG.integer]: parseInt64,
+  [TAG.bitString]: parseBitString,
+  [TAG.oid]: parseOid,
   [TAG.utcTime]: (content) => checkUTCTime(latin1(content)),
   [TAG.generalizedTime]: (content) => checkGeneralizedTime(latin1(content)),
 };

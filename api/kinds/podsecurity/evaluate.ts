@@ -70,7 +70,7 @@ const NEWEST = Math.max(
   ),
 );
 
-function checksIn(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
+function checksForVersion(checks: PodSecurityChecks, version: number): Map<string, PodSecurityCheck> {
   const found = Object.entries(checks).flatMap(([subject, versions]): [string, PodSecurityCheck][] => {
     const since = Math.max(
       ...Object.keys(versions)
@@ -83,9 +83,9 @@ function checksIn(checks: PodSecurityChecks, version: number): Map<string, PodSe
 }
 
 function compose(level: Standard["level"], version: number): readonly PodSecurityCheck[] {
-  const baseline = checksIn(BASELINE, version);
+  const baseline = checksForVersion(BASELINE, version);
   if (level === "baseline") return [...baseline.values()];
-  const restricted = checksIn(RESTRICTED, version);
+  const restricted = checksForVersion(RESTRICTED, version);
   return [
     ...[...baseline].filter(([subject]) => !restricted.has(subject)).map(([, check]) => check),
     ...restricted.values(),

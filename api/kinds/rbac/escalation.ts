@@ -16,11 +16,11 @@ function indexRules(
   lists: readonly (readonly string[] | null | undefined)[],
   any: RuleBits,
 ): (value: string) => RuleBits {
-  const known = new Map<string, RuleBits>();
+  const cache = new Map<string, RuleBits>();
   lists.forEach((list, i) => {
-    for (const value of list ?? []) known.set(value, (known.get(value) ?? 0n) | (1n << BigInt(i)));
+    for (const value of list ?? []) cache.set(value, (cache.get(value) ?? 0n) | (1n << BigInt(i)));
   });
-  return (value) => any | (known.get(value) ?? 0n);
+  return (value) => any | (cache.get(value) ?? 0n);
 }
 
 const matchingRules = (rules: readonly PolicyRule[], test: (rule: PolicyRule) => boolean): RuleBits =>
@@ -28,12 +28,12 @@ const matchingRules = (rules: readonly PolicyRule[], test: (rule: PolicyRule) =>
 
 /** Caches results by argument. */
 function memoize<K, V>(make: (key: K) => V): (key: K) => V {
-  const known = new Map<K, V>();
+  const cache = new Map<K, V>();
   return (key) => {
-    let value = known.get(key);
+    let value = cache.get(key);
     if (value === undefined) {
       value = make(key);
-      known.set(key, value);
+      cache.set(key, value);
     }
     return value;
   };

@@ -63,8 +63,8 @@ export class SelectorPrograms {
   private readonly programs = new Map<string, CelProgram | { readonly error: string }>();
 
   private programFor(expression: string): CelProgram | { readonly error: string } {
-    const known = this.programs.get(expression);
-    if (known) return known;
+    const cached = this.programs.get(expression);
+    if (cached) return cached;
     const checked = compileSelector(expression);
     const program = "error" in checked ? checked : programOf(checked);
     if (this.programs.size >= MAX_CACHED_PROGRAMS) this.programs.delete(this.programs.keys().next().value as string);

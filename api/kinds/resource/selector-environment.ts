@@ -10,7 +10,7 @@ const DEVICE = "kubernetes.DRADevice";
 let environment: CelEnvironment | undefined;
 
 /** Returns the shared environment, creating it on first use. */
-const environmentOf = (): CelEnvironment => {
+const getEnvironment = (): CelEnvironment => {
   environment ??= new CelEnvironment({
     variables: { device: DEVICE },
     types: {
@@ -27,7 +27,7 @@ const environmentOf = (): CelEnvironment => {
 };
 
 export const compileSelector = (expression: string): CheckedExpression | { readonly error: string } =>
-  environmentOf().compile(expression);
+  getEnvironment().compile(expression);
 
 /**
  * Returns an error message for an invalid expression, or "". The result type must be bool or a dynamically typed

@@ -23,16 +23,16 @@ export interface CustomSchema {
 /** The schema of a kind's objects. Code that compiles a schema keeps the result with the schema: see `compiled`. */
 export type KindSchema = BuiltInSchema | CustomSchema;
 
-const known = new Map<string, BuiltInSchema>();
+const builtInSchemas = new Map<string, BuiltInSchema>();
 
 /**
  * Returns the shared schema of a built-in struct. Its data is loaded lazily, so unused kinds cost nothing at startup.
  */
 export function builtIn(name: string): BuiltInSchema {
-  let schema = known.get(name);
+  let schema = builtInSchemas.get(name);
   if (!schema) {
     schema = { builtIn: true, name };
-    known.set(name, schema);
+    builtInSchemas.set(name, schema);
   }
   return schema;
 }

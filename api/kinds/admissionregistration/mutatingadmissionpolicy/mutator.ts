@@ -78,8 +78,8 @@ export class Mutator {
     const { isConfiguration, expression } = this.#mutations[index];
     const value = this.#evaluate(expression, scope);
     return isConfiguration
-      ? { configuration: configurationOf(value) }
-      : { operations: (value as CelList).map(operationOf) };
+      ? { configuration: toApplyConfiguration(value) }
+      : { operations: (value as CelList).map(toPatchOperation) };
   }
 
   #evaluate(expression: PolicyExpression, scope: ExpressionScope): CelValue {
@@ -99,12 +99,12 @@ function checkObjectTypes(value: CelValue): void {
   if (errors.length > 0) throw new MutationError(`type mismatch: ${errors.join("\n")}`);
 }
 
-function configurationOf(value: CelValue): Readonly<Record<string, unknown>> {
+function toApplyConfiguration(value: CelValue): Readonly<Record<string, unknown>> {
   checkObjectTypes(value);
   return jsonValue(value, unsupportedValue) as Record<string, unknown>;
 }
 
-function operationOf(value: CelValue): Readonly<Record<string, unknown>> {
+function toPatchOperation(value: CelValue): Readonly<Record<string, unknown>> {
   const { op = "", path = "", from = "", value: content } = value as PlainMap;
   if (content !== undefined && typeOfMessage(content)) checkObjectTypes(content);
   try {

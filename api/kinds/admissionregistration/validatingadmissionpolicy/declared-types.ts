@@ -80,10 +80,10 @@ function declaredRef(ref: TypeRef, outer: readonly string[]): DeclType | undefin
 /** Returns the type of a kind's objects. */
 export function declaredObject(schema: KindSchema): DeclType {
   if (schema.builtIn) return new Struct(schema.name);
-  const own = schema.structural && declaredType(schema.structural, false)?.fields;
+  const customFields = schema.structural && declaredType(schema.structural, false)?.fields;
   const metadata = new Struct(OBJECT_META);
   return {
     ...EMPTY_OBJECT,
-    fields: new Map([...(own ?? []), ["apiVersion", TEXT], ["kind", TEXT], ["metadata", metadata]]),
+    fields: new Map([...(customFields ?? []), ["apiVersion", TEXT], ["kind", TEXT], ["metadata", metadata]]),
   };
 }

@@ -57,13 +57,13 @@ const byName = (a: Kind, b: Kind): number => {
 
 /** Returns the distinct kinds that a policy's rules name. Stops after the first rule that names too many kinds. */
 function kindsToCheck({ matchConstraints }: ValidatingAdmissionPolicySpec, kinds: KindCatalogue): readonly Kind[] {
-  const found = new Set<Kind>();
+  const matchedKinds = new Set<Kind>();
   for (const rule of matchConstraints?.resourceRules ?? []) {
     const ruleKinds = kindsOfRule(rule, kinds);
-    for (const kind of ruleKinds.slice(0, MAX_TYPES)) found.add(kind);
+    for (const kind of ruleKinds.slice(0, MAX_TYPES)) matchedKinds.add(kind);
     if (ruleKinds.length >= MAX_TYPES) break;
   }
-  return [...found].sort(byName);
+  return [...matchedKinds].sort(byName);
 }
 
 /**
@@ -83,12 +83,17 @@ function environmentFor(
   };
   const [version = "", group = ""] = (paramKind?.apiVersion ?? "").split("/").reverse();
   const param = paramKind && kinds.findKind(group, version, paramKind.kind ?? "");
-  const known = new Map<string, Type>();
+  const variableTypes = new Map<string, Type>();
   const types = { object: declare(kind), params: param ? declare(param) : "dyn", provider: names.provider };
-  const environment = admissionEnvironment({ params: Boolean(paramKind), authorizer: true, variables: known, types });
+  const environment = admissionEnvironment({
+    params: Boolean(paramKind),
+    authorizer: true,
+    variables: variableTypes,
+    types,
+  });
   for (const { name, expression } of variables ?? []) {
     const compiled = environment.compile(expression);
-    known.set(name, "error" in compiled ? DYN : variableType(compiled.type));
+    variableTypes.set(name, "error" in compiled ? DYN : variableType(compiled.type));
   }
   return environment;
 }

@@ -88,7 +88,7 @@ export class PolicyValidator {
   }
 
   /** Converts an evaluation error to a violation, unless the failurePolicy is Ignore. */
-  #failed(message: string, index = 0): readonly PolicyViolation[] {
+  #violationsForError(message: string, index = 0): readonly PolicyViolation[] {
     return this.#failsClosed ? [{ index, message, reason: "" }] : [];
   }
 
@@ -99,12 +99,12 @@ export class PolicyValidator {
   judge(scope: ExpressionScope, conditionScope: ExpressionScope): PolicyResult {
     const matches = this.#conditions?.judge(conditionScope) ?? true;
     if (matches === false) return EMPTY_RESULT;
-    if (matches !== true) return { ...EMPTY_RESULT, refusals: this.#failed(matches) };
+    if (matches !== true) return { ...EMPTY_RESULT, refusals: this.#violationsForError(matches) };
     try {
-      const refusals = this.#validate(scope);
-      return { ...this.#annotate(scope), refusals };
+      const violations = this.#validate(scope);
+      return { ...this.#annotate(scope), refusals: violations };
     } catch (error) {
-      if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, refusals: this.#failed(error.message) };
+      if (error instanceof OutOfBudget) return { ...EMPTY_RESULT, refusals: this.#violationsForError(error.message) };
       throw error;
     }
   }
@@ -114,11 +114,14 @@ export class PolicyValidator {
     const results = this.#rules.map(({ expression }) => round.evaluate(expression));
     const messages = this.#messages(scope, round, (i) => (results[i] as { value?: unknown }).value === false);
     return results.flatMap((result, index) => {
-      if ("error" in result) return this.#failed(result.error, index);
-      if (messages instanceof OutOfBudget) return this.#failed(`failed messageExpression: ${messages.message}`, index);
+      if ("error" in result) return this.#violationsForError(result.error, index);
+      if (messages instanceof OutOfBudget)
+        return this.#violationsForError(`failed messageExpression: ${messages.message}`, index);
       if (result.value === true) return [];
       const { validation } = this.#rules[index];
-      return [{ index, message: messageOf(validation, messages[index]), reason: validation.reason ?? "Invalid" }];
+      return [
+        { index, message: violationMessage(validation, messages[index]), reason: validation.reason ?? "Invalid" },
+      ];
     });
   }
 
@@ -159,7 +162,7 @@ export class PolicyValidator {
   }
 }
 
-function messageOf({ message = "", expression }: Validation, computed: Evaluated | undefined): string {
+function violationMessage({ message = "", expression }: Validation, computed: Evaluated | undefined): string {
   const value = computed && "value" in computed && typeof computed.value === "string" ? computed.value.trim() : "";
   const usable = byteLength(value) <= MAX_MESSAGE && !value.includes("\n") ? value : "";
   return usable || message.trim() || `failed expression: ${expression.trim()}`;

@@ -13,11 +13,11 @@ import { statusView } from "../../status.js";
 import { storedForm } from "../definition/stored.js";
 import {
   definitionName,
+  formatWarnings,
   storedVersions,
   validateDefinition,
   validateDefinitionStatus,
   validateDefinitionUpdate,
-  warningsOf,
 } from "./rules.js";
 
 function defaultStoredVersions(object: CustomResourceDefinition): void {
@@ -65,7 +65,7 @@ export const customResourceDefinition: Kind<CustomResourceDefinition> = {
   },
   validate: validateDefinition,
   validateUpdate: validateDefinitionUpdate,
-  warnings: warningsOf,
+  warnings: formatWarnings,
   // clients can write metadata, including finalizers, through the status, because upstream's reset has no effect
   status: statusView({ prepareForUpdate: defaultStoredVersions, validateUpdate: validateDefinitionStatus }),
   printer: DEFAULT_PRINTER,

@@ -33,9 +33,9 @@ function validateStoredVersions(object: CustomResourceDefinition): FieldError[] 
   const fieldPath = "status.storedVersions";
   if (!stored?.length) return [invalid(fieldPath, stored, "must have at least one stored version")];
   const versions = versionsOf(object);
-  const [known, names] = [new Set(stored), versions.map(({ name }) => name)];
+  const [oldFormats, names] = [new Set(stored), versions.map(({ name }) => name)];
   const [isDuplicate, served, last] = [repeats(names), new Set(names), new Map(stored.map((name, i) => [name, i]))];
-  const missing = versions.filter(({ name, storage }, i) => storage && (!known.has(name) || isDuplicate[i]));
+  const missing = versions.filter(({ name, storage }, i) => storage && (!oldFormats.has(name) || isDuplicate[i]));
   const removed = stored
     .map((name, i) => ({ name, i }))
     .filter(({ name, i }) => last.get(name) === i && !served.has(name));
@@ -115,9 +115,9 @@ export const validateDefinitionStatus = (
 ];
 
 /** Warns about unknown formats, which validation ignores. An update warns only about newly added formats. */
-export function warningsOf(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
-  const known = new Set(old ? unknownFormats(specOf(old.spec)) : []);
+export function formatWarnings(object: CustomResourceDefinition, old?: CustomResourceDefinition): string[] {
+  const oldFormats = new Set(old ? unknownFormats(specOf(old.spec)) : []);
   return unknownFormats(specOf(object.spec)).flatMap((format) =>
-    known.has(format) ? [] : [`unrecognized format ${quote(format)}`],
+    oldFormats.has(format) ? [] : [`unrecognized format ${quote(format)}`],
   );
 }

@@ -89,18 +89,25 @@ export function validateDefaults(root: Structural, path: string, pruned: boolean
     inMetadata: boolean,
   ): void => {
     const isResource = schema.props["x-kubernetes-embedded-resource"] === true;
-    const [own, wrap] = isResource ? [schema, withTypeMeta] : [resource, around];
+    const [resourceSchema, wrap] = isResource ? [schema, withTypeMeta] : [resource, around];
     const inside = inMetadata && !isResource;
     if (hasDefault(schema))
-      out.push(...defaultErrors(schema, `${at}.default`, pruned, inside ? { schema: own, around: wrap } : undefined));
+      out.push(
+        ...defaultErrors(
+          schema,
+          `${at}.default`,
+          pruned,
+          inside ? { schema: resourceSchema, around: wrap } : undefined,
+        ),
+      );
     // Map value schemas (`additionalProperties`) are not checked for defaults.
-    if (schema.items) visit(schema.items, `${at}.items`, own, (value) => wrap([value]), inside);
+    if (schema.items) visit(schema.items, `${at}.items`, resourceSchema, (value) => wrap([value]), inside);
     for (const [name, property] of schema.properties)
       if (!isPlain(property.props))
         visit(
           property,
           `${at}.properties[${name}]`,
-          own,
+          resourceSchema,
           (value) => wrap({ [name]: value }),
           inside || (isResource && IN_METADATA.has(name)),
         );

@@ -21,7 +21,10 @@ import { findUnsupportedField, structuralErrors } from "./structure.js";
 /**
  * Computes the Established condition. Returns undefined once it is true, because later name conflicts do not revoke it.
  */
-function established(definition: CustomResourceDefinition, namesAccepted: boolean): DefinitionCondition | undefined {
+function establishedCondition(
+  definition: CustomResourceDefinition,
+  namesAccepted: boolean,
+): DefinitionCondition | undefined {
   if (isConditionTrue(definition, "Established")) return undefined;
   const condition = (status: "True" | "False", reason: string, message: string): DefinitionCondition => ({
     type: "Established",
@@ -43,7 +46,7 @@ function established(definition: CustomResourceDefinition, namesAccepted: boolea
  * Computes the NonStructuralSchema condition. It applies only to CRDs with `preserveUnknownFields`, because validation
  * rejects non-structural schemas in other CRDs.
  */
-function nonStructural({ spec }: CustomResourceDefinition): DefinitionCondition | undefined {
+function nonStructuralCondition({ spec }: CustomResourceDefinition): DefinitionCondition | undefined {
   const { preserveUnknownFields, versions } = spec;
   if (!preserveUnknownFields) return undefined;
   const texts = ["spec.preserveUnknownFields: Invalid value: true: must be false"];
@@ -67,7 +70,7 @@ const APPROVAL = {
   Approved: { status: "True", reason: "ApprovedAnnotation" },
 } as const;
 
-function approved({ spec, metadata }: CustomResourceDefinition): DefinitionCondition | undefined {
+function approvalCondition({ spec, metadata }: CustomResourceDefinition): DefinitionCondition | undefined {
   const approval = approvalOf(spec.group, metadata);
   return (
     approval && { type: "KubernetesAPIApprovalPolicyConformant", ...APPROVAL[approval.state], message: approval.reason }
@@ -82,12 +85,17 @@ export function planStatus(
 ): CustomResourceDefinitionStatus | undefined {
   const naming = nameDefinition(definition, all);
   const accepted = naming ? naming.condition.status === "True" : isConditionTrue(definition, "NamesAccepted");
-  const schemas = nonStructural(definition);
+  const schemas = nonStructuralCondition(definition);
   const before = conditionsOf(definition);
   // Remove the NonStructuralSchema condition once the schema is fixed.
   const wasFixed = !schemas && conditionOf(definition, "NonStructuralSchema") !== undefined;
   let conditions = wasFixed ? before.filter(({ type }) => type !== "NonStructuralSchema") : before;
-  for (const condition of [naming?.condition, established(definition, accepted), approved(definition), schemas])
+  for (const condition of [
+    naming?.condition,
+    establishedCondition(definition, accepted),
+    approvalCondition(definition),
+    schemas,
+  ])
     if (condition && !isEquivalentCondition(conditionOf(definition, condition.type), condition))
       conditions = withCondition(conditions, condition, now);
   if (!naming && conditions === before) return undefined;

@@ -19,7 +19,7 @@ type JsonPath = (object: unknown) => readonly unknown[];
 /** Compiles a JSONPath, or returns undefined if client-go would reject it. */
 export function jsonPath(text: string): JsonPath | undefined {
   if (jsonPathError(`{${text}}`) !== undefined) return undefined;
-  const run = walk(steps(text));
+  const run = walk(parseSteps(text));
   return (object) => {
     try {
       return run([object]);
@@ -38,7 +38,7 @@ const walk =
 const TERMINATOR = /[ \t\r\n.,[\]$@{}]/;
 
 /** Parses a path whose syntax has already been validated. */
-function steps(text: string): JsonPathStep[] {
+function parseSteps(text: string): JsonPathStep[] {
   const out: JsonPathStep[] = [];
   let rest = text;
   const field = (from: number): void => {
@@ -76,7 +76,7 @@ function steps(text: string): JsonPathStep[] {
           ? constant(Number(word))
           : word === "true" || word === "false"
             ? constant(word === "true")
-            : refuse,
+            : alwaysFail,
       );
       rest = rest.slice(word.length);
     }
@@ -88,7 +88,7 @@ const unquoted = (text: string): string =>
   text.replace(/\\(.)/gs, (_, char: string) => ({ n: "\n", t: "\t", r: "\r" })[char] ?? char);
 
 /** A step that always fails. Used for template keywords such as `range`, which a plain path cannot contain. */
-const refuse: JsonPathStep = () => {
+const alwaysFail: JsonPathStep = () => {
   throw new JsonPathMismatch();
 };
 
@@ -127,7 +127,7 @@ function subscript(text: string): JsonPathStep[] {
     return [(values) => all.flatMap((step) => step(values))];
   }
   const key = /^'([^']*)'$/.exec(text);
-  if (key) return steps(`.${key[1]}`);
+  if (key) return parseSteps(`.${key[1]}`);
   const [, from = "", to, by] = /^(-?\d*)(:-?\d*)?(:-?\d*)?$/.exec(text === "*" ? ":" : text) ?? [];
   const bound = (part: string | undefined): number | undefined =>
     part === undefined || part === ":" ? undefined : Number(part.slice(1));
@@ -163,8 +163,8 @@ function filterEnd(text: string): number {
 
 function filter(text: string): JsonPathStep {
   const sides = /^([^!<>=]+)([!<>=]+)(.+?)$/s.exec(text);
-  const left = walk(steps(sides?.[1] ?? text));
-  const right = sides ? walk(steps(sides[3])) : undefined;
+  const left = walk(parseSteps(sides?.[1] ?? text));
+  const right = sides ? walk(parseSteps(sides[3])) : undefined;
   const passes = (item: unknown): boolean => {
     if (!right) return left([item]).length > 0;
     const found = [left([item]), right([item])];

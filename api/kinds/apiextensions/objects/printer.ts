@@ -35,7 +35,7 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
     });
     cells.push((object, ctx) => {
       const [value] = path(object);
-      return value === undefined ? null : cellOf(value, type, ctx);
+      return value === undefined ? null : formatCell(value, type, ctx);
     });
   }
   return printer(columns, (object, ctx) => [object.metadata.name ?? "", ...cells.map((cell) => cell(object, ctx))]);
@@ -45,15 +45,15 @@ export function customPrinter(definitions: readonly CustomResourceColumnDefiniti
  * Converts the first JSONPath match to a cell. String columns accept any value, while other columns require a matching
  * type.
  */
-function cellOf(value: unknown, type: string, ctx: PrintContext): TableCell {
+function formatCell(value: unknown, type: string, ctx: PrintContext): TableCell {
   if (type === "string") return typeof value === "object" && value !== null ? canonicalJson(value) : printed(value);
   if (typeof value === "number" || typeof value === "bigint")
     return type === "integer" ? Number(toInt64(value)) : type === "number" ? Number(value) : null;
   if (typeof value === "boolean") return type === "boolean" ? value : null;
-  return type === "date" && typeof value === "string" ? ageOf(value, ctx) : null;
+  return type === "date" && typeof value === "string" ? formatAge(value, ctx) : null;
 }
 
-function ageOf(text: string, { now }: PrintContext): string {
+function formatAge(text: string, { now }: PrintContext): string {
   if (text === "" || text === "null") return "<unknown>";
   try {
     return translateTimestampSince(now, canonicalTime(text));

@@ -11,7 +11,7 @@ import { type CompiledRule, compileRules, type Runnable } from "./compile.js";
 import { escapeName } from "./escape.js";
 import { findSchemasWithRules, type SchemasWithRules } from "./find-rules.js";
 import { type DeclType, declaredType, isEmbedded } from "./types.js";
-import { usesOf } from "./uses.js";
+import { collectFieldUses } from "./uses.js";
 import { createValueReader, plainValue } from "./values.js";
 
 /** A node's compiled rules, and the function that converts its values to CEL. */
@@ -39,7 +39,7 @@ function rulesOf(from: Structural, node: Structural, declared: DeclType, isResou
         LIST_TYPE_OPERATORS.has(name) && children(call).some((arg) => !SCALARS.has(typeText(facts.typeOf(arg)))),
     ),
   );
-  const uses = usesOf(
+  const uses = collectFieldUses(
     checked.map(({ tree }) => tree),
     ["self", "oldSelf"],
   );

@@ -32,7 +32,7 @@ export interface CompiledRule<E extends Runnable = Runnable> {
 /** The type name of `self`. Upstream puts the current time in it, so that no rule depends on the name. */
 const SELF_TYPE = "selfType";
 
-function environmentOf(declared: DeclType, optionalOld: boolean): CelEnvironment {
+function createEnvironment(declared: DeclType, optionalOld: boolean): CelEnvironment {
   const names = new TypeNames();
   const self = formatType(names.typeAtPath(SELF_TYPE, declared));
   return new CelEnvironment({
@@ -86,7 +86,7 @@ function compile(environment: CelEnvironment, text: string, wanted: "bool" | "st
 }
 
 /** Converts a rule's fieldPath to the notation of error messages, such as `spec.labels[key]`. */
-function fieldOf(path: string | undefined, node: Structural): string {
+function formatFieldPath(path: string | undefined, node: Structural): string {
   if (!path) return "";
   const found = fieldPath(path, node);
   if ("error" in found) return "";
@@ -103,7 +103,7 @@ export function compileRules(
   return rules.map((source) => {
     const { rule = "", messageExpression = "", optionalOldSelf = false } = source;
     if (rule.trim() === "") return { source, rule: undefined, message: undefined, usesOld: false, field: "" };
-    const environment = environments.get(optionalOldSelf) ?? environmentOf(declared, optionalOldSelf);
+    const environment = environments.get(optionalOldSelf) ?? createEnvironment(declared, optionalOldSelf);
     environments.set(optionalOldSelf, environment);
     const compiled = compile(environment, rule, "bool");
     const failed = "error" in compiled;
@@ -112,7 +112,7 @@ export function compileRules(
       rule: compiled,
       message: failed || messageExpression === "" ? undefined : compile(environment, messageExpression, "string"),
       usesOld: !failed && compiled.program.variables.includes("oldSelf"),
-      field: failed ? "" : fieldOf(source.fieldPath, node),
+      field: failed ? "" : formatFieldPath(source.fieldPath, node),
     };
   });
 }

@@ -29,9 +29,9 @@ export function findSchemasWithRules(schema: Structural): SchemasWithRules {
   let any = false;
   const visit = (node: Structural): boolean => {
     const { props, properties, additional, items } = node;
-    const own = hasDirectRules(props);
-    any ||= own;
-    let found = own || containsRules(props.allOf);
+    const hasOwnRules = hasDirectRules(props);
+    any ||= hasOwnRules;
+    let found = hasOwnRules || containsRules(props.allOf);
     for (const property of properties.values()) if (visit(property)) found = true;
     if (typeof additional === "object" && visit(additional)) found = true;
     if (items && visit(items)) found = true;

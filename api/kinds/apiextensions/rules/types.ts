@@ -144,13 +144,13 @@ export const sizesOf =
 
 /** Names object types by their path. Types are registered lazily, as rules refer to them. */
 export class TypeNames {
-  private readonly known = new Map<string, DeclType>();
+  private readonly objectTypes = new Map<string, DeclType>();
 
   /** Returns the type of the value at a path. */
   typeAtPath(path: string, declared: DeclType): CelType {
     const { element, fields } = declared;
     if (fields) {
-      this.known.set(path, declared);
+      this.objectTypes.set(path, declared);
       return structType(path);
     }
     if (!element) return declared.type;
@@ -160,7 +160,7 @@ export class TypeNames {
   }
 
   readonly provider: TypeProvider = (name) => {
-    const fields = this.known.get(name)?.fields;
+    const fields = this.objectTypes.get(name)?.fields;
     if (!fields) return undefined;
     return {
       field: (field) => {

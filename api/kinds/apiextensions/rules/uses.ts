@@ -22,7 +22,7 @@ class FieldUses implements Use {
 }
 
 /** Collects the fields that the expressions read from `variables`, which all have the same type. */
-export function usesOf(trees: readonly Expr[], variables: readonly string[]): Use {
+export function collectFieldUses(trees: readonly Expr[], variables: readonly string[]): Use {
   const root = new FieldUses();
   /** Resolves a chain of field selections to its node in the usage tree. */
   const useOf = (e: Expr): FieldUses | undefined => {

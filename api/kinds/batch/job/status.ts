@@ -41,7 +41,7 @@ function validateIndexesFormat(text: string, completions: number): string | unde
 }
 
 /** Determines which parts of the status an update changes. */
-function changesOf(status: JobStatus, old: JobStatus) {
+function detectChanges(status: JobStatus, old: JobStatus) {
   const condition = (type: string): boolean =>
     isConditionTrue(status.conditions, type) !== isConditionTrue(old.conditions, type);
   return {
@@ -61,7 +61,7 @@ function changesOf(status: JobStatus, old: JobStatus) {
   };
 }
 
-type Changes = ReturnType<typeof changesOf>;
+type Changes = ReturnType<typeof detectChanges>;
 
 function validateTimes(status: JobStatus, changed: Changes): FieldError[] {
   const out: FieldError[] = [];
@@ -191,7 +191,7 @@ function validateStatus(spec: JobSpec, status: JobStatus, changed: Changes): Fie
 export function validateJobStatusUpdate(job: Job, oldJob: Job): FieldError[] {
   const spec = job.spec;
   const [status, old]: [JobStatus, JobStatus] = [job.status ?? {}, oldJob.status ?? {}];
-  const changed = changesOf(status, old);
+  const changed = detectChanges(status, old);
   const out = [
     ...validateKubeObjectMetaUpdate(job.metadata, oldJob.metadata),
     ...validateStatus(spec, status, changed),

@@ -3,7 +3,7 @@ import { AGE_COLUMN, column, humanDuration, objectPrinter } from "../../printing
 import type { CertificateSigningRequest } from "../../schema/api/certificates.v1.js";
 
 /** Formats a CSR's status. Denied takes precedence over Approved, and Failed and Issued are appended. */
-function statusOf(object: CertificateSigningRequest): string {
+function formatStatus(object: CertificateSigningRequest): string {
   const types = new Set((object.status?.conditions ?? []).map((c) => c.type));
   const decided = types.has("Denied") ? "Denied" : types.has("Approved") ? "Approved" : "Pending";
   return `${decided}${types.has("Failed") ? ",Failed" : ""}${object.status?.certificate ? ",Issued" : ""}`;
@@ -29,6 +29,6 @@ export const certificateSigningRequestPrinter = objectPrinter<CertificateSigning
     o.spec?.signerName || "<none>",
     o.spec?.username ?? "",
     typeof o.spec?.expirationSeconds === "number" ? humanDuration(o.spec.expirationSeconds * 1000) : "<none>",
-    statusOf(o),
+    formatStatus(o),
   ],
 );

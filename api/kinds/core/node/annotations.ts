@@ -32,7 +32,7 @@ const TAINT_FIELDS = {
 } as const;
 
 /** Parses the taints annotation, or returns an error message. */
-function taintsOf(text: string): Taint[] | string {
+function parseTaints(text: string): Taint[] | string {
   const taints = readGoStructs<Partial<Taint>>(text, "core.Taint", TAINT_FIELDS);
   return typeof taints === "string" ? taints : taints.map((taint) => ({ key: "", value: "", effect: "", ...taint }));
 }
@@ -60,7 +60,7 @@ export function validateNodeAnnotations(
   annotations: Readonly<Record<string, string>>,
   validateTaints: (taints: readonly Taint[], path: string) => FieldError[],
 ): FieldError[] {
-  const taints = annotations[TAINTS] ? taintsOf(annotations[TAINTS]) : [];
+  const taints = annotations[TAINTS] ? parseTaints(annotations[TAINTS]) : [];
   return [
     ...(typeof taints === "string" ? [invalid(PATH, TAINTS, taints)] : validateTaints(taints, `${PATH}.${TAINTS}`)),
     ...(annotations[AVOID_PODS] ? validateAvoidPods(annotations[AVOID_PODS]) : []),

@@ -94,7 +94,7 @@ export function validatePodAnnotationsUpdate(
 }
 
 /** Checks that a seccomp or AppArmor annotation names the same profile as the corresponding field. */
-function mismatch(
+function validateProfileMatch(
   annotation: string,
   field: SeccompProfile | AppArmorProfile,
   path: string,
@@ -123,13 +123,23 @@ export function validateSeccompMatch(annotations: PodAnnotations, spec: PodSpec,
   const ofPod = annotations[SECCOMP_POD];
   if (spec.securityContext?.seccompProfile && ofPod !== undefined)
     out.push(
-      ...mismatch(ofPod, spec.securityContext.seccompProfile, `${path}.securityContext.seccompProfile`, "seccomp"),
+      ...validateProfileMatch(
+        ofPod,
+        spec.securityContext.seccompProfile,
+        `${path}.securityContext.seccompProfile`,
+        "seccomp",
+      ),
     );
   for (const [c, at] of visitContainers(spec, path)) {
     const annotation = annotations[SECCOMP_CONTAINER_PREFIX + c.name];
     if (c.securityContext?.seccompProfile && annotation !== undefined)
       out.push(
-        ...mismatch(annotation, c.securityContext.seccompProfile, `${at}.securityContext.seccompProfile`, "seccomp"),
+        ...validateProfileMatch(
+          annotation,
+          c.securityContext.seccompProfile,
+          `${at}.securityContext.seccompProfile`,
+          "seccomp",
+        ),
       );
   }
   return out;
@@ -143,7 +153,7 @@ export function validateAppArmorMatch(annotations: PodAnnotations, spec: PodSpec
     const profile = c.securityContext?.appArmorProfile ?? spec.securityContext?.appArmorProfile;
     const annotation = annotations[APPARMOR_PREFIX + c.name];
     if (profile && annotation !== undefined)
-      out.push(...mismatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
+      out.push(...validateProfileMatch(annotation, profile, `${at}.securityContext.appArmorProfile`, "apparmor"));
   }
   return out;
 }

@@ -13,7 +13,7 @@ type OpTag = "equal" | "replace" | "delete" | "insert";
 type OpCode = readonly [tag: OpTag, i1: number, i2: number, j1: number, j2: number];
 
 /** Returns the positions of each line in `b`, without popular lines. */
-function anchors(b: readonly string[]): Map<string, number[]> {
+function indexLines(b: readonly string[]): Map<string, number[]> {
   const positions = new Map<string, number[]>();
   for (const [j, line] of b.entries()) {
     const list = positions.get(line);
@@ -59,7 +59,7 @@ function longestMatch({ a, b, at }: ComparedLines, alo: number, ahi: number, blo
 }
 
 function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
-  const lines: ComparedLines = { a, b, at: anchors(b) };
+  const lines: ComparedLines = { a, b, at: indexLines(b) };
   const matches: DiffMatch[] = [];
   const collect = (alo: number, ahi: number, blo: number, bhi: number): void => {
     const m = longestMatch(lines, alo, ahi, blo, bhi);
@@ -91,7 +91,7 @@ function opCodes(a: readonly string[], b: readonly string[]): OpCode[] {
 }
 
 /** Groups changes into hunks with `n` lines of context. */
-function grouped(codes: OpCode[], n: number): OpCode[][] {
+function groupIntoHunks(codes: OpCode[], n: number): OpCode[][] {
   const first = codes[0];
   if (first?.[0] === "equal")
     codes[0] = ["equal", Math.max(first[1], first[2] - n), first[2], Math.max(first[3], first[4] - n), first[4]];
@@ -128,7 +128,7 @@ export function unifiedDiff(from: string, to: string, context = 3): string {
   const a = from.split("\n");
   const b = to.split("\n");
   let out = "";
-  for (const group of grouped(opCodes(a, b), context)) {
+  for (const group of groupIntoHunks(opCodes(a, b), context)) {
     const first = group[0];
     const last = group[group.length - 1];
     out += `@@ -${range(first[1], last[2])} +${range(first[3], last[4])} @@\n`;

@@ -43,7 +43,7 @@ export const INTERNAL_TYPES: Readonly<Record<string, string>> = {
 };
 
 const GROUPS = ["core", "apps", "batch", "discovery", "flowcontrol", "networking", "policy", "resource"];
-const SCALARS: Readonly<Record<string, string>> = {
+const SCALAR_TYPE_CODES: Readonly<Record<string, string>> = {
   string: "s",
   bool: "b",
   Quantity: "q",
@@ -53,10 +53,10 @@ const SCALARS: Readonly<Record<string, string>> = {
   RawExtension: "r",
 };
 
-function typeOf(ref: TypeRef, pointer = false): string {
-  if (ref.k === "list") return `[]${typeOf(ref.of)}`;
-  if (ref.k === "map") return `{}${typeOf(ref.of)}`;
-  if (ref.k !== "struct") return `${pointer ? "?" : ""}${SCALARS[ref.name] ?? "n"}`;
+function toTypeCode(ref: TypeRef, pointer = false): string {
+  if (ref.k === "list") return `[]${toTypeCode(ref.of)}`;
+  if (ref.k === "map") return `{}${toTypeCode(ref.of)}`;
+  if (ref.k !== "struct") return `${pointer ? "?" : ""}${SCALAR_TYPE_CODES[ref.name] ?? "n"}`;
   const name = bareName(ref.name);
   return name === "LabelSelector" ? "j" : `${pointer ? "*" : ""}${name}`;
 }
@@ -67,7 +67,7 @@ export function internalFields(type: string): readonly InternalField[] {
   if (different === undefined) {
     const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
     return mustStruct(`io.k8s.api.${group}.v1.${type}`).fields.map(({ go, name, type: ref, pointer }) =>
-      name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: typeOf(ref, pointer) },
+      name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: toTypeCode(ref, pointer) },
     );
   }
   return different.split(" ").map((part) => {

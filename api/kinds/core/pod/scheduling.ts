@@ -238,7 +238,7 @@ export function validateAffinity(
 const TAINT_EFFECTS = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** Validates the value of an Lt or Gt toleration: a canonical decimal that fits in an int64. */
-function decimalInteger(value: string): string[] {
+function validateDecimalInteger(value: string): string[] {
   const out: string[] = [];
   if (value === "") out.push("must be non-empty");
   else if (!/^(0|-?[1-9]\d*)$/.test(value)) out.push("must be a valid decimal integer in canonical form");
@@ -285,7 +285,7 @@ export function validateTolerations(
       case "Gt":
         if (!options.allowTaintTolerationComparisonOperators)
           out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists", "Lt", "Gt"]));
-        else for (const text of decimalInteger(value)) out.push(invalid(`${itemPath}.value`, value, text));
+        else for (const text of validateDecimalInteger(value)) out.push(invalid(`${itemPath}.value`, value, text));
         break;
       default:
         out.push(notSupported(`${itemPath}.operator`, operator, ["Equal", "Exists"]));
@@ -377,9 +377,9 @@ export function validateOnlyDeletedSchedulingGates(
   old: PodSpec["schedulingGates"],
   path: string,
 ): FieldError[] {
-  const known = new Set((old ?? []).map((g) => g.name ?? ""));
+  const oldNames = new Set((old ?? []).map((g) => g.name ?? ""));
   const added = new Map<string, number>();
-  for (const [i, gate] of (next ?? []).entries()) if (!known.has(gate.name ?? "")) added.set(gate.name ?? "", i);
+  for (const [i, gate] of (next ?? []).entries()) if (!oldNames.has(gate.name ?? "")) added.set(gate.name ?? "", i);
   return [...added].map(([name, i]) =>
     forbidden(`${path}[${i}].name`, `only deletion is allowed, but found new scheduling gate '${name}'`),
   );

@@ -66,7 +66,7 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
  * Copies the requested resources and resize policies onto the stored containers. Returns undefined if containers were
  * reordered, which validation reports.
  */
-function resizable(
+function applyResize(
   next: readonly Container[] | undefined,
   old: readonly Container[] | undefined,
 ): Container[] | undefined {
@@ -90,9 +90,9 @@ function prepareResize(object: Pod, old: Pod): void {
     (spec.initContainers?.length ?? 0) === (stored.initContainers?.length ?? 0);
   // If the number of containers changed, leave the request as it is, so that validation rejects it.
   if (sameCount) {
-    const next: PodSpec = { ...stored, containers: resizable(spec.containers, stored.containers) ?? spec.containers };
+    const next: PodSpec = { ...stored, containers: applyResize(spec.containers, stored.containers) ?? spec.containers };
     if (stored.initContainers)
-      next.initContainers = resizable(spec.initContainers, stored.initContainers) ?? spec.initContainers;
+      next.initContainers = applyResize(spec.initContainers, stored.initContainers) ?? spec.initContainers;
     if (spec.resources) next.resources = spec.resources;
     else delete next.resources;
     object.spec = next;

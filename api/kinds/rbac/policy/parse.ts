@@ -30,18 +30,18 @@ export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** Builds fresh copies of the default roles, followed by the default bindings. */
 export function bootstrapPolicy(): RbacObject[] {
-  const roles = rolesOf(ROLES);
+  const roles = parseRoles(ROLES);
   const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));
   return [
     ...roles,
-    ...lines(BINDINGS).map(bindingOf),
+    ...lines(BINDINGS).map(parseBinding),
     ...controllers.map((r) => controllerBinding(r.metadata.name as string)),
   ];
 }
 
 const lines = (text: string): string[] => text.trim().split("\n");
 
-function headOf(
+function parseHeading(
   title: string,
   kinds: readonly [cluster: string, namespaced: string],
   labels: Record<string, string> = {},
@@ -59,17 +59,21 @@ function headOf(
   };
 }
 
-function rolesOf(table: string): RbacObject[] {
+function parseRoles(table: string): RbacObject[] {
   const out: RbacObject[] = [];
   for (const line of lines(table)) {
     if (line.startsWith(" ")) {
-      out.at(-1)?.rules?.push(ruleOf(line.trim()));
+      out.at(-1)?.rules?.push(parseRule(line.trim()));
       continue;
     }
     const [title = "", ...marks] = line.split(" ");
     const named = (mark: string): string[] =>
       marks.filter((m) => m.startsWith(mark)).map((m) => AGGREGATE + m.slice(1));
-    const role = headOf(title, ["ClusterRole", "Role"], Object.fromEntries(named("+").map((label) => [label, "true"])));
+    const role = parseHeading(
+      title,
+      ["ClusterRole", "Role"],
+      Object.fromEntries(named("+").map((label) => [label, "true"])),
+    );
     role.rules = [];
     const selectors = named("<").map((label) => ({ matchLabels: { [label]: "true" } }));
     if (selectors.length) role.aggregationRule = { clusterRoleSelectors: selectors };
@@ -78,14 +82,14 @@ function rolesOf(table: string): RbacObject[] {
   return out;
 }
 
-function ruleOf(line: string): PolicyRule {
+function parseRule(line: string): PolicyRule {
   // names may contain colons; the separator is a colon and a space
   const colon = line.lastIndexOf(": ");
   const space = line.indexOf(" ");
-  const verbs = listOf(VERBS, line.slice(colon + 2), " ");
+  const verbs = expandAliases(VERBS, line.slice(colon + 2), " ");
   const groups = line.slice(0, space);
   if (groups === "urls") return { verbs, nonResourceURLs: line.slice(space + 1, colon).split(",") };
-  const apiGroups = listOf(GROUPS, groups, ",");
+  const apiGroups = expandAliases(GROUPS, groups, ",");
   const names = line.indexOf("(");
   if (names < 0) return { verbs, apiGroups, resources: line.slice(space + 1, colon).split(",") };
   return {
@@ -96,20 +100,20 @@ function ruleOf(line: string): PolicyRule {
   };
 }
 
-const listOf = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
+const expandAliases = (words: Readonly<Record<string, string[]>>, text: string, separator: string): string[] =>
   words[text] ?? text.split(separator);
 
-function bindingOf(line: string): RbacObject {
+function parseBinding(line: string): RbacObject {
   const [head = "", subjects] = line.split(" = ");
   const [title = "", role] = head.split(" -> ");
-  return binding(title, role, (subjects?.split(", ") ?? []).map(subjectOf));
+  return binding(title, role, (subjects?.split(", ") ?? []).map(parseSubject));
 }
 
 const controllerBinding = (name: string): RbacObject =>
   binding(name, undefined, [{ kind: "ServiceAccount", name: name.slice(CONTROLLER.length), namespace: "kube-system" }]);
 
 function binding(title: string, role: string | undefined, subjects: Subject[]): RbacObject {
-  const object = headOf(title, ["ClusterRoleBinding", "RoleBinding"]);
+  const object = parseHeading(title, ["ClusterRoleBinding", "RoleBinding"]);
   if (subjects.length) object.subjects = subjects;
   object.roleRef = {
     apiGroup: RBAC_GROUP,
@@ -119,7 +123,7 @@ function binding(title: string, role: string | undefined, subjects: Subject[]): 
   return object;
 }
 
-function subjectOf(text: string): Subject {
+function parseSubject(text: string): Subject {
   const [kind = "", name = ""] = text.split(" ");
   if (kind !== "account") return { kind: kind === "user" ? "User" : "Group", apiGroup: RBAC_GROUP, name };
   const [namespace = "", account = ""] = name.split("/");

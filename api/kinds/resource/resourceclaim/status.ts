@@ -175,8 +175,8 @@ function validateReservations(object: ResourceClaim, old: ResourceClaim): FieldE
   if (!object.status?.allocation)
     return [forbidden("status.reservedFor", "may not be specified when `allocated` is not set")];
   if (!object.metadata.deletionTimestamp) return [];
-  const known = new Set((old.status?.reservedFor ?? []).map(consumerKey));
-  if (consumers.every((consumer) => known.has(consumerKey(consumer)))) return [];
+  const oldConsumers = new Set((old.status?.reservedFor ?? []).map(consumerKey));
+  if (consumers.every((consumer) => oldConsumers.has(consumerKey(consumer)))) return [];
   return [
     forbidden(
       "status.reservedFor",

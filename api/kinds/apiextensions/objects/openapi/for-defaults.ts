@@ -8,8 +8,8 @@ const results = new WeakSet<JSONSchemaProps>();
  * Source: Structural.ToKubeOpenAPI; objects are validated with what NewSchemaValidator makes of the definition.
  */
 export function defaultsSchema(props: JSONSchemaProps): JSONSchemaProps {
-  const known = cache.get(props);
-  if (known) return known;
+  const cached = cache.get(props);
+  if (cached) return cached;
   const { "x-kubernetes-int-or-string": _, ...out } = props;
   const { properties, items, additionalProperties, not } = out;
   if (properties)

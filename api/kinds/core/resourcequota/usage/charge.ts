@@ -42,14 +42,14 @@ export function chargeQuotas(
   evaluator: QuotaEvaluator,
   quotas: readonly ResourceQuota[],
   request: QuotaRequest,
-  facts: QuotaEvaluationContext,
+  context: QuotaEvaluationContext,
 ): Charge[] | QuotaDenial {
   if (!evaluator.handles(request)) return [];
   const { object, old } = request;
   const matching: ResourceQuota[] = [];
   for (const quota of quotas) {
     const hard = listOf(quota.status?.hard);
-    const measured = evaluator.matching(Object.keys(hard), facts);
+    const measured = evaluator.matching(Object.keys(hard), context);
     if (measured.length === 0 || !coveredBy(evaluator, quota.spec, object)) continue;
     const missing = evaluator.missing?.(measured, object);
     if (missing !== undefined) return { refused: `failed quota: ${quota.metadata.name}: ${missing}` };
@@ -57,11 +57,11 @@ export function chargeQuotas(
       return { refused: `status unknown for quota: ${quota.metadata.name}, resources: ${measured.sort().join(",")}` };
     matching.push(quota);
   }
-  const usage = evaluator.usage(object, facts);
+  const usage = evaluator.usage(object, context);
   const negative = Object.keys(usage).filter((name) => signQuantity(usage[name]) < 0);
   if (negative.length > 0) return { refused: `quota usage is negative for resource(s): ${negative.sort().join(",")}` };
   // Usage of the old object is already charged to the quotas that matched it.
-  const increase = old ? subtractLists(usage, evaluator.usage(old, facts)) : usage;
+  const increase = old ? subtractLists(usage, evaluator.usage(old, context)) : usage;
   const charges: Charge[] = [];
   for (const quota of matching) {
     const hard = listOf(quota.status?.hard);

@@ -33,12 +33,12 @@ export interface QuotaEvaluator<T extends ApiObject = ApiObject> {
   /** Whether the request can change quota usage. */
   handles(request: QuotaRequest<T>): boolean;
   /** Returns the resources of a quota that this evaluator measures. */
-  matching(names: readonly string[], facts: QuotaEvaluationContext): string[];
+  matching(names: readonly string[], context: QuotaEvaluationContext): string[];
   /** Returns an error message if the object lacks a value that the quota requires. */
   missing?(required: readonly string[], object: T): string | undefined;
   /** Whether a scope matches the object. Without this function no scope matches. */
   inScope?(scope: ScopeRequirement, object: T): boolean;
-  usage(object: T, facts: QuotaEvaluationContext): ResourceList;
+  usage(object: T, context: QuotaEvaluationContext): ResourceList;
 }
 
 /** Returns an object count quota name, such as `count/pods` or `count/deployments.apps`. */

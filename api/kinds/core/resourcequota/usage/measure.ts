@@ -21,18 +21,18 @@ export interface QuotaResource {
 export function calculateUsage(
   spec: Partial<ResourceQuotaSpec>,
   resources: readonly QuotaResource[],
-  facts: QuotaEvaluationContext,
+  context: QuotaEvaluationContext,
 ): ResourceList {
   const hard = Object.keys(spec.hard ?? {});
   // Sums are formatted once, at the end: a namespace may have thousands of pods.
   const used = new Map<string, Quantity>();
   for (const { evaluator, objects } of resources) {
-    const names = evaluator.matching(hard, facts);
+    const names = evaluator.matching(hard, context);
     if (names.length === 0) continue;
     for (const name of names) if (!used.has(name)) used.set(name, ZERO);
     for (const object of objects()) {
       if (!coveredBy(evaluator, spec, object)) continue;
-      const usage = evaluator.usage(object, facts);
+      const usage = evaluator.usage(object, context);
       for (const name of names)
         if (usage[name] !== undefined) used.set(name, addQuantity(used.get(name) as Quantity, usage[name]));
     }

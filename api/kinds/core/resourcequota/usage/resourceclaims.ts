@@ -33,16 +33,16 @@ const MAX_DEVICES = 32;
 const created = (o: ResourceClaim): number => Date.parse(o.metadata.creationTimestamp ?? "") || 0;
 
 /** Returns the extended resource of a device class, or "" for none. */
-const extendedResourceOf = (facts: QuotaEvaluationContext, className: string): string =>
-  facts.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
+const extendedResourceOf = (context: QuotaEvaluationContext, className: string): string =>
+  context.deviceClasses().find((c) => c.metadata.name === className)?.spec?.extendedResourceName ?? "";
 
 /** Whether any device class provides a resource, through its extendedResourceName or its implicit resource name. */
-const isDeviceResource = (facts: QuotaEvaluationContext, resource: string): boolean =>
-  facts
+const isDeviceResource = (context: QuotaEvaluationContext, resource: string): boolean =>
+  context
     .deviceClasses()
     .some((c) => c.spec?.extendedResourceName === resource || `requests.${resource}` === IMPLICIT + c.metadata.name);
 
-const devicesOf = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
+const countDevices = ({ allocationMode, count }: Partial<ExactDeviceRequest & DeviceSubRequest>): number =>
   allocationMode === "ExactCount" ? (count ?? 0) : allocationMode === "All" ? MAX_DEVICES : 0;
 
 /**
@@ -52,10 +52,10 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
   const out = new Map<string, number>();
   if (firstAvailable?.length) {
     for (const sub of firstAvailable) {
-      const n = devicesOf(sub);
+      const n = countDevices(sub);
       if (n > (out.get(sub.deviceClassName ?? "") ?? 0)) out.set(sub.deviceClassName ?? "", n);
     }
-  } else if (exactly) out.set(exactly.deviceClassName ?? "", devicesOf(exactly));
+  } else if (exactly) out.set(exactly.deviceClassName ?? "", countDevices(exactly));
   return out;
 }
 
@@ -63,16 +63,16 @@ function devicesByClass({ exactly, firstAvailable }: DeviceRequest): Map<string,
  * For a claim that backs a pod's extended resources, returns the usage already charged to that pod. Verifies that the
  * claim belongs to the pod.
  */
-function chargedToPod(claim: ResourceClaim, facts: QuotaEvaluationContext): ResourceList {
+function chargedToPod(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
   const { annotations, ownerReferences, namespace = "", name } = claim.metadata;
   const owner = ownerReferences?.find((ref) => ref.controller);
   if (annotations?.[EXTENDED_CLAIM] !== "true" || owner?.kind !== "Pod" || owner.apiVersion !== "v1") return {};
-  const pod = facts.pod(namespace, owner.name);
+  const pod = context.pod(namespace, owner.name);
   if (pod?.metadata.uid !== owner.uid) return {};
   const claimName: string | undefined = pod.status?.extendedResourceClaimStatus?.resourceClaimName;
-  if (claimName !== undefined) return claimName === name ? podUsage(pod, facts.now) : {};
+  if (claimName !== undefined) return claimName === name ? podUsage(pod, context.now) : {};
   // The pod's status does not name its claim yet, so its oldest claim counts.
-  const podClaims = facts
+  const podClaims = context
     .resourceClaims(namespace)
     .filter(
       (c) =>
@@ -81,19 +81,19 @@ function chargedToPod(claim: ResourceClaim, facts: QuotaEvaluationContext): Reso
     );
   const earlier = (c: ResourceClaim): boolean =>
     created(c) < created(claim) || (created(c) === created(claim) && (c.metadata.name ?? "") < (name ?? ""));
-  return podClaims.some(earlier) ? {} : podUsage(pod, facts.now);
+  return podClaims.some(earlier) ? {} : podUsage(pod, context.now);
 }
 
-function usage(claim: ResourceClaim, facts: QuotaEvaluationContext): ResourceList {
+function usage(claim: ResourceClaim, context: QuotaEvaluationContext): ResourceList {
   const out: Record<string, string> = { [COUNT]: "1" };
   for (const request of claim.spec?.devices?.requests ?? [])
     for (const [className, n] of devicesByClass(request))
       out[className + DEVICES] = formatQuantity(addQuantity(out[className + DEVICES] ?? "0", n));
-  const charged = chargedToPod(claim, facts);
+  const charged = chargedToPod(claim, context);
   for (const [name, amount] of Object.entries(out)) {
     const className = name.endsWith(DEVICES) ? name.slice(0, -DEVICES.length) : "";
     if (!className) continue;
-    const extended = extendedResourceOf(facts, className);
+    const extended = extendedResourceOf(context, className);
     for (const alias of [IMPLICIT + className, ...(extended ? [`requests.${extended}`] : [])]) {
       const rest = charged[alias] === undefined ? amount : formatQuantity(subQuantity(amount, charged[alias]));
       if (signQuantity(rest) > 0)
@@ -107,13 +107,13 @@ export const resourceClaimEvaluator: QuotaEvaluator<ResourceClaim> = {
   group: GROUP,
   resource: "resourceclaims",
   handles: ({ subresource }) => subresource === "",
-  matching: (names, facts) =>
+  matching: (names, context) =>
     names.filter(
       (name) =>
         name === COUNT ||
         name.endsWith(DEVICES) ||
-        (name.startsWith(IMPLICIT) && extendedResourceOf(facts, name.slice(IMPLICIT.length)) !== "") ||
-        (isExtendedQuotaName(name) && isDeviceResource(facts, name.slice("requests.".length))),
+        (name.startsWith(IMPLICIT) && extendedResourceOf(context, name.slice(IMPLICIT.length)) !== "") ||
+        (isExtendedQuotaName(name) && isDeviceResource(context, name.slice("requests.".length))),
     ),
   usage,
 };
