@@ -10,20 +10,22 @@ let onBrokenPipe = (): void => process.exit();
 export function exitOnBrokenPipe(): void {
   for (const stream of [process.stdout, process.stderr])
     stream.on("error", (error: NodeJS.ErrnoException) => {
-      // a warning that does not fit on the disk must not end a cluster
+      // Failing to write a warning to a full disk must not stop the cluster.
       if (stream === process.stderr && (error.code === "ENOSPC" || error.code === "EDQUOT")) return;
       if (error.code !== "EPIPE") throw error;
       onBrokenPipe();
     });
 }
 
-/** For a command that must shut down gracefully: resolves when its output is no longer read. */
+/** Resolves when the output pipe closes. Replaces the default exit, for commands that must shut down gracefully. */
 export const untilBrokenPipe = (): Promise<void> =>
   new Promise((resolve) => {
     onBrokenPipe = resolve;
   });
 
-/** Prints an empty line after the last output, because only a write shows that the reader of a pipe has ended. */
+/**
+ * Prints an empty line after a delay if stdout is a pipe, because a closed pipe can be detected only by writing to it.
+ */
 export function probePipe(): void {
   if (fstatSync(1).isFIFO()) setTimeout(() => print(""), PROBE_DELAY_MS).unref();
 }

@@ -61,7 +61,8 @@ function formatReport({ workloads, findings }: CheckReport, passed: boolean): st
   const count = (severity: Finding["severity"]): string =>
     pluralize(findings.filter((finding) => finding.severity === severity).length, severity);
   return [
-    // most containers of a chart get such a note, and all have the same fix
+    // Print only the first line of "not run" notes, because most of a chart's containers get one and the advice is
+    // always the same.
     ...findings.flatMap((finding) =>
       formatFinding(finding, inEnglish).slice(0, finding.code === NOT_RUN ? 1 : undefined),
     ),

@@ -4,7 +4,7 @@ import { print } from "./print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "./target.js";
 
 interface ClockStatus {
-  /** RFC 3339. */
+  /** The cluster's current time, in RFC 3339 format. */
   readonly now: string;
   readonly clock: "manual" | "real" | "skipping";
   readonly movedMs?: number;

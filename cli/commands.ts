@@ -1,4 +1,4 @@
-/** The commands in the order of the help. Each is loaded on demand, so that it does not wait for the others. */
+/** Lists the CLI commands in help order. Each command is loaded on demand, to keep startup fast. */
 import { Command } from "commander";
 import { UserError } from "../client/user-error.js";
 import { HELP_LAYOUT } from "./help.js";
@@ -64,21 +64,21 @@ Examples:
 `;
 
 /**
- * An empty argument is usually an unset shell variable. As a name it could select every object, and as a folder the
- * working directory.
+ * Rejects empty arguments, which usually come from unset shell variables. An empty name could select every object, and
+ * an empty path would mean the working directory.
  */
 function refuseEmptyArguments(_top: Command, command: Command): void {
   if (command.opts().state === "") throw new UserError("--state may not be empty");
   for (const [i, argument] of command.registeredArguments.entries()) {
-    // the user's own command is passed on as it is
+    // The user's command line may contain empty arguments.
     if (!argument.required || argument.name() === "command") continue;
     if ([command.processedArgs[i]].flat().includes("")) throw new UserError(`<${argument.name()}> may not be empty`);
   }
 }
 
 /**
- * The last value of a repeated option wins, which surprises those who know `kubectl apply -f a -f b`. Options that can
- * be repeated have their own parser.
+ * Warns when a single-path option is repeated. Only the last value is used, unlike in `kubectl apply -f a -f b`.
+ * Options with a custom parser may be repeatable, so they are skipped.
  */
 function warnOfIgnoredFiles(command: Command): Command {
   for (const option of command.options) {
@@ -105,7 +105,7 @@ export async function commandsFor(commandName = ""): Promise<readonly Command[]>
   );
 }
 
-/** The `mockube` program, with the commands for this first word. */
+/** Creates the `mockube` program, loading only the commands that `commandName` needs. */
 export async function createProgram(commandName?: string): Promise<Command> {
   const program = new Command("mockube")
     .description(

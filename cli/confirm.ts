@@ -8,7 +8,7 @@ export const isInteractive = (): boolean => process.stdin.isTTY && process.stder
 /** Asks the user for confirmation. Throws `refusal` unless the answer is yes. */
 export async function confirm(question: string, refusal = "nothing was written"): Promise<void> {
   const terminal = createInterface({ input: process.stdin, output: process.stderr });
-  // Ctrl-C is a no
+  // Treat Ctrl-C as "no".
   const answer = await new Promise<string>((resolve) => {
     terminal.on("close", () => resolve(""));
     void terminal.question(sanitizeLine(`${question} [y/N] `)).then(resolve);

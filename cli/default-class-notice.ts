@@ -4,7 +4,7 @@ import type { Informers } from "../client/index.js";
 import { CLAIMS, CLASSES, type PersistentVolumeClaim, type StorageClass } from "../controllers/volume/api.js";
 import { defaultClassCommand, needsDefaultClass } from "../controllers/volume/default-class.js";
 
-/** Time for the claim to bind to a volume, or for a class that follows in the same manifest. */
+/** The delay before warning. It lets the claim bind, or a StorageClass later in the same manifest be created. */
 const GRACE_MS = 1000;
 
 /** Returns a function that runs a final check and stops the watch. */

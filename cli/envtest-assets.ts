@@ -7,7 +7,7 @@ import { requirePosixShell } from "../testing/process/posix-shell.js";
 import { kubernetesVersionOption } from "./flags.js";
 import { print, warn } from "./print.js";
 
-/** A real API server takes milliseconds, so more than this suggests a wrong unit. */
+/** The upper limit of --latency. A real API server takes milliseconds, so a larger value suggests a wrong unit. */
 const MAX_LATENCY_MS = 1000;
 
 function parseLatency(text: string): number {
@@ -46,14 +46,14 @@ Examples:
 
 interface EnvtestAssetsFlags {
   readonly kubernetesVersion?: string;
-  /** In milliseconds. */
+  /** The simulated latency in milliseconds. */
   readonly latency?: number;
 }
 
 async function assets(dir: string, { kubernetesVersion, latency }: EnvtestAssetsFlags): Promise<void> {
   requirePosixShell("mockube envtest-assets");
   const folder = path.resolve(dir);
-  // the same path from this file and from dist/bundle/
+  // This relative path works both from this file and from dist/bundle/.
   const main = fileURLToPath(new URL("../cli/main.js", import.meta.url));
   await writeAssets(folder, { main, kubernetesVersion, latencyMs: latency, warn });
   print(folder);

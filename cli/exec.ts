@@ -26,7 +26,7 @@ export function execCommand(): Command {
     .configureOutput({
       outputError(text, write) {
         const unknown = /unknown option '.*'/.exec(text);
-        // probably an option of the command that is to be run
+        // Without `--`, an unknown option was probably meant for the user's command.
         const isOurs = !unknown || process.argv.includes("--");
         write(
           isOurs

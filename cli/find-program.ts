@@ -1,7 +1,7 @@
 import { realpath } from "node:fs/promises";
 import path from "node:path";
 
-/** The real path of the first file with this name on the PATH. */
+/** Returns the real path of the first file with this name on the PATH. */
 export async function findProgram(name: string): Promise<string | undefined> {
   const folders = (process.env.PATH ?? "").split(path.delimiter);
   const files = await Promise.all(folders.map((folder) => realpath(path.join(folder, name)).catch(() => undefined)));

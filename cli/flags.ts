@@ -29,7 +29,10 @@ export interface ClusterFlags extends ImageFlags {
   readonly clock: "real" | "manual" | "skipping";
 }
 
-/** kube-apiserver turns anonymous access off under AlwaysAllow. Released command lines rely on it, so we only warn. */
+/**
+ * Warns if AlwaysAllow is combined with anonymous access. kube-apiserver disables anonymous access in that case, but
+ * existing mockube users rely on it.
+ */
 export const anonymousAccessWarning = ({ authorization, anonymousAuth }: ClusterFlags): string[] =>
   authorization === "AlwaysAllow" && anonymousAuth
     ? [

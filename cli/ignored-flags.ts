@@ -5,14 +5,14 @@ import { storageClassesFor } from "../controllers/volume/index.js";
 import { POOL } from "../kubelet/node/pools.js";
 import type { ClusterFlags } from "./flags.js";
 
-/** Flags that have no effect on a cluster in memory. */
+/** Returns warnings for flags that have no effect with --memory. */
 export function ignoredInMemory(command: Command): string[] {
   return ["state", "fsync"]
     .filter((flag) => command.getOptionValueSource(flag) === "cli")
     .map((flag) => `--${flag} has no effect with --memory: nothing is kept`);
 }
 
-/** Flags that only apply to a new cluster, if the existing one was created with other values. */
+/** Returns warnings for creation-time flags whose values differ from the existing cluster's. */
 export async function ignoredByExistingCluster(
   command: Command,
   { client, made }: Cluster,

@@ -1,4 +1,4 @@
-/** `--image NAME=FILE`: the user's own programs, as JavaScript modules. */
+/** Implements `--image NAME=FILE`, which runs a user's JavaScript module as a container image. */
 import { existsSync } from "node:fs";
 import path from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -33,15 +33,15 @@ export const addImageFlag = (command: Command): Command =>
     ).argParser(imageFlag),
   );
 
-/** The modules of running containers, each with a function that ends its container. */
+/** Maps each running container's module URL to a function that fails the container. */
 const running = new Map<string, (error: unknown) => void>();
 const files = new Set<string>();
 /** Matches stack traces that contain code of mockube's. */
 const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\\/]/;
 
 /**
- * Ends the container whose module is in the stack of an uncaught error, which comes from a timer or a promise. Returns
- * false if the error is not from any container.
+ * Attributes an uncaught error to containers by its stack trace, and fails them. Returns false if the error did not
+ * come from a container.
  */
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
@@ -52,7 +52,8 @@ export function endFailedContainer(error: unknown): boolean {
   if (sameContainer.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
   // all containers of an image share its CommonJS modules
   const sameModule = sameContainer.length > 0 ? sameContainer : urls.filter((url) => isIn(url.replace(/\?.*/, "")));
-  // code in a package that the module uses does not show the module's name
+  // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
+  // containers.
   const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
   for (const url of culprits) running.get(url)?.(error);
   // an error from a container that has ended is ignored
@@ -62,8 +63,8 @@ export function endFailedContainer(error: unknown): boolean {
 const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgram | undefined)?.fetch === "function";
 
 /**
- * Each container loads its module again, as each would have its own process. So it starts with fresh state and the
- * current text of the file.
+ * Creates a program that reloads its module for each container. Like a new process, each container gets fresh state and
+ * the file's current code.
  */
 function programOf(file: string): PodProgram {
   let containers = 0;

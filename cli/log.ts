@@ -4,7 +4,7 @@ import type { Logger } from "../cluster/index.js";
 /** Levels of --log-level, quietest first. */
 export const LEVELS = ["silent", "error", "warn", "info", "debug"] as const;
 
-/** A pino logger on stderr, loaded only if the level asks for one. */
+/** Creates a pino logger on stderr. For the "silent" level, returns undefined without loading pino. */
 export async function createLog(level: string): Promise<Logger | undefined> {
   if (level === "silent") return undefined;
   const { default: pino } = await import("pino");

@@ -19,9 +19,9 @@ async function loadProgram(): Promise<Command> {
   return program;
 }
 
-// a function, because the command is built as a script, which has no top-level await
+// Wrapped in a function, because the bundle is a script and cannot use top-level await.
 async function main(): Promise<void> {
-  // Node would print the source line of the error, and the built program is a single line
+  // Node's default handler prints the failing source line, which in the minified bundle is the entire program.
   process.on("uncaughtException", (error) => {
     if (endFailedContainer(error)) return;
     printCrash(error);
@@ -36,7 +36,7 @@ async function main(): Promise<void> {
     return (await import("../testing/envtest/host.js")).hostApiServers(etcd, warn);
   }
   exitOnBrokenPipe();
-  // an incomplete command line must not be parsed
+  // Handle completion before Commander, which would reject the incomplete command line.
   if (name === "__complete")
     return (await import("./completion/index.js")).printCandidates(await createProgram(args.slice(0, -1)[0]), args);
   try {

@@ -49,7 +49,7 @@ interface NodeTemplate {
   readonly zones: readonly string[];
 }
 
-/** Taints that the control plane sets, and those of `kubectl cordon`. */
+/** Whether a taint comes from the control plane or `kubectl cordon`, rather than from the node's configuration. */
 const isTransientTaint = (key: string): boolean =>
   key.startsWith("node.kubernetes.io/") || key.startsWith("node.cloudprovider.kubernetes.io/");
 /** Labels that differ between the nodes of a pool. */
@@ -72,7 +72,7 @@ function templateFromNewest(nodes: readonly Node[]): NodeTemplate {
 
 const createdAt = ({ metadata }: Node): string => metadata.creationTimestamp ?? "";
 
-/** The zone with the fewest of these nodes. */
+/** Returns the zone with the fewest of these nodes. */
 function emptiestZone(zones: readonly string[], nodes: readonly Node[]): string {
   const count = (zone: string): number => nodes.filter(({ metadata }) => metadata.labels?.[ZONE] === zone).length;
   return zones.reduce((best, zone) => (count(zone) < count(best) ? zone : best));

@@ -52,7 +52,7 @@ async function setStopped(
   stopped: boolean,
 ): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  // all nodes are found before the first one is changed
+  // Look up all nodes before changing any.
   const nodes: Node[] = [];
   for (const name of names) nodes.push(await getNode(api, name));
   for (const { metadata } of nodes) {

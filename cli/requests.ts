@@ -45,7 +45,7 @@ Examples:
 
 async function requests(flags: RequestFlags, command: Command): Promise<void> {
   const api = await connect(resolveKubeconfig(command, flags));
-  // there is no output until a client sends a request
+  // Print a heading, because otherwise nothing appears until the first request.
   if (process.stdout.isTTY) printStderr(dim(`Requests to ${api.access.url}, until Ctrl-C:`));
   const query = new URLSearchParams({
     objects: String(flags.objects === true),
@@ -61,11 +61,11 @@ async function requests(flags: RequestFlags, command: Command): Promise<void> {
 
 const READS = ["get", "list", "watch"];
 
-/** The filters that the command applies itself: the server only filters by resource. */
+/** Whether a request matches the client-side filters. The server filters only by resource. */
 export function matchesFilters(event: AuditEvent, flags: Omit<RequestFlags, "output" | "resource">): boolean {
   const { verb, objectRef, responseStatus, sourceIPs, stage } = event;
   return (
-    // controllers in the server's own process have no address
+    // Requests from in-process controllers have no source IP, and are hidden without --all.
     (flags.all ? !event.requestURI.startsWith("/mockube/") : sourceIPs !== undefined && objectRef !== undefined) &&
     (!flags.failed || (responseStatus?.code ?? 0) >= 400) &&
     (!flags.writes || (objectRef !== undefined && !READS.includes(verb))) &&
@@ -92,7 +92,8 @@ function describeCaller(event: AuditEvent): string {
 const userOf = ({ user, impersonatedUser }: AuditEvent): string => (impersonatedUser ?? user).username ?? "unknown";
 
 /**
- * One line for a request, as in `12:00:01.234  201     3 ms  admin  create deployments/web -n shop`, and the reason if it is refused.
+ * Formats a request as `12:00:01.234  201     3 ms  admin  create deployments/web -n shop`, followed by the reason if
+ * it was rejected.
  */
 export function formatRequest(event: AuditEvent): readonly string[] {
   const {

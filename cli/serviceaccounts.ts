@@ -4,7 +4,7 @@ import type { ServiceAccountOptions } from "../cluster/identity/service-accounts
 const appendValue = (text: string, before: readonly string[] = []): readonly string[] => [...before, text];
 const appendList = (text: string, before: readonly string[] = []): readonly string[] => [...before, ...text.split(",")];
 
-/** Flags of kube-apiserver for service account tokens. */
+/** Adds kube-apiserver's flags for service account tokens. */
 export function addServiceAccountFlags(command: Command): Command {
   return command
     .option(

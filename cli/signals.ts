@@ -1,5 +1,6 @@
 /**
- * Two signals within this time count as one: a terminal sends Ctrl-C to all its processes, and some of them pass it on.
+ * Signals within this interval count as one. A terminal sends Ctrl-C to the entire process group, and a parent process
+ * may forward it again.
  */
 const DEBOUNCE_MS = 500;
 

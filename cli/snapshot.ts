@@ -5,7 +5,7 @@ import { addTargetFlags, type ListFlags, resolveKubeconfig, type TargetFlags } f
 
 interface SnapshotRow {
   readonly name: string;
-  /** RFC 3339. */
+  /** The creation time, in RFC 3339 format. */
   readonly created: string;
 }
 

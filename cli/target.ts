@@ -27,7 +27,7 @@ export const addTargetFlags = (command: Command): Command =>
     .option("--state <dir>", "state folder of the cluster", DEFAULT_STATE);
 
 /**
- * The files of `KUBECONFIG`, each once, without empty entries. Source: client-go tools/clientcmd/loader.go
+ * Splits a `KUBECONFIG` value into distinct, non-empty paths. Source: client-go tools/clientcmd/loader.go
  * NewDefaultClientConfigLoadingRules.
  */
 export const kubeconfigFiles = (variable = ""): string[] => [

@@ -22,7 +22,7 @@ export function uiCommand(): Command {
   });
 }
 
-/** Failures are ignored: the command prints the address, too. */
+/** Opens a URL in the default browser. Failures are ignored, because the command also prints the URL. */
 function openInBrowser(url: string): void {
   const [program = "", ...args] = [...(OPENERS[process.platform] ?? ["xdg-open"]), url];
   const child = spawn(program, args, { detached: true, stdio: "ignore" });

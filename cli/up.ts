@@ -240,7 +240,7 @@ async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | u
     status: () => ready.promise.then(() => status),
     async stop() {
       await ready.promise;
-      // before the response, so that `mockube down` reports a failure while the objects still exist
+      // Export before responding, so that `mockube down` can report a failure while the objects still exist.
       await exportOnce().catch((error: unknown) => {
         exported = undefined;
         throw error;
@@ -407,7 +407,7 @@ async function summary(cluster: Cluster, flags: UpFlags, { page, log }: ClusterS
   ];
 }
 
-/** Where the kubeconfig is, and what has changed in its contexts. */
+/** Describes the kubeconfig's location and any change of context. */
 function kubeconfigLines(
   { context }: Cluster,
   flags: UpFlags,

@@ -73,7 +73,7 @@ async function addUser(name: string, flags: AddFlags, command: Command): Promise
 }
 
 const RBAC = "/apis/rbac.authorization.k8s.io/v1";
-/** The name of a binding may contain any characters that are allowed in one part of a path. */
+/** Replaces the characters that a binding's name cannot contain, because it must be a valid path segment. */
 const bindingName = (text: string): string => text.replace(/[/%]/g, "-");
 
 /** Binds the role, unless the user has it already. */
@@ -123,7 +123,7 @@ async function mergeIntoKubeconfig(files: readonly string[], user: UserCredentia
   return `kubectl${file} --context ${context}`;
 }
 
-/** The user's permissions beyond those that every user has. */
+/** Returns the user's permissions beyond those that every user has. */
 async function describePermissions(api: ClusterApi, { name, groups }: UserCredential): Promise<string> {
   const spec = {
     user: name,

@@ -44,7 +44,7 @@ async function why(args: readonly string[], flags: WhyFlags, command: Command): 
   const file = resolveKubeconfig(command, flags);
   const api = await connect(file);
   const namespace = flags.namespace || api.namespace;
-  // programs that read JSON expect the same text on each machine
+  // JSON output defaults to English, so that scripts get the same messages on every machine.
   const language =
     flags.output === "json" && command.getOptionValueSource("language") === "default" ? "en" : flags.language;
   const explanations: Explanation[] = [];

@@ -30,7 +30,7 @@ export interface Gvk {
   readonly kind: string;
 }
 
-/** The object with its apiVersion and kind, which Events need; items of lists may lack them. */
+/** Adds apiVersion and kind if missing. Events need them, but list items may lack them. */
 export const withGvk = <T extends ApiObject>(object: T, gvk: Gvk): T =>
   object.kind ? object : { apiVersion: gvk.apiVersion, kind: gvk.kind, ...object };
 

@@ -1,6 +1,6 @@
 /**
- * When a large cluster restarts, most objects are as the controllers left them, so their initial sync waits until new
- * work is done.
+ * Defers the initial sync when a large cluster restarts. Most existing objects are already reconciled, so new work goes
+ * first.
  */
 import { listPages } from "../storage/pages.js";
 import type { KeyValue, Store } from "../storage/store.js";
@@ -12,7 +12,7 @@ export class DeferredInitialSync {
   readonly #store: Pick<Store, "list" | "revision">;
   /** The revision when the cluster began to serve clients. */
   #upTo = 0;
-  /** Undefined after `replayDeferred` has finished. */
+  /** The handlers that await a replay. Undefined after `replayDeferred` has finished. */
   #deferred: { readonly prefix: string; readonly notify: (entry: KeyValue) => void }[] | undefined = [];
   #isReplayingOld = false;
 

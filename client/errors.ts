@@ -21,10 +21,13 @@ export const isNamespaceTerminating = (error: unknown): boolean =>
   hasReason(error, "Forbidden") &&
   (statusOf(error)?.details?.causes ?? []).some((cause) => cause.reason === "NamespaceTerminating");
 
-/** The text of an error for Events and conditions, which clients read. Logs use `describeError`, which hides nothing. */
+/**
+ * Returns an error message that is safe for Events and conditions. Logs use `describeError`, which also shows internal
+ * errors.
+ */
 export const errorMessage = publicMessage;
 
-/** An error handler that ignores some errors, and throws the others. */
+/** Creates a `catch` handler that ignores matching errors and rethrows all others. */
 export const ignoreErrors =
   (...harmless: readonly ((error: unknown) => boolean)[]) =>
   (error: unknown): undefined => {

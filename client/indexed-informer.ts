@@ -34,11 +34,11 @@ export interface InformerChange {
   readonly isDeleted: boolean;
 }
 
-/** What all informers have in common: indexes and handlers. */
+/** The base class of informers, which manages indexes and handlers. */
 export abstract class IndexedInformer implements Informer {
   protected readonly handlers = new Set<InformerHandler<ApiObject>>();
   readonly #keysOf = new Map<string, (object: ApiObject) => readonly string[]>();
-  /** Built on first use, because most clusters query few of them. */
+  /** The indexes built so far. Each is built on first use, because most are never queried. */
   readonly #indexes = new Map<string, InformerIndex>();
 
   abstract get(namespace: string, name: string): ApiObject | undefined;

@@ -10,9 +10,10 @@ import type { DeferredInitialSync } from "./deferred-initial-sync.js";
 import { IndexedInformer } from "./indexed-informer.js";
 
 /**
- * Creates informers that read the store directly. They receive events in the turn of the commit, so they never lag
- * behind an awaited write. They share the parsed objects of the store's entries, which takes no extra memory. An
- * informer is removed with its kind. `initialSync` is set only when a large cluster restarts.
+ * Creates informers that read the store directly. They receive events in the same event loop turn as the commit, so
+ * they never lag behind an awaited write. They reuse the store's parsed objects, and so take no extra memory.
+ *
+ * An informer is removed when its kind is. `initialSync` is set only when a large cluster restarts.
  */
 export function createInformers(services: Services, initialSync?: DeferredInitialSync): Informers {
   const informers = new Map<string, StoreInformer>();
@@ -61,8 +62,8 @@ const decodeForInformer = (entry: KeyValue, kind: Kind): ApiObject => {
 };
 
 /**
- * Whether the JSON contains one of the texts. Always true for an object that is parsed already, because the handler can
- * check that itself.
+ * Whether an entry's JSON contains one of the strings. This check only avoids parsing, so it is always true for a
+ * parsed entry.
  */
 function containsAny(entry: KeyValue, texts: readonly string[] | undefined): boolean {
   if (!texts || entry.memo !== undefined) return true;

@@ -15,7 +15,7 @@ export interface ClientCall {
   readonly name?: string;
   readonly subresource?: string;
   readonly body?: unknown;
-  /** For `modify`: the object that was written, once `run` has resolved. Undefined if nothing changed. */
+  /** Returns the object that `modify` wrote, or undefined if nothing changed. Valid once `run` has resolved. */
   written?(): unknown;
 }
 
@@ -28,7 +28,7 @@ export interface ClientInterceptor {
   intercept<R>(scope: ClientScope, call: ClientCall, run: CallRunner<R>): Promise<R>;
 }
 
-/** A client in this process whose calls all go through a wrapper. */
+/** Wraps an in-process client so that every call goes through an interceptor. */
 export function interceptClient(inner: Client, interceptor: ClientInterceptor, user: string, agent: string): Client {
   return {
     as: (nextUser, nextAgent) => interceptClient(inner.as(nextUser, nextAgent), interceptor, nextUser, nextAgent),
@@ -45,7 +45,10 @@ const describeWrite = (verb: string, namespace: string, body: ApiObject, subreso
   body,
 });
 
-/** A class, because a cluster makes hundreds of these when it starts. */
+/**
+ * Routes a resource client's calls through an interceptor. It is a class because a starting cluster creates hundreds,
+ * which then share their methods.
+ */
 class InterceptedResourceClient<T extends ApiObject> implements ResourceClient<T> {
   constructor(
     private readonly inner: ResourceClient<T>,

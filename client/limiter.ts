@@ -1,4 +1,4 @@
-/** Runs tasks in the order of the calls, and only a limited number at once. */
+/** Runs tasks in FIFO order with bounded concurrency. */
 export type Limiter = <T>(work: () => Promise<T>) => Promise<T>;
 
 export function createLimiter(concurrency = 1): Limiter {

@@ -24,7 +24,7 @@ const JSON_TYPE = "application/json";
 interface OffloadContext extends Pick<OffloadedWrite, "user" | "userAgent"> {
   readonly services: Services;
   readonly replicas: PipelineReplicas;
-  /** Looked up at each call, because kinds can change. */
+  /** Looks up the current kind, which can change between calls. */
   kind(): Kind;
 }
 
@@ -86,7 +86,7 @@ export class OffloadingResourceClient implements ResourceClient {
       try {
         return await this.change(namespace, name, entry, next, options);
       } catch (error) {
-        // the object has changed meanwhile
+        // Retry only if the conflict was caused by a concurrent change.
         if (!isConflict(error) || this.entry(namespace, name)?.revision === entry.revision) throw error;
       }
     }

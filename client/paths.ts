@@ -10,8 +10,8 @@ function validatePathSegment(what: string, text: string): string {
 }
 
 /**
- * Rejects a name that would change the path it is put in. Without a name, a request would be about all objects. Source:
- * client-go rest/request.go Name.
+ * Rejects a name that is not a valid path segment. An empty name is rejected too, because it would address the entire
+ * collection. Source: client-go rest/request.go Name.
  */
 export function validateResourceName(name = ""): string {
   if (name === "") throw badRequest("resource name may not be empty");
@@ -21,7 +21,7 @@ export function validateResourceName(name = ""): string {
 /** Validates a namespace, which may be empty. Source: client-go rest/request.go Namespace. */
 export const validateNamespaceSegment = (namespace: string): string => validatePathSegment("namespace", namespace);
 
-/** The path of one object in a collection, such as `/api/v1/nodes`. */
+/** Returns the path of one object in a collection, such as `/api/v1/nodes`. */
 export const objectPath = (collection: string, name: string | undefined): string =>
   `${collection}/${encodeURIComponent(validateResourceName(name))}`;
 

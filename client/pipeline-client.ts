@@ -72,14 +72,17 @@ const withTypeMeta = (kind: Kind, object: ApiObject): ApiObject => ({
 });
 const ignoreWarning = (): void => {};
 
-/** A class, because a cluster makes hundreds of these when it starts. */
+/**
+ * Calls the request pipeline for one resource. It is a class because a starting cluster creates hundreds, which then
+ * share their methods.
+ */
 class PipelineResourceClient implements ResourceClient {
   constructor(
     private readonly caller: ClientContext,
     private readonly ref: ResourceRef,
   ) {}
 
-  /** Looked up at the call, because kinds may be added and removed while a cluster runs. */
+  /** The resource's kind. It is looked up on each call, because kinds can be added and removed at run time. */
   get kind(): Kind {
     const { group, version, resource } = this.ref;
     const kind = this.caller.services.kinds.find(group, version, resource);
@@ -211,7 +214,7 @@ const noSuchSubresource = (kind: Kind, subresource: string): ApiError =>
 
 export const userInfoFor = (name: string): UserInfo => ({ name, groups: defaultGroups(name) });
 
-/** The groups that the authenticators would give to this user. */
+/** Returns the groups that the authenticators would give to this user. */
 function defaultGroups(user: string): string[] {
   const account = /^system:serviceaccount:([^:]+):/.exec(user);
   const node = user.startsWith("system:node:") ? ["system:nodes"] : [];

@@ -1,6 +1,6 @@
 import { LinesError } from "../api/kinds/text.js";
 
-/** An error that the user can fix, shown without a stack trace. `code` is the exit code of a command that it ends. */
+/** An error that the user can fix, shown without a stack trace. `code` is the process's exit code. */
 export class UserError extends LinesError {
   constructor(
     message: string | readonly string[],
@@ -25,7 +25,7 @@ interface NodeErrorFields {
   readonly hostname?: string;
 }
 
-/** The message to show for any error. Node's system errors are reworded, with advice where there is some. */
+/** Returns the message to show for any error. Node's system errors are reworded, with advice where there is some. */
 export function describeError(error: unknown): string {
   if (error instanceof UserError) return error.message;
   const { code, port, address, path, hostname } = error as NodeErrorFields;

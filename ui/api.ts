@@ -41,7 +41,7 @@ export function createPageApi(token: string, base: string): PageApi {
       const response = await get(path, { signal });
       const reader = (response.body as ReadableStream<Uint8Array>).getReader();
       const decoder = new TextDecoder();
-      // collected in a list, because the first line of a large cluster arrives in about a hundred pieces
+      // Collect chunks in an array, because a large cluster's first line arrives in about a hundred pieces.
       let chunks: string[] = [];
       try {
         for (;;) {
@@ -59,8 +59,8 @@ export function createPageApi(token: string, base: string): PageApi {
         reader.cancel().catch(() => {});
       }
     },
-    // browsers cannot set headers for a WebSocket, so the token is sent as the name of a protocol. Such a name cannot
-    // contain the slash of a teacher's token
+    // Browsers cannot set WebSocket headers, so the token is sent as a subprotocol. It is encoded because a teacher's
+    // token can contain a slash.
     socket: (path) =>
       new WebSocket(`${base.replace(/^http/, "ws")}${path}`, [SOCKET_PROTOCOL, encodeURIComponent(token)]),
   };

@@ -1,4 +1,4 @@
-/** Starts the page, which follows the cluster and is drawn again after changes. */
+/** Starts the web UI, which streams cluster changes and re-renders. */
 import { render } from "preact";
 import type { Actions } from "./actions.js";
 import type { PageApi } from "./api.js";
@@ -23,7 +23,7 @@ import { createWaitPoller } from "./waits.js";
 
 const REFRESH_MS = 2000;
 
-/** For requests whose failure the page reports anyway, as a lost connection. */
+/** Ignores a failed request. The page already reports lost connections. */
 const ignore = (): void => {};
 
 function initialState(token: string): PageState {
@@ -52,7 +52,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   let isRefused = false;
   let isDrawScheduled = false;
 
-  /** Draws once for all changes before the next frame. */
+  /** Schedules one render for the next animation frame. */
   function draw(): void {
     if (isDrawScheduled || signal.aborted) return;
     isDrawScheduled = true;
@@ -60,7 +60,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       isDrawScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
       render(isRefused ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
-      // an element that was moved loses the focus
+      // Restore the focus, which an element loses when it is moved.
       if (focused?.isConnected && focused !== document.activeElement) focused.focus({ preventScroll: true });
     });
   }
@@ -69,7 +69,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     const old = state;
     state = { ...state, ...change };
     if (state.lab && state.lab.course.name !== old.lab?.course.name) {
-      // the next lab of a class has other objects and files
+      // Reset the view when the class moves to another lab, which has different objects and files.
       if (old.lab) state = { ...state, namespace: "", details: undefined };
       if (hasKit(token)) server.ask<Kit>("/kit").then((kit) => set({ kit }), ignore);
     }
@@ -152,7 +152,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     if (key) actions.choose(key);
   });
   document.addEventListener("keydown", (event) => {
-    // programs in the terminal need the key
+    // Escape closes the details, except in the terminal, where programs need that key.
     if (event.key === "Escape" && state.details && !(event.target as Element).closest?.(".terminal"))
       actions.choose(undefined);
   });
@@ -183,7 +183,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     .catch(ignore);
 }
 
-/** The texts for a language. Also sets the page's language for screen readers. */
+/** Returns the texts for a language. Also sets the page's language for screen readers. */
 function applyLanguage(language: string): Pick<PageState, "language" | "texts"> {
   const texts = textsFor(language);
   document.documentElement.lang = texts.language;

@@ -15,8 +15,8 @@ export interface HistoryListener {
 const RECONNECT_MS = 1000;
 
 /**
- * Calls `begin` whenever the page becomes visible. A browser has only six connections to a server for all its tabs, so
- * hidden pages must not keep one.
+ * Calls `begin` whenever the page becomes visible, with a signal that aborts when it is hidden. Browsers allow only six
+ * connections per server across all tabs, so hidden pages must release theirs.
  */
 export function whileVisible(begin: (visible: AbortSignal) => void, signal: AbortSignal): void {
   let visible = new AbortController();

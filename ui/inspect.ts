@@ -6,7 +6,7 @@ import { pathOf, whyPath } from "./paths.js";
 import type { Details, PodContainer } from "./state.js";
 import type { Texts } from "./texts/index.js";
 
-/** Managed fields, which `kubectl get --output yaml` leaves out, too. */
+/** Matches managedFields in YAML. They are hidden, as in `kubectl get --output yaml`. */
 const MANAGED_FIELDS = /^ {2}managedFields:\n(?: {2}[- ].*\n)+/m;
 
 /** Resolves to the response, or to undefined if the server rejects the request. */
@@ -35,7 +35,7 @@ const containersOf = ({ spec }: PodAnswer): readonly PodContainer[] =>
 
 export async function detailsOf(server: PageApi, key: string, texts: Texts): Promise<Details> {
   const path = pathOf(key);
-  // an object that does not exist yet may also wait for something
+  // Always request the explanation, because even an object that does not exist yet can have one.
   const [why, yaml, pod] = await Promise.all([
     unlessRejected(server.ask<Explained>(whyPath(key, texts.language))),
     path && unlessRejected(server.text(path, "application/yaml")),

@@ -8,7 +8,7 @@ type LabLanguages = Pick<LabCourse, "language" | "languages" | "isLanguageSet">;
 
 export interface LanguageChoice {
   readonly language?: string;
-  /** The language that `--language` had set when the user chose. */
+  /** The `--language` value that was in effect when the user made this choice. */
   readonly overrides?: string;
 }
 
@@ -16,12 +16,12 @@ export const offeredLanguages = (lab?: LabLanguages): readonly string[] => [
   ...new Set([...PAGE_LANGUAGES, ...(lab?.languages ?? [])]),
 ];
 
-/** The language set by `--language`, if any. `lab` must have been requested without a language. */
+/** Returns the language set by `--language`, if any. `lab` must have been requested without a language. */
 export const presetOf = (lab?: LabLanguages): string | undefined => (lab?.isLanguageSet ? lab.language : undefined);
 
 /**
- * Picks the language from the user's choice, then `--language`, then the browser, then the server's system. A
- * `--language` that the user has not overridden yet wins, or a saved choice would disable the flag permanently.
+ * Picks the language from the user's choice, `--language`, the browser and the server's locale, in that order. A new
+ * `--language` value overrides an older choice, because the flag would otherwise never take effect again.
  */
 export function pickLanguage(choice: LanguageChoice, browser: readonly string[], lab?: LabLanguages): string {
   const preset = presetOf(lab);

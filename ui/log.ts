@@ -4,7 +4,7 @@ import type { PageApi } from "./api.js";
 import { whileVisible } from "./follow.js";
 import { pathOf } from "./paths.js";
 
-/** Older lines are dropped from the page. */
+/** The maximum number of log lines shown. Older lines are dropped. */
 const MAX_LINES = 500;
 const TAIL_LINES = 200;
 const PAUSE_MS = 100;
@@ -12,7 +12,7 @@ const PAUSE_MS = 100;
 export interface LogRequest {
   /** The key of the pod. */
   readonly pod: string;
-  /** Undefined for a pod with one container. */
+  /** The container's name. Undefined if the pod has only one container. */
   readonly container: string | undefined;
   /** Called with the last lines, or with the reason why there are none. */
   onLines(lines: readonly string[]): void;
@@ -37,7 +37,7 @@ export function followLog(server: PageApi, { pod, container, onLines }: LogReque
       for await (const line of server.lines(`${pathOf(pod)}/log?${query}`, visible)) {
         lines.push(line);
         if (lines.length > MAX_LINES * 2) lines = lines.slice(-MAX_LINES);
-        // a container can write faster than the page can draw
+        // Batch updates, because a container can write faster than the page can render.
         if (!isDue) setTimeout(flush, PAUSE_MS);
         isDue = true;
       }

@@ -7,13 +7,13 @@ import { useTheme } from "./theme.js";
 import { takeToken } from "./token.js";
 
 useTheme();
-// opening another link in the same tab only changes the part behind the #
+// Opening another link in this tab changes only the URL fragment, so force a reload to use its token.
 addEventListener("hashchange", () => location.reload());
 const root = document.getElementById("page") as HTMLElement;
 const token = takeToken();
 const server = createPageApi(token, location.origin);
 if (token === "" && (await hasJoinPage(server))) {
-  // the page loads again with the learner's address
+  // Setting the fragment reloads the page with the learner's token.
   showJoinPage(root, server, (found) => void location.assign(`/#${found}`));
 } else if (opensBoard(token)) startBoard(root, server);
 else startApp(root, server, undefined, token);

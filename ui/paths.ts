@@ -21,7 +21,7 @@ export function pathOf(key: string): string | undefined {
   return `${group}${scope}/${pluralOf(kind)}/${encodeURIComponent(name)}`;
 }
 
-/** The path of an object's explanation in the given language. */
+/** Returns the path of an object's explanation in the given language. */
 export function whyPath(key: string, language: string): string {
   const { kind, namespace, name } = parseSummaryKey(key);
   return `/mockube/why?${new URLSearchParams({ object: `${kind.toLowerCase()}/${name}`, ...(namespace ? { namespace } : {}), language })}`;

@@ -20,12 +20,12 @@ export interface Details {
   readonly isSettled?: boolean;
   /** The findings of `mockube check`. */
   readonly findings?: readonly string[];
-  /** A sentence for each command that was not really run. */
+  /** One message for each container command that was skipped rather than run. */
   readonly skipped?: readonly string[];
   readonly yaml?: string;
   /** The object's containers, if it is a pod. */
   readonly containers?: readonly PodContainer[];
-  /** The reason if there is neither YAML nor an explanation. */
+  /** The message to show if the object has neither YAML nor an explanation. */
   readonly gone?: string;
 }
 
@@ -39,7 +39,9 @@ export interface DnsLookup {
 }
 
 export interface PageState {
-  /** A lab can have a language that the page has no translation for. */
+  /**
+   * The selected language. It may differ from `texts.language`, because a lab can have translations that the UI lacks.
+   */
   readonly language: string;
   readonly texts: Texts;
   readonly history: ClusterHistory;
@@ -50,27 +52,29 @@ export interface PageState {
   readonly namespace: string;
   readonly details: Details | undefined;
   readonly isPlaying: boolean;
-  /** How many changes are played in a second. */
+  /** The playback speed, in changes per second. */
   readonly speed: number;
-  /** What workloads and pods waited for, since the page was opened. */
+  /** The wait reasons recorded since the page was opened. */
   readonly reasonLog: readonly RecordedReasons[];
   readonly asked: DnsLookup | undefined;
-  /** Undefined if no lab has begun. */
+  /** The lab panel's state. Undefined if no lab is running. */
   readonly lab: LabState | undefined;
   readonly terminals: TerminalTabs;
   /** What a learner needs to work locally. Set only in a class. */
   readonly kit?: Kit;
 }
 
-/** The objects at the moment that is shown. */
+/** Returns the objects at the moment that is shown. */
 export const snapshotOf = ({ history, moment }: PageState): ClusterSnapshot =>
   moment === undefined ? history.now : history.at(moment);
 
-/** The namespace to show next to a name, if several namespaces are visible; undefined for the default one. */
+/**
+ * Returns the namespace to show next to a name, if several namespaces are visible, or undefined for the default one.
+ */
 export const namespaceShown = (state: Pick<PageState, "namespace">, namespace: string): string | undefined =>
   state.namespace === "" && namespace !== "default" ? namespace || undefined : undefined;
 
-/** Whether a namespace is visible. Objects without a namespace always are. */
+/** Returns a predicate for the visible namespaces. Cluster-scoped objects are always visible. */
 export const namespaceFilter =
   ({ namespace }: Pick<PageState, "namespace">) =>
   (candidate: string): boolean =>

@@ -1,4 +1,4 @@
-/** The light or dark theme: that of the system until the user chooses one. */
+/** Selects the light or dark theme. It follows the system until the user chooses one. */
 const STORAGE_KEY = "mockube-theme";
 
 export function useTheme(): void {

@@ -1,4 +1,7 @@
-/** Runs work one call at a time, with a pause after it. Of the calls in between, only the last one runs. */
+/**
+ * Wraps an async function so that calls never overlap and are `pauseMs` apart. Of the calls made in the meantime, only
+ * the last one runs.
+ */
 export function throttle<Args extends readonly unknown[]>(
   work: (...args: Args) => Promise<void>,
   pauseMs: number,

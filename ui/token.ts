@@ -3,8 +3,8 @@ import { opensLearner } from "./class/tokens.js";
 const STORAGE_KEY = "mockube-token";
 
 /**
- * Reads the token from the URL fragment. A learner's token stays there, so that the link works in any tab. Others move
- * to session storage, because the address bar may be visible on a projector.
+ * Reads the token from the URL fragment. A learner's token stays there, so that the link works in any tab. Other tokens
+ * move to session storage, because the address bar may be visible on a projector.
  */
 export function takeToken(): string {
   const fragment = location.hash.slice(1);

@@ -1,4 +1,4 @@
-/** Asks the server what workloads and pods wait for. */
+/** Polls `mockube why` for the reasons why the visible workloads and pods are not ready. */
 
 import type { PageApi } from "./api.js";
 import type { ClusterSnapshot } from "./history/history.js";
@@ -9,14 +9,17 @@ import { whyPath } from "./paths.js";
 import type { Texts } from "./texts/index.js";
 import { throttle } from "./throttle.js";
 
-/** The maximum number of objects to ask about in one round. */
+/** The maximum number of objects to query in one poll. */
 const MAX_QUERIES = 8;
 const PAUSE_MS = 250;
 
-/** A reason counts as stuck only after this long, because controllers need a moment to react. */
+/** An object is shown as stuck only if its cause persists for this long, because controllers need time to react. */
 const SETTLED_MS = 1500;
 
-/** Returns a function to call after each change. `onReasons` is called with what the objects wait for, by key. */
+/**
+ * Returns a throttled poll function to call after each cluster change. Whenever the wait reasons change, `onReasons`
+ * receives them, keyed by object.
+ */
 export function createWaitPoller(server: PageApi, onReasons: (waits: WaitReasons) => void) {
   let known = "[]";
   let causes = new Map<string, { readonly short: string; readonly since: number }>();

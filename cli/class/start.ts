@@ -1,4 +1,4 @@
-/** The action of `mockube class`, loaded when it runs, because other commands do not need it. */
+/** Implements `mockube class`. Loaded on demand, to keep other commands fast. */
 
 import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";

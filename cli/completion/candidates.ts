@@ -11,14 +11,14 @@ const findOption = (command: Command, flag: string): Option | undefined =>
 const choices = (values: readonly string[] = [], prefix = ""): CompletionCandidate[] =>
   values.map((value) => ({ word: prefix + value }));
 
-/** The completions for the last of `words`, from the command definitions. */
+/** Returns the completions for the last of `words`, from the command definitions. */
 export function completeWords(program: Command, words: readonly string[]): CompletionCandidate[] {
   const current = words.at(-1) ?? "";
   return candidatesAfter(program, words.slice(0, -1), current).filter(({ word }) => word.startsWith(current));
 }
 
 function candidatesAfter(program: Command, before: readonly string[], current: string): CompletionCandidate[] {
-  // the rest is the user's own command
+  // Everything after `--` belongs to the user's command.
   if (before.includes("--")) return [];
   let command = program;
   let position = 0;

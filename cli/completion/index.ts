@@ -20,7 +20,7 @@ export const completionCommand = (): Command =>
     .addHelpText("after", EXAMPLES)
     .action((shell: keyof typeof SCRIPTS) => printFile(SCRIPTS[shell]));
 
-/** `mockube __complete WORD...`, which the scripts call. */
+/** Implements `mockube __complete WORD...`, which the completion scripts call. */
 export function printCandidates(program: Command, words: readonly string[]): void {
   const lines = completeWords(program, words).map(({ word, description }) =>
     description ? `${word}\t${description}\n` : `${word}\n`,

@@ -3,7 +3,7 @@
  * candidate and tab-separated description per line. Without candidates, the shell completes file names.
  */
 
-/** Works with the bash 3.2 of macOS, and without the bash-completion package. */
+/** The bash script. It works with macOS's bash 3.2, and without the bash-completion package. */
 const BASH = `_mockube() {
   local word words=()
   # bash splits --flag=value into three words

@@ -3,7 +3,7 @@ import { UserError } from "../../client/user-error.js";
 
 /** Whether the server is mockube. Throws a UserError if it does not respond. */
 export async function isMockube(api: ClusterApi): Promise<boolean> {
-  // other servers do not have this path, and refuse it in different ways
+  // Only mockube serves this path. Other servers fail in various ways, so only connection errors are rethrown.
   const response = await api.ask("GET", "/mockube/clock").catch((error: Error) => {
     if (error instanceof UserError && error.message.includes("cannot connect to")) throw error;
     return undefined;
@@ -12,8 +12,8 @@ export async function isMockube(api: ClusterApi): Promise<boolean> {
 }
 
 /**
- * Refuses clusters that are not mockube's, because KUBECONFIG may name a cluster in production. `instead` is the
- * command for such clusters.
+ * Throws unless the cluster is mockube, because KUBECONFIG may point to production. The error suggests the command
+ * `instead`.
  */
 export async function assertMockube(api: ClusterApi, instead: string): Promise<void> {
   if (!(await isMockube(api)))

@@ -1,4 +1,4 @@
-/** Finds imported claims that wait for a storage class which only another cluster has. */
+/** Finds imported claims whose StorageClass does not exist in this cluster. */
 
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { StatefulSet } from "../../api/kinds/schema/api/apps.v1.js";

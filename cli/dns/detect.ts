@@ -2,16 +2,16 @@
 import type { ResolverChoice, ResolverName } from "./plan.js";
 
 export interface MachineFiles {
-  /** Undefined when there is no such file. */
+  /** Reads a file, or returns undefined if it does not exist. */
   read(file: string): string | undefined;
   /** Lists a folder's entries. Returns an empty list if the folder is missing. */
   list(folder: string): readonly string[];
 }
 
-/** Undefined for a resolver that mockube cannot configure. */
+/** Detects the machine's DNS resolver. Returns undefined if mockube cannot configure it. */
 export function detectResolver(platform: string, files: MachineFiles): ResolverName | undefined {
   if (platform === "darwin") return "macos";
-  // created by the running service, not by the package
+  // /run/systemd/resolve shows that the service has started, not merely that it is installed.
   if (files.list("/run/systemd").includes("resolve")) return "systemd-resolved";
   return networkManagerUsesDnsmasq(files) ||
     files.list("/etc").some((name) => name === "dnsmasq.conf" || name === "dnsmasq.d")
@@ -36,7 +36,7 @@ export function detectMethod(resolver: ResolverName, files: MachineFiles): Resol
   };
 }
 
-/** The version is in the name of a library that all programs of systemd share. */
+/** Reads the systemd version from the file name of libsystemd-shared. */
 function systemdVersion({ list }: MachineFiles): number | undefined {
   const multiarchFolders = list("/usr/lib").filter((name) => name.includes("-linux-"));
   const folders = [
@@ -60,9 +60,9 @@ function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
 }
 
 /**
- * The folder from which dnsmasq would read mockube.conf: `conf-dir` in dnsmasq.conf, or CONFIG_DIR in Debian's service
- * defaults. Suffixes may follow the folder: those with a star are included, the others excluded. Defaults to
- * /etc/dnsmasq.d if neither file exists.
+ * Finds the folder from which dnsmasq would load mockube.conf, using `conf-dir` in dnsmasq.conf or Debian's CONFIG_DIR.
+ * Both settings can list file suffixes to include (`*.conf`) or exclude (`.bak`). Defaults to /etc/dnsmasq.d if neither
+ * configuration file exists.
  */
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   const [config, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];

@@ -9,7 +9,7 @@ import { type CommandLines, isWrittenByMockube, type ResolverRemoval, type Resol
 export interface ResolverMachine extends MachineFiles {
   write(file: string, text: string): void;
   remove(file: string): void;
-  /** Throws if the command fails. */
+  /** Runs a command, and throws if it fails. */
   run(command: readonly string[]): void;
 }
 
@@ -99,7 +99,7 @@ export function install(machine: ResolverMachine, setup: ResolverSetup, retryCom
   return [...missing.map(({ file }) => `wrote ${file}`), ...runAll(machine, commands, `wrote ${written}`)];
 }
 
-/** The locations that contain files written by mockube, each with only those files. */
+/** Filters locations and their file lists down to the files that mockube wrote. */
 export function findInstalled(
   machine: ResolverMachine,
   locations: readonly ResolverRemoval[],
@@ -111,8 +111,8 @@ export function findInstalled(
 }
 
 /**
- * Removes mockube's files and runs the commands before and after it. Returns one line for each action taken. Throws a
- * UserError on failure.
+ * Runs the `stop` commands, deletes mockube's files, then runs the `removed` commands. Returns one line per action.
+ * Throws a UserError on failure.
  */
 export function remove(
   machine: ResolverMachine,

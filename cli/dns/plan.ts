@@ -2,7 +2,7 @@
 export const RESOLVERS = ["systemd-resolved", "macos", "dnsmasq"] as const;
 export type ResolverName = (typeof RESOLVERS)[number];
 
-/** Where the cluster's DNS answers, and for which domain. */
+/** The address and domain of the cluster's DNS server. */
 export interface Responder {
   readonly address: string;
   readonly port: number;
@@ -15,7 +15,7 @@ export type CommandLines = readonly (readonly string[])[];
 export interface ResolverRemoval {
   readonly resolver: ResolverName;
   readonly files: readonly string[];
-  /** These run before the files are removed. */
+  /** The commands to run before the files are removed. */
   readonly stop: CommandLines;
   readonly removed: CommandLines;
 }
@@ -33,7 +33,7 @@ const FILE_HEADER = '# mockube: made by "mockube dns install", taken away by "mo
 /** Whether the text of a file is one that `mockube dns install` wrote. */
 export const isWrittenByMockube = (text: string): boolean => text.startsWith("# mockube:");
 
-/** One way to configure a resolver. systemd-resolved and dnsmasq have two; detect.ts chooses. */
+/** A way to configure a resolver. systemd-resolved and dnsmasq each have two, and detect.ts chooses between them. */
 interface ResolverMethod {
   readonly resolver: ResolverName;
   readonly files: (responder: Responder, folder?: string) => Readonly<Record<string, readonly string[]>>;
@@ -46,15 +46,15 @@ const RESTART_RESOLVED: CommandLines = [["systemctl", "restart", "systemd-resolv
 const LINK = "mockube";
 const SERVICE = "mockube-dns.service";
 /**
- * systemd-resolved ignores a link without an address. This one is reserved for documentation (RFC 5737), so no machine
- * has it.
+ * The dummy link's address, without which systemd-resolved ignores the link. It is reserved for documentation (RFC
+ * 5737), so it cannot conflict.
  */
 const LINK_ADDRESS = "192.0.2.53/32";
 
 const server = ({ address, port }: Responder): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 const RESOLVER_METHODS = {
-  // systemd.dns-delegate(5): names below the domain, and no others
+  // A delegate file routes only the cluster's domain to the cluster. See systemd.dns-delegate(5).
   delegate: {
     resolver: "systemd-resolved",
     files: (responder) => ({
@@ -82,7 +82,7 @@ const RESOLVER_METHODS = {
         "Type=oneshot",
         "RemainAfterExit=yes",
         `ExecStart=ip link add ${LINK} type dummy`,
-        // NetworkManager would remove the servers again
+        // Stop NetworkManager from managing the link, or it would remove the DNS servers.
         `ExecStart=-sh -c "nmcli device set ${LINK} managed no"`,
         `ExecStart=ip address add ${LINK_ADDRESS} dev ${LINK}`,
         `ExecStart=ip link set ${LINK} up`,
@@ -100,13 +100,13 @@ const RESOLVER_METHODS = {
     stop: [["systemctl", "stop", SERVICE]],
     removed: [["systemctl", "daemon-reload"]],
   },
-  // files of older versions of mockube, which are only removed
+  // Older mockube versions used this method. It remains only so that their files can be removed.
   global: {
     resolver: "systemd-resolved",
     files: () => ({ "/etc/systemd/resolved.conf.d/mockube.conf": [] }),
     commands: RESTART_RESOLVED,
   },
-  // resolver(5): the name of the file is the domain; the flush removes cached negative answers
+  // The file is named after the domain, as resolver(5) requires. Flushing the cache clears earlier negative responses.
   macos: {
     resolver: "macos",
     files: ({ address, port, domain }) => ({ [`/etc/resolver/${domain}`]: [`nameserver ${address}`, `port ${port}`] }),
@@ -139,7 +139,7 @@ export interface ResolverChoice {
   readonly folder?: string;
 }
 
-/** All locations that may hold mockube's files, including dnsmasq's default folder, which may have older ones. */
+/** Lists every location where mockube may have installed files, including dnsmasq's default folder. */
 export function installLocations(domain: string, folder?: string): readonly ResolverRemoval[] {
   const responder = { address: "", port: 0, domain };
   return Object.values<ResolverMethod>(RESOLVER_METHODS).map(
@@ -149,7 +149,7 @@ export function installLocations(domain: string, folder?: string): readonly Reso
   );
 }
 
-/** The setup that sends only queries for the cluster's domain to the cluster. */
+/** Returns the setup that sends only queries for the cluster's domain to the cluster. */
 export function planSetup({ method, folder }: ResolverChoice, responder: Responder): ResolverSetup {
   const { resolver, files, commands }: ResolverMethod = RESOLVER_METHODS[method];
   const texts = Object.entries(files(responder, folder)).map(([file, lines]) => ({
@@ -162,7 +162,7 @@ export function planSetup({ method, folder }: ResolverChoice, responder: Respond
 const quoted = (word: string): string => (/^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`);
 const shell = (command: readonly string[]): string => command.map(quoted).join(" ");
 
-/** What `install --yes` does, as a shell script that can be read or piped into a shell. */
+/** Returns a shell script that is equivalent to `install --yes`. */
 export function installScript({ resolver, files, commands }: ResolverSetup): string {
   const written = files.flatMap(({ file, text }) => [
     `mkdir -p ${quoted(file.slice(0, file.lastIndexOf("/")))}`,
@@ -172,7 +172,7 @@ export function installScript({ resolver, files, commands }: ResolverSetup): str
   return `${[`# ${resolver}`, ...written, ...commands.map(shell)].join("\n")}\n`;
 }
 
-/** What `remove --yes` does, as a shell script. */
+/** Returns a shell script that is equivalent to `remove --yes`. */
 export function removeScript({ resolver, files, stop, removed }: ResolverRemoval): string {
   return `${[`# ${resolver}`, ...stop.map(shell), ...files.map((file) => `rm ${quoted(file)}`), ...removed.map(shell)].join("\n")}\n`;
 }

@@ -9,7 +9,7 @@ interface QueryFlags extends TargetFlags {
   readonly output?: string;
 }
 
-/** `mockube dns query`: asks the cluster's DNS as a pod would, and says where the answer comes from. */
+/** Defines `mockube dns query`, which resolves a name as a pod would and explains the response. */
 export function queryCommand(): Command {
   const command = new Command("query")
     .description("resolve a name as a pod would, and explain the response")
@@ -41,7 +41,7 @@ async function doQuery(name: string, type: string, flags: QueryFlags, command: C
   if (result.answers.length === 0) process.exitCode = 1;
 }
 
-/** The answer as text for a terminal. */
+/** Formats a query result for the terminal. */
 export function formatDnsQuery({
   from,
   tried,

@@ -38,7 +38,7 @@ const addSetupFlags = (command: Command): Command =>
       "/",
     );
 
-/** `mockube dns install`: makes the machine's resolver ask the cluster for its names. */
+/** Defines `mockube dns install`, which points the machine's resolver at the cluster's DNS. */
 export function installCommand(): Command {
   const command = new Command("install")
     .description("make this machine resolve cluster.local names; prints the commands, or runs them with --yes")
@@ -60,7 +60,7 @@ Examples:
     .action((flags: InstallFlags, self: Command) => doInstall(self, flags));
 }
 
-/** `mockube dns remove`: removes only what `install` wrote. */
+/** Defines `mockube dns remove`, which deletes only the files that `install` wrote. */
 export function removeCommand(): Command {
   const command = new Command("remove").description(
     "undo `mockube dns install`; prints the commands, or runs them with --yes",
@@ -110,7 +110,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   print(...done);
 }
 
-/** The address of the cluster's DNS: from the flags, else from the running cluster. */
+/** Returns the address of the cluster's DNS: from the flags, else from the running cluster. */
 async function resolveDnsAddress(command: Command, flags: InstallFlags): Promise<Responder> {
   if (flags.dnsPort) return { address: "127.0.0.1", port: flags.dnsPort, domain: DEFAULT_COREFILE.domain };
   try {

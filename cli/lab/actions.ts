@@ -1,4 +1,4 @@
-/** The actions of `mockube lab`, loaded when one runs, because other commands do not need them. */
+/** Implements the `mockube lab` subcommands. Loaded on demand, to keep other commands fast. */
 import type { Command } from "commander";
 import { connect } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
@@ -42,13 +42,16 @@ export async function listLabs(language: string, asJson = false): Promise<void> 
   if (next) print("", `next: mockube lab start ${next.name}`);
 }
 
-/** The lab in the cluster that the current kubeconfig names. */
+/** Connects to the lab that is running in the current kubeconfig's cluster. */
 export async function connectToLab(flags: TargetFlags, command: Command): Promise<LabSession> {
   const files = resolveKubeconfig(command, flags);
   return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
 }
 
-/** Prints what is missing, or why the solution works. Throws a UserError if the step is not done. */
+/**
+ * Checks the step, and prints either its failures or the solution's explanation. Throws a UserError if the step is not
+ * done.
+ */
 async function requireStepDone(session: LabSession): Promise<void> {
   const failures = await checkStep(session);
   for (const failure of failures)
@@ -62,7 +65,7 @@ export async function check(session: LabSession): Promise<void> {
   print(...renderMarkdown(`✓ ${phrasesFor(session.progress).goOn}`));
 }
 
-/** Why the solution of the current step works. */
+/** Formats the explanation of the current step's solution. */
 function whyText({ lab, progress }: LabSession): readonly string[] {
   const { why } = textsAt(lab, progress) ?? {};
   return why ? renderMarkdown(why) : [];
@@ -110,7 +113,7 @@ export async function finish(session: LabSession): Promise<void> {
 
 export async function reset(session: LabSession): Promise<void> {
   const restarted = await restartStep(session);
-  // an exam's task with a namespace of its own leaves other containers alone
+  // Skip the notice for an exam task with its own namespace, because resetting it does not affect other containers.
   print(...(stepAt(restarted)?.namespace ? [] : renderMarkdown(phrasesFor(restarted.progress).isReset)));
   await show(restarted);
 }

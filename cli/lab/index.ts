@@ -14,7 +14,7 @@ Examples:
   $ mockube lab next
 `;
 
-/** A command for the lab that is running in the current cluster. */
+/** Defines a subcommand that acts on the running lab. */
 const sessionCommand = (
   name: "check" | "hint" | "solution" | "next" | "reset" | "finish",
   description: string,

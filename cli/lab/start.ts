@@ -12,7 +12,7 @@ import { renderMarkdown, resultText, stepText } from "./text.js";
 
 export type StartFlags = Omit<LabOptions, "executable">;
 
-/** The current step, the closing text after the last step, or the result of an exam. */
+/** Returns the current step, the closing text after the last step, or the result of an exam. */
 async function progressText(lab: Lab, progress: Progress): Promise<readonly string[]> {
   if (progress.score) return resultText(lab, progress, resultOf(lab, progress));
   return stepText(lab, progress, lab.steps[progress.step] ? undefined : await labAfter(lab));

@@ -9,7 +9,7 @@ import type { StepTexts } from "../../labs/engine/texts.js";
 import { bold, cyan, dim, green, linesOf, red } from "../print.js";
 import { wrap } from "./wrap.js";
 
-/** The wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
+/** Returns the wrap width: at most 100 columns on a terminal, and unlimited otherwise. */
 const wrapWidth = (): number =>
   process.stdout.isTTY ? Math.min(process.stdout.columns, 100) : Number.POSITIVE_INFINITY;
 
@@ -67,7 +67,7 @@ export function stepText(lab: Lab, progress: Progress, after?: Lab): readonly st
   ];
 }
 
-/** What a learner can do after the last task of an exam. */
+/** Formats the advice shown after an exam's last task, including any tasks not yet started. */
 export function lastTaskText(lab: Lab, progress: Progress): readonly string[] {
   const phrases = phrasesFor(progress);
   const unstarted = lab.steps.flatMap((_, i) => (progress.prepared.includes(i) ? [] : [i + 1]));
@@ -95,7 +95,7 @@ function lessonsOf(steps: ExamResult["steps"], { practise }: LabPhrases): readon
     : ["", practise, ...[...lessons].map((name) => `    ${cyan(`mockube lab start ${name}`)}`)];
 }
 
-/** The result of an exam that has ended: the points of each task, and whether they are enough to pass. */
+/** Formats an exam result, with each task's points and whether the learner passed. */
 export function resultText(lab: Lab, progress: Pick<Progress, "language">, result: ExamResult): readonly string[] {
   const { steps, passed, points, all, took, minutes, pass } = result;
   const phrases = phrasesFor(progress);
@@ -114,7 +114,7 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
   ];
 }
 
-/** The labs as a table; a tick is before the titles of finished ones. */
+/** Formats labs as a table, with a check mark on finished labs. */
 export function formatLabTable(
   labs: readonly Lab[],
   language: string,

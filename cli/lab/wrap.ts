@@ -1,10 +1,10 @@
-/** Breaks lines between words, because terminals break them anywhere. Pure. */
+/** Wraps lines at word boundaries, because terminals would break them mid-word. */
 
-/** Characters that take two columns: those of East Asian scripts. Source: Unicode's East Asian Width, W and F. */
+/** Matches East Asian characters, which are two columns wide. Source: Unicode's East Asian Width, W and F. */
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]/gu;
 
-/** Backticks are not shown. */
+/** Returns a string's width in terminal columns. Backticks do not count, because they are not printed. */
 const widthOf = (word: string): number => word.replaceAll("`", "").length + (word.match(WIDE)?.length ?? 0);
 
 /** Wraps a line at `width`. Code spans are never split, so that they can be pasted. List items get a hanging indent. */

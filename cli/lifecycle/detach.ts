@@ -14,7 +14,7 @@ import { errorLines } from "../print-error.js";
 import { untilSignal } from "../signals.js";
 import type { StartReport } from "./types.js";
 
-/** Set for the background process: the path of its log. */
+/** The environment variable that passes the log path to the background process. */
 const LOG_VARIABLE = "MOCKUBE_DETACHED_LOG";
 const INTERRUPTED = 130;
 
@@ -24,7 +24,7 @@ export interface Launcher {
   /** Resolves if the command is interrupted or killed before the cluster is ready. */
   readonly abandoned: Promise<void>;
   report(report: StartReport): void;
-  /** Sends the error that ends the process, because on a full disk it does not reach the log. Then throws it again. */
+  /** Sends a fatal error to the launcher and rethrows it. The log alone is not enough, because the disk may be full. */
   fail(error: unknown): Promise<never>;
 }
 
@@ -32,7 +32,7 @@ interface StartFailure {
   readonly errorLines: readonly string[];
 }
 
-/** Undefined unless this is the background process. */
+/** Returns the link to the launching command, or undefined if this is not a background process. */
 export function findLauncher(): Launcher | undefined {
   const log = process.env[LOG_VARIABLE];
   if (log === undefined || !process.send) return undefined;
@@ -96,7 +96,9 @@ export async function startDetached(state: string | undefined, onEnd: () => void
   return result;
 }
 
-/** Adds the lines of a failure to `errors`. */
+/**
+ * Spawns the background process, and resolves to its start report or exit code. Appends its error messages to `errors`.
+ */
 function runUntilReady(output: number, log: string, errors: string[]): Promise<StartReport | number> {
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     detached: true,
@@ -107,7 +109,7 @@ function runUntilReady(output: number, log: string, errors: string[]): Promise<S
   let isInterrupted = false;
   void untilSignal().then(() => {
     isInterrupted = true;
-    // a message, because Windows has no signal that a process can handle
+    // Cancel with a message, because Windows processes cannot handle signals.
     child.send("cancel", () => {});
   });
   return new Promise((resolve, reject) => {
@@ -119,7 +121,7 @@ function runUntilReady(output: number, log: string, errors: string[]): Promise<S
       child.unref();
       resolve(report);
     });
-    // unlike "exit", this comes after the last message
+    // Unlike "exit", "close" is emitted after the last message.
     child.once("close", (code, signal) => {
       if (signal) reject(new Error(`it was killed by ${signal}`));
       else resolve(isInterrupted ? INTERRUPTED : code || 1);

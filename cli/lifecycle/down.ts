@@ -18,7 +18,10 @@ interface DownFlags extends LifecycleFlags {
 
 /** How long a cluster may take to finish starting, or to stop. */
 const TIMEOUT_MS = 120_000;
-/** A process that has exited keeps its ID until its parent collects it, which some parents never do. */
+/**
+ * How long to wait for the PID to disappear. An exited process remains a zombie until its parent reaps it, which may
+ * never happen.
+ */
 const EXIT_TIMEOUT_MS = 1000;
 const POLL_MS = 50;
 

@@ -71,9 +71,9 @@ async function findInFolder(state: string): Promise<FoundCluster> {
   const access = await accessTo(state, record?.url);
   const response = access && (await requestStatus(access).catch(() => undefined));
   const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
-  // a copy of a state folder has the address and the credentials of the original
+  // Compare folders, because a copied state folder still has the original cluster's address and credentials.
   if (reported?.state !== undefined && isSameFolder(reported.state, state)) return { status: reported, access };
-  // the lock is tested only if there is a sign of a process, because the test could get in the way of a start
+  // Probe the lock only if a process may exist, because the probe could interfere with a cluster that is starting.
   if (!(record || response) || !isFolderInUse(state)) return { status: { status: "stopped", state } };
   const { pid, url } = record ?? {};
   if (response?.code === 404) return { status: { status: "running", state, pid, url: access?.url } };

@@ -1,7 +1,7 @@
 import { type Command, Option } from "commander";
 import { DEFAULT_STATE } from "../flags.js";
 
-/** Flags that select a cluster, running or not. As for `mockube up`, KUBECONFIG plays no part. */
+/** Flags that select a running or stopped cluster. As with `mockube up`, KUBECONFIG is ignored. */
 export interface LifecycleFlags {
   readonly state: string;
   readonly kubeconfig?: string;

@@ -1,7 +1,7 @@
 /** What `mockube up --json` and `mockube status --json` print. Paths are absolute. */
 export interface ClusterStatus {
   readonly status: "running" | "starting" | "unresponsive" | "stopped" | "absent";
-  /** Missing for a cluster in memory. */
+  /** The state folder. Absent for an in-memory cluster. */
   readonly state?: string;
   readonly pid?: number;
   readonly kubernetesVersion?: string;
@@ -14,7 +14,7 @@ export interface ClusterStatus {
   readonly ingressTlsPort?: number;
   readonly kubeconfig?: string;
   readonly context?: string;
-  /** Only for a cluster that runs in the background. */
+  /** The log file. Set only for a cluster that runs in the background. */
   readonly log?: string;
 }
 

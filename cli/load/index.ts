@@ -72,7 +72,7 @@ async function load(file: string | undefined, flags: LoadRunFlags, command: Comm
 
 const REFRESH_MS = 250;
 
-/** Returns how many requests have failed. */
+/** Generates the load, prints a summary, and returns the number of failed requests. */
 async function run(
   api: ClusterApi,
   { clean = false, json }: LoadRunFlags,

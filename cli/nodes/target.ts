@@ -48,7 +48,7 @@ export async function confirmRealNodes(
   await confirm(`${fact}. Join simulated nodes to it?`);
 }
 
-/** Deletes the Node objects. The cluster's controllers do the rest. Returns how many there were. */
+/** Deletes the simulated Node objects and returns their count. The cluster's controllers clean up their pods. */
 export async function removeNodes({ ask, nodes }: NodesTarget): Promise<number> {
   const [{ isSimulated }, { forEachConcurrently }] = await Promise.all([
     import("../../cluster/remote-nodes/simulated.js"),

@@ -30,7 +30,7 @@ export const systemClock: Clock = {
 
 interface ManualTimer {
   readonly due: number;
-  /** The order in which timers were set, for timers that are due at the same time. */
+  /** A sequence number that breaks ties between timers with the same due time. */
   readonly order: number;
   readonly run: () => void;
 }
@@ -58,7 +58,7 @@ export interface ManualClock extends Clock {
 export function manualClock(start: number): ManualClock {
   let now = start;
   let armed = 0;
-  // A binary heap by (due, order); cancelled timers stay until they come first.
+  // A binary heap ordered by (due, order). Cancelled timers are removed lazily, when they reach the top.
   const heap: ManualTimer[] = [];
   const cancelled = new WeakSet<ManualTimer>();
   /** Timers that do not repeat. */

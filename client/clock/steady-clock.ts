@@ -1,7 +1,6 @@
 /**
- * A clock that never goes back. Go measures timeouts, backoffs and probe periods on a monotonic clock. Here one number
- * serves as both timestamp and deadline, so a machine clock that is set back by an hour would delay all of them by an
- * hour.
+ * A clock that never goes backwards. Go uses a separate monotonic clock for timeouts, backoffs and probes. We use one
+ * clock for both timestamps and deadlines, so setting it back an hour would delay every deadline by an hour.
  */
 import type { Clock } from "../component/types.js";
 import { systemClock } from "./clock.js";

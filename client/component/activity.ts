@@ -6,8 +6,8 @@ interface Deferred {
 }
 
 /**
- * A counter of work in progress. `onWait` is called when a caller starts to wait, and may start work that the caller
- * then waits for.
+ * Creates a counter of work in progress. `onWait` runs when a caller starts waiting for idleness, and may start more
+ * work.
  */
 export function createActivity(onWait: () => unknown = () => {}): ActivityTracker {
   let count = 0;
@@ -15,7 +15,8 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
   let checking = false;
   const deferred = new Set<Deferred>();
   let releasing = false;
-  // Checks one turn later: the work that just ended may have caused more through an informer's handler or a promise.
+  // Wakes the waiters if the count is still zero one event loop turn later. The delay lets informer handlers and
+  // promises start follow-up work.
   const check = (): void => {
     if (checking || waiting.length === 0) return;
     checking = true;

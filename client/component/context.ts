@@ -47,9 +47,12 @@ export function createControllerContext(deps: {
   };
 }
 
-/** A client with the service account of a controller in kube-controller-manager, such as `statefulset-controller`. */
+/**
+ * Returns a client with the service account of a controller in kube-controller-manager, such as
+ * `statefulset-controller`.
+ */
 export const controllerClient = (client: Client, name: string): Client =>
   client.as(`system:serviceaccount:kube-system:${name}`, "kube-controller-manager");
 
-/** Writes nothing; for embedding and tests. */
+/** A logger that discards everything, for embedding and tests. */
 export const silentLog: Logger = { debug() {}, info() {}, warn() {}, error() {} };

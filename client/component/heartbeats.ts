@@ -1,6 +1,6 @@
 /**
  * Tells the control plane that this process's nodes are alive. Renewing every Lease each ten seconds would be most of
- * an idle cluster's work, so kubelets renew them only before a client reads them, and while one watches them.
+ * an idle cluster's work, so kubelets renew them only before a client reads them, or while a client watches them.
  */
 
 /** The kubelets of this process. */
@@ -27,7 +27,7 @@ export class Heartbeats {
     return this.source?.isBeating(node) ?? false;
   }
 
-  /** Call this before a client reads Leases. */
+  /** Renews the Leases that are due. Call it before a client reads Leases. */
   renew(): Promise<void> {
     return this.source?.renew() ?? Promise.resolve();
   }

@@ -26,19 +26,19 @@ export interface DecisionStatement {
   /** For example, `web-0 is not Ready`. */
   readonly because: Phrase;
   /**
-   * `because` is about a part of the object: it reads `its container nginx is …`, or `web-0's container nginx is …`
-   * where another object waits for this one.
+   * Set if `because` describes a part of the object. It is then rendered as `its container nginx is …`, or as `web-0's
+   * container nginx is …` when explaining another object.
    */
   readonly part?: true;
-  /** The rule, by the name that users know: a policy, a field, a plugin. A rule without a name is a phrase. */
+  /** The name of the responsible policy, field or plugin, or a phrase if the rule has no name. */
   readonly rule?: string | Phrase;
-  /** Objects with statements that explain more. */
+  /** The objects being waited for, whose own statements continue the explanation. */
   readonly waitsFor?: readonly NamedObject[];
-  /** What would unblock it. */
+  /** The action or event that would unblock the object. */
   readonly unblocks?: Phrase;
   /** The next automatic step, such as `next try`, and its time in milliseconds. */
   readonly next?: { readonly what: Phrase; readonly at: number };
-  /** When this began, in milliseconds. Default: when the journal first saw it. */
+  /** When the wait began, in epoch milliseconds. Defaults to when the journal first saw the statement. */
   readonly since?: number;
 }
 
@@ -77,7 +77,7 @@ export const MAX_STATEMENTS = 16;
 
 const NONE: readonly DecisionStatement[] = [];
 
-/** Whether both name the same object. */
+/** Whether two references identify the same object. */
 export const isSameObject = (a: NamedObject, b: NamedObject): boolean =>
   a.name === b.name && a.kind === b.kind && (a.namespace ?? "") === (b.namespace ?? "");
 /** Whether two statements are equal, ignoring `next.at`. */
@@ -147,7 +147,7 @@ class ComponentNotes implements DecisionNotes {
   }
 }
 
-/** A journal of `maxKeys` objects per component. */
+/** Creates a journal that tracks up to `maxKeys` objects per component. */
 export function createJournal(clock: Clock, maxKeys = MAX_KEYS): DecisionJournal {
   const sources: ((object: NamedObject) => Iterable<ControllerDecision>)[] = [];
   return {

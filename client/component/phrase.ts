@@ -13,7 +13,7 @@ export const say = (english: TemplateStringsArray, ...values: readonly PhraseVal
 
 const VERBATIM_TEMPLATE = ["", ""];
 
-/** Text that is the same in all languages: messages of the API server, and names. */
+/** Wraps a string that is never translated, such as a name or an API server message. */
 export const verbatim = (text: string): Phrase => ({ english: VERBATIM_TEMPLATE, values: [text] });
 
 /** Joins phrases with commas. */
@@ -30,7 +30,7 @@ export const phraseValuesEqual = (a: PhraseValue, b: PhraseValue): boolean =>
     a.english === b.english &&
     a.values.every((value, i) => phraseValuesEqual(value, b.values[i])));
 
-/** The phrase in English. */
+/** Renders a phrase in English. */
 export const inEnglish = ({ english, values }: Phrase): string =>
   english.map((text, i) => (i === 0 ? text : `${formatPhraseValue(values[i - 1], inEnglish)}${text}`)).join("");
 

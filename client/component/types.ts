@@ -40,7 +40,7 @@ export interface Logger {
  * written is lost, as upstream.
  */
 export interface EventRecorder {
-  /** `fieldPath` names a part of the object in involvedObject: `spec.containers{nginx}`. */
+  /** Records an Event. `fieldPath` identifies a part of the object, such as `spec.containers{nginx}`. */
   event(about: ApiObject, type: "Normal" | "Warning", reason: string, message: string, fieldPath?: string): void;
 }
 
@@ -51,12 +51,9 @@ export interface ControllerContext {
   readonly informers: Informers;
   readonly clock: Clock;
   readonly log: Logger;
-  /**
-   * `component` is the Event's source: `statefulset-controller`, `default-scheduler`, `kubelet`; `host` only for
-   * kubelets.
-   */
+  /** Returns the Event recorder for a component such as `statefulset-controller`. Only kubelets pass `host`. */
   recorder(component: string, host?: string): EventRecorder;
-  /** For components that write Events without a recorder, so that all names of Events differ. */
+  /** Generates unique Event names, for components that write Events without a recorder. */
   readonly eventNames: EventNameGenerator;
   readonly heartbeats: Heartbeats;
   /** Where components record what they are waiting for, and why. */
@@ -77,7 +74,7 @@ export interface ControllerContext {
   readonly longestRetryMs?: number;
 }
 
-/** Work that is queued or running. Timers in the future do not count as work. */
+/** Tracks queued and running work. Pending timers do not count. */
 export interface ActivityTracker {
   begin(): void;
   end(): void;
@@ -123,8 +120,8 @@ export interface QueueOptions {
   /** Which keys `batchDelayMs` applies to; all by default. An urgent key also releases the delayed ones. */
   canDelay?(key: string): boolean;
   /**
-   * The number of pods that a reconcile of the key reads. Keys with hundreds are delayed, so that one reconcile covers
-   * many changes.
+   * Returns the number of pods that reconciling a key reads. Keys with hundreds of pods are delayed, so that one
+   * reconcile covers many changes.
    */
   sizeOf?(key: string): number;
   readonly reconcile: Reconcile;
@@ -135,12 +132,12 @@ export interface RunningController {
   stop(): void;
 }
 
-/** The controller in a folder's index.ts. `start` connects informers to a queue and returns at once. */
+/** A controller definition. `start` connects informers to a work queue and returns immediately. */
 export interface Controller {
   readonly name: string;
   /**
-   * Whether it reads objects of all kinds at startup. In a large cluster, it starts after the others have handled new
-   * work.
+   * Set if the controller reads every kind at startup. In a large cluster, it starts only after the other controllers
+   * have handled new work.
    */
   readonly readsAll?: true | undefined;
   start(ctx: ControllerContext): RunningController;

@@ -9,7 +9,7 @@ const AGGREGATE_WINDOW_MS = 600_000;
 const SPAM_BURST = 25;
 const SPAM_REFILL_MS = 300_000;
 
-/** The write for an Event: a new one, or a patch of an earlier one. `key` orders writes about one Event. */
+/** An Event to create, or to patch if `patch` is set. Writes with the same `key` run in order. */
 export interface EventCorrelateResult {
   readonly key: Digest;
   readonly event: Event;
@@ -26,7 +26,7 @@ const joinKey = (...parts: (string | undefined)[]): string => parts.map((part) =
 
 /** Merges and drops the Events of one recorder, with the limits of client-go's EventCorrelator. */
 export class EventCorrelator {
-  /** The distinct messages of each aggregation group (usually one), and the time of the last. */
+  /** The distinct messages of each aggregation group (usually one), and the time of its latest Event. */
   private readonly groups = new DigestLruCache<Digest | readonly Digest[]>(CACHE_SIZE);
   /** Events seen before, each with the time of its first occurrence. */
   private readonly seenEvents = new DigestLruCache<RepeatedEvent>(CACHE_SIZE);
@@ -57,7 +57,7 @@ export class EventCorrelator {
     let observed = event;
     if (isCombined) {
       key = group;
-      // As upstream, the combined Event does not say who reports it.
+      // As upstream, an aggregated Event has no reporting component or instance.
       const { reportingComponent: _, reportingInstance: __, ...rest } = event;
       observed = {
         ...rest,
@@ -89,7 +89,7 @@ export class EventCorrelator {
     return this.passesSpamFilter(spamKey, now) ? { key, event: observed, patch } : undefined;
   }
 
-  /** The present name of an Event. */
+  /** Returns an Event's current name, which may have changed after a name conflict. */
   nameOf(key: Digest): string | undefined {
     const seen = this.seenEvents.get(key);
     return seen && nameIn(seen.value);

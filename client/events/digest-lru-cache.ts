@@ -1,4 +1,6 @@
-/** A hash that replaces a string key. It takes a fifth of the memory, and a cluster caches thousands of Events. */
+/**
+ * A hash that stands in for a string key. It uses a fifth of the memory, which matters with thousands of cached Events.
+ */
 export type Digest = number;
 
 /** Computes a 52-bit hash. The chance of a collision among 10,000 strings is about 1 in 100 million. */
@@ -21,8 +23,10 @@ interface DigestLruEntry<V> {
 
 const NONE = -1;
 /**
- * Offsets in `#links`, which has LINKS numbers per slot: the next slot in the same hash bucket, the two LRU neighbours,
- * and the head of the bucket with this slot's number.
+ * Each slot has `LINKS` consecutive entries in `#links`, at these offsets:
+ * - `NEXT`: the next slot in the same hash bucket
+ * - `OLDER`, `NEWER`: the slot's neighbours in the LRU list
+ * - `FIRST`: the first slot of the hash bucket that has the same index as this slot
  */
 const [NEXT, OLDER, NEWER, FIRST, LINKS] = [0, 1, 2, 3, 4];
 
@@ -35,7 +39,9 @@ export class DigestLruCache<V> {
   #oldest = NONE;
   #newest = NONE;
 
-  /** `limit` must be a power of two. */
+  /**
+   * Creates a cache of at most `limit` entries. `limit` should be a power of two, because the table grows by doubling.
+   */
   constructor(private readonly limit: number) {}
 
   get(key: Digest): DigestLruEntry<V> | undefined {
@@ -59,7 +65,7 @@ export class DigestLruCache<V> {
     this.#values[slot] = value;
   }
 
-  /** The index in `#links` of the head of a key's bucket. */
+  /** Returns the index in `#links` of the head of a key's bucket. */
   #bucket(key: Digest): number {
     return (key % (this.#links.length / LINKS)) * LINKS + FIRST;
   }

@@ -4,7 +4,7 @@ import type { Event } from "../api.js";
 import type { ResourceClient } from "../client.js";
 import { isAlreadyExists } from "../errors.js";
 
-/** A new name for an Event about an object called `about`, at `now` (milliseconds since the epoch). */
+/** Generates a unique name for an Event about the named object. `now` is in epoch milliseconds. */
 export type EventNameGenerator = (about: string, now: number) => string;
 
 /**
@@ -21,7 +21,7 @@ export function createEventNameGenerator(): EventNameGenerator {
   };
 }
 
-/** Generates a fallback Event name, used when the object's name is not valid in one. */
+/** Generates a fallback Event name, for objects whose name would make an invalid one. */
 function uuid(): string {
   const hex = randomBytes(16).toString("hex");
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20)}`;

@@ -18,11 +18,11 @@ interface RecorderDeps {
   readonly whenReady?: Promise<void> | undefined;
 }
 
-/** The user that writes a component's Events, and its field manager. */
+/** Returns the user that writes a component's Events, and its field manager. */
 function recorderIdentity(component: string, host: string | undefined): [user: string, manager: string] {
   if (component === "kubelet") return [`system:node:${host ?? ""}`, "kubelet"];
   if (component === "default-scheduler") return ["system:kube-scheduler", "kube-scheduler"];
-  // upstream's disruption controller uses the name of the whole manager
+  // Upstream's disruption controller reports its Events as "controllermanager".
   const account = component === "controllermanager" ? "disruption-controller" : component;
   return [`system:serviceaccount:kube-system:${account}`, "kube-controller-manager"];
 }
@@ -55,7 +55,7 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
 
   const write = async ({ key, event, patch }: EventCorrelateResult): Promise<void> => {
     const { namespace = "" } = event.metadata;
-    // earlier writes about the Event have ended, so its final name is known
+    // Earlier writes of this Event have finished, so its final name is known.
     const name = correlator.nameOf(key) ?? event.metadata.name ?? "";
     try {
       if (patch) {
@@ -63,7 +63,7 @@ function createRecorder(deps: RecorderDeps, component: string, host: string | un
           await events.patch(namespace, name, "application/strategic-merge-patch+json", patch);
           return;
         } catch (error) {
-          // The Event may have expired meanwhile: then a new one is written.
+          // If the Event has expired in the meantime, create a new one.
           if (!isNotFound(error)) throw error;
         }
       }

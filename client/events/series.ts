@@ -1,6 +1,6 @@
 /**
- * Events of the newer kind (events.k8s.io), as the scheduler writes them. The first repetition turns an Event into a
- * series; further ones only count in memory. Source: client-go tools/events.
+ * Records events.k8s.io Events as the scheduler does. The first repetition turns an Event into a series, and later
+ * repetitions are only counted in memory. Source: client-go tools/events.
  */
 
 import { type ApiObject, EVENTS, type Event } from "../api.js";
@@ -20,7 +20,10 @@ const CACHE_SIZE = 4096;
 const NOTE_LIMIT = 1024;
 
 interface SeriesRecord {
-  /** When the Event was first written, and its note. All other fields are the same in a repetition. */
+  /**
+   * When the Event was first written. Only this and the note are stored, because a repetition supplies all other
+   * fields.
+   */
   readonly since: number;
   readonly note: string;
   /** The Event's name, once it is written. */
@@ -60,13 +63,13 @@ export function createEventSeriesRecorder(
   const events = client.resource<Event>(EVENTS);
   const seen = new Map<Digest, SeriesRecord>();
   const evictExpired = (now: number): void => {
-    // The oldest come first: an entry that is used moves to the end.
+    // The map is ordered oldest first, because an entry moves to the end when it is used.
     for (const [key, entry] of seen) {
       if (seen.size < CACHE_SIZE && entry.last + WINDOW_MS > now) break;
       seen.delete(key);
     }
   };
-  /** Does not wait for the write; as upstream, an Event whose write fails is lost. */
+  /** Runs a write in the background. As upstream, the Event is lost if the write fails. */
   const write = async <T>(run: () => Promise<T>): Promise<T | undefined> => {
     ctx.activity.begin();
     try {

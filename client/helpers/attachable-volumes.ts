@@ -18,7 +18,7 @@ const MIGRATED: Readonly<Record<string, string>> = {
   "kubernetes.io/vsphere-volume": "csi.vsphere.vmware.com",
   "kubernetes.io/portworx-volume": "pxd.portworx.com",
 };
-/** The CSI driver that replaces an in-tree plugin; undefined for other names. */
+/** Returns the CSI driver that replaces an in-tree plugin, or undefined for other names. */
 export const migratedDriver = (plugin: string): string | undefined => MIGRATED[plugin];
 
 export interface AttachableVolume {
@@ -32,7 +32,7 @@ export interface AttachableVolume {
 const toAttachableVolume = (driver: string | undefined, handle: string): AttachableVolume | undefined =>
   driver === undefined ? undefined : { driver, handle, uniqueName: `kubernetes.io/csi/${driver}^${handle}` };
 
-/** The handle of a GCE disk contains the volume's zone or region. */
+/** Builds the CSI handle of a GCE disk, which includes the volume's zone or region. */
 function gceHandle(volume: PersistentVolume, disk: string): string {
   const labels = volume.metadata.labels ?? {};
   const zones = (labels[ZONE] ?? labels[BETA_ZONE] ?? "").split("__");
@@ -40,7 +40,7 @@ function gceHandle(volume: PersistentVolume, disk: string): string {
   return `projects/UNSPECIFIED/regions/${zones[0].replace(/-[^-]*$/, "")}/disks/${disk}`;
 }
 
-/** The volume as its CSI driver knows it. In-tree volumes are translated; undefined for a volume without a driver. */
+/** Returns a volume's CSI driver and handle, translating in-tree volumes. Returns undefined if it has no CSI driver. */
 export function translateToCsi(volume: PersistentVolume): AttachableVolume | undefined {
   const { spec } = volume;
   if (spec.csi) return toAttachableVolume(spec.csi.driver, spec.csi.volumeHandle);

@@ -16,7 +16,7 @@ type ResizeState =
   | "NodeResizeInProgress"
   | "NodeResizeInfeasible";
 
-/** On a claim: the driver has completed the expansion, and no node has to expand a file system. */
+/** The claim annotation that marks an expansion as complete without a file system resize on the node. */
 export const NODE_EXPANSION_NOT_REQUIRED = "volume.kubernetes.io/node-expansion-not-required";
 
 const RESIZE_CONDITIONS: ReadonlySet<string> = new Set([
@@ -46,7 +46,7 @@ export function mergeResizeConditions(
   return [...merged, ...left.values()];
 }
 
-/** The claim with a changed status; empty lists and maps are left out, as in JSON. */
+/** Returns a copy of a claim with its status updated. Empty lists and maps are omitted, as in JSON. */
 export function withClaimStatus(
   claim: PersistentVolumeClaim,
   change: Partial<PersistentVolumeClaimStatus>,

@@ -21,7 +21,7 @@ interface ConfigSource {
   readonly items?: readonly KeyToPath[];
 }
 
-/** The init containers and the regular containers, each with its path within the pod spec. */
+/** Returns the init containers and the regular containers, each with its path within the pod spec. */
 export const containersWithFields = (spec: PodSpec): (readonly [container: Container, field: string])[] =>
   (["initContainers", "containers"] as const).flatMap((list) =>
     (spec[list] ?? []).map((container) => [container, `${list}[${container.name}]`] as const),

@@ -1,10 +1,12 @@
 /**
- * Which folder in `volumes/` holds a disk's files. The drivers and the kubelet share this.
+ * Maps disks to folders in `volumes/`, for the volume drivers and the kubelet.
  *
- * A folder has the name of the first PersistentVolume that used the disk. The handle of a provisioned disk follows from
- * that name, so it needs no record. Other disks get two small files in `volumes/.disks`: `by-key/<hash>` contains the
- * folder's name, and `by-folder/<name>` the hash of the disk's key. Nothing is cached, so forks, restores and restarts
- * only need the files.
+ * A folder is named after the first PersistentVolume that used the disk. A provisioned disk's handle derives from that
+ * name, so it needs no record. Other disks get two files in `volumes/.disks`:
+ * - `by-key/<hash>` contains the folder's name.
+ * - `by-folder/<name>` contains the hash of the disk's key.
+ *
+ * Nothing is cached, so forks, restores and restarts need only the files.
  */
 import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -22,9 +24,9 @@ export interface DiskLocation {
 }
 
 export interface DiskFolders {
-  /** Undefined for a disk that no volume has used yet. */
+  /** Finds the folder of a volume's disk. Returns undefined if no volume has used the disk yet. */
   find(volume: PersistentVolume): DiskLocation | undefined;
-  /** Finds the disk, or gives it a folder. The volume may have no name, as in a pod's spec. */
+  /** Finds or assigns the folder of a volume's disk. An inline pod volume may have no name. */
   assign(volume: PersistentVolume): DiskLocation;
   /**
    * Registers the folder named after the volume as the volume's disk, so that its files can be found after the volume
@@ -47,7 +49,7 @@ export function hasFiles(folder: string): boolean {
   }
 }
 
-/** A crash can leave an empty file, which counts as missing. */
+/** Reads a record file. An empty file, which a crash can leave, counts as missing. */
 function readRecord(file: string): string | undefined {
   const text = existsSync(file) ? readFileSync(file, "utf8") : "";
   return isDiskFolderName(text) ? text : undefined;
@@ -67,7 +69,7 @@ export function recordedDiskFolders(root: string): string[] {
   return [...(existsSync(records) ? readdirSync(records) : []), ".disks"];
 }
 
-/** `root` is the `volumes` folder, which may not exist yet. */
+/** Creates the disk-to-folder mapping. `root` is the `volumes` folder, which may not exist yet. */
 export function createDiskFolders(root: string): DiskFolders {
   const byKey = (hash: string): string => join(root, ".disks", "by-key", hash);
   const byFolder = (folder: string): string => join(root, ".disks", "by-folder", folder);
@@ -78,7 +80,10 @@ export function createDiskFolders(root: string): DiskFolders {
   const nameOf = ({ metadata: { name = "" } }: PersistentVolume): string | undefined =>
     isDiskFolderName(name) ? name : undefined;
 
-  /** Earlier releases gave each volume its own folder, even on one disk. Such files stay with their volume. */
+  /**
+   * Whether the folder named after a volume holds its files. Earlier releases gave each volume its own folder even if
+   * volumes shared a disk, and those files must stay reachable.
+   */
   const ownsFolder = (volume: PersistentVolume, { key }: DiskIdentity, name: string): boolean => {
     const owner = readRecord(byFolder(name));
     return owner === undefined ? !hasUserPath(volume) && hasFiles(join(root, name)) : owner === hashOf(key);
@@ -99,7 +104,7 @@ export function createDiskFolders(root: string): DiskFolders {
   const find = (volume: PersistentVolume): DiskLocation | undefined => {
     const [disk, name] = [identifyDisk(volume), nameOf(volume)];
     if (!disk) return name === undefined ? undefined : { folder: name };
-    // An import brings no folders, so another volume of the disk may have been the first to use it.
+    // Imported volumes have no folders, so another volume on the same disk may have created the folder first.
     if (name && disk.isProvisionedAs?.(name))
       return { folder: existsSync(join(root, name)) ? name : (readRecord(byKey(hashOf(disk.key))) ?? name) };
     return name && ownsFolder(volume, disk, name) ? { folder: name } : findElsewhere(disk);

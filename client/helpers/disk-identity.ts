@@ -7,7 +7,7 @@ import { posix } from "node:path";
 import type { PersistentVolume } from "../api.js";
 import { translateToCsi } from "./attachable-volumes.js";
 
-/** On a volume: the provisioner that made it. */
+/** The PersistentVolume annotation that names its provisioner. */
 export const PROVISIONED_BY = "pv.kubernetes.io/provisioned-by";
 
 export const digest = (text: string): string => createHash("sha256").update(text).digest("hex");
@@ -16,8 +16,8 @@ export const uidOf = (text: string): string =>
   digest(text).replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*$/, "$1-$2-4$3-a$4-$5");
 
 /**
- * The handle that a simulated driver gives the volume with this name, unless its handles contain the name. It must never
- * change, because it is the only link from a retained disk's handle to its folder.
+ * Derives a volume handle from the volume's name, for drivers whose handles do not contain the name. The result must
+ * never change, because it is the only link from a retained disk to its folder.
  */
 export function provisionedHandle(driver: string, name: string): string {
   if (driver === "ebs.csi.aws.com") return `vol-0${digest(name).slice(0, 16)}`;
@@ -25,13 +25,13 @@ export function provisionedHandle(driver: string, name: string): string {
   return uidOf(`${driver}/${name}`);
 }
 
-/** The handles that contain the name of the provisioned volume. */
+/** Patterns that extract the provisioned volume's name from a handle, by driver. */
 const NAME_IN_HANDLE: ReadonlyMap<string, RegExp> = new Map([
   ["pd.csi.storage.gke.io", /\/disks\/(pvc-[a-z0-9-]+)$/],
   ["disk.csi.azure.com", /\/disks\/(pvc-[a-z0-9-]+)$/],
   ["file.csi.azure.com", /#(pvc-[a-z0-9-]+)#/],
 ]);
-/** The folders of local-path: `<volume>_<namespace>_<claim>`. */
+/** Extracts the volume's name from a local-path folder, `<volume>_<namespace>_<claim>`. */
 const NAME_IN_PATH = /\/(pvc-[a-z0-9-]+)_[a-z0-9-]+_[a-z0-9.-]+$/;
 
 export interface DiskIdentity {
@@ -75,7 +75,8 @@ function identifyPath({ metadata, spec }: PersistentVolume, path: string): DiskI
   const nodes = (spec.nodeAffinity?.required?.nodeSelectorTerms ?? [])
     .flatMap(({ matchExpressions = [], matchFields = [] }) => [...matchExpressions, ...matchFields])
     .flatMap(({ values = [] }) => values);
-  // Other provisioners may use a path again, as minikube does. Only the volume's own name shows that it was provisioned.
+  // Other provisioners, such as minikube's, may reuse a path. Such a disk counts as provisioned only if the volume is
+  // named `pvc-<claim UID>`.
   const key = JSON.stringify(["path", clean, ...nodes.sort()]);
   const own = `pvc-${spec.claimRef?.uid}`;
   return metadata.name === own ? { key, isProvisionedAs: (name) => name === own } : { key };
@@ -105,6 +106,9 @@ export function identifyDisk(volume: PersistentVolume): DiskIdentity | undefined
   };
 }
 
-/** Whether a user has written the volume's path. Unless a provisioner has made that path, it is on the node's disk. */
+/**
+ * Whether a hostPath or local volume was defined by a user rather than a provisioner. Its path normally refers to the
+ * node's disk.
+ */
 export const hasUserPath = ({ metadata, spec }: PersistentVolume): boolean =>
   !!(spec.hostPath ?? spec.local) && metadata.annotations?.[PROVISIONED_BY] === undefined;

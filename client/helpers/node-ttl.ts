@@ -1,5 +1,5 @@
 /**
- * How long kubelets may cache Secrets and ConfigMaps, which grows with the number of nodes. Pure. Source:
+ * Computes how long kubelets may cache Secrets and ConfigMaps. The TTL grows with the number of nodes. Source:
  * pkg/controller/ttl ttlBoundaries.
  */
 
@@ -15,7 +15,9 @@ const RANGES = [
   { min: 1800, max: Number.POSITIVE_INFINITY, ttl: "300" },
 ];
 
-/** The annotation's value in a cluster of `nodeCount` nodes. `current` is kept while it is within its range. */
+/**
+ * Returns the TTL for a cluster of `nodeCount` nodes. Keeps the `current` TTL while the node count is within its range.
+ */
 export function nodeTtl(nodeCount: number, current?: string): string {
   const fitting = RANGES.filter(({ min, max }) => min <= nodeCount && nodeCount <= max);
   return (fitting.find(({ ttl }) => ttl === current) ?? fitting[0]).ttl;

@@ -1,6 +1,6 @@
 /**
- * Whether nodes are ready, and which of them a pod may run on (selectors, affinity, taints). Pure. Source:
- * component-helpers scheduling/corev1, api/core/v1 Toleration.ToleratesTaint.
+ * Pure helpers for node readiness, node selectors, affinity and taints. Source: component-helpers scheduling/corev1,
+ * api/core/v1 Toleration.ToleratesTaint.
  */
 import type {
   NodeCondition,
@@ -13,7 +13,7 @@ import type {
 } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../api.js";
 
-/** The Ready condition of a node, written by its kubelet or by the node controller. */
+/** Returns the Ready condition of a node, written by its kubelet or by the node controller. */
 export const readyCondition = (node: Pick<Node, "status">): NodeCondition | undefined =>
   node.status?.conditions?.find((c) => c.type === "Ready");
 export const isNodeReady = (node: Pick<Node, "status">): boolean => readyCondition(node)?.status === "True";
@@ -48,7 +48,7 @@ function requirementMatches(r: NodeSelectorRequirement, value: string | undefine
 }
 
 /**
- * Whether a node matches all of a term; an empty term matches none. Source: component-helpers
+ * Whether a node meets every requirement of a term. An empty term matches no node. Source: component-helpers
  * scheduling/corev1/nodeaffinity.
  */
 export function nodeTermMatches(term: NodeSelectorTerm, node: SelectableNode): boolean {
@@ -97,7 +97,7 @@ export function tolerates(toleration: Toleration, taint: Pick<Taint, "key" | "va
   }
 }
 
-/** The first taint with one of these effects that the pod does not tolerate. */
+/** Returns the first taint with one of these effects that the pod does not tolerate. */
 export function untoleratedTaint(
   tolerations: readonly Toleration[] | undefined,
   taints: readonly Taint[] | undefined,

@@ -1,7 +1,7 @@
 import { cloneJson } from "../../api/machinery/exact.js";
 import type { ApiObject, Gvk, OwnerReference, Pod, PodTemplateSpec } from "../api.js";
 
-/** metav1.NewControllerRef: the owner reference to the managing controller. */
+/** Builds a controller owner reference, like metav1.NewControllerRef. */
 export const controllerRef = (owner: ApiObject, gvk: Gvk): OwnerReference => ({
   apiVersion: gvk.apiVersion,
   kind: gvk.kind,
@@ -11,13 +11,13 @@ export const controllerRef = (owner: ApiObject, gvk: Gvk): OwnerReference => ({
   blockOwnerDeletion: true,
 });
 
-/** The reference to the managing controller, if there is one. */
+/** Returns the reference to the managing controller, if there is one. */
 export const controllerOf = (object: ApiObject): OwnerReference | undefined =>
   object.metadata.ownerReferences?.find((ref) => ref.controller === true);
 
 /**
- * The prefix of pod names: the parent's name and a dash. Source: getPodsPrefix, which drops the dash when the result
- * would be no valid prefix.
+ * Returns the prefix of pod names: the parent's name and a dash. Source: getPodsPrefix, which drops the dash when the
+ * result would be no valid prefix.
  */
 function podPrefix(name: string): string {
   const prefix = `${name}-`;
@@ -25,8 +25,8 @@ function podPrefix(name: string): string {
 }
 
 /**
- * A new pod from a template, without name or namespace. The caller may change all of it. Source: pkg/controller
- * GetPodFromTemplate.
+ * Builds a pod from a template, without a name or namespace. The result is a deep copy that the caller may modify.
+ * Source: pkg/controller GetPodFromTemplate.
  */
 export function podFromTemplate(template: PodTemplateSpec, parent: ApiObject, gvk: Gvk): Pod {
   const { labels, annotations, finalizers } = template.metadata ?? {};

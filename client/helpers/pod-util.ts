@@ -52,11 +52,11 @@ export function isPodAvailable(pod: Pod, minReadySeconds: number, now: number): 
   return since !== undefined && since + minReadySeconds * 1000 <= now;
 }
 
-/** Failed or Succeeded: its containers will not run again. */
+/** Whether a pod has Failed or Succeeded, so that its containers will not run again. */
 export const isPodTerminal = (pod: Pod): boolean => pod.status?.phase === "Failed" || pod.status?.phase === "Succeeded";
-/** Being deleted, whatever its phase. */
+/** Whether a pod is being deleted, regardless of its phase. */
 export const isTerminating = (pod: Pod): boolean => pod.metadata.deletionTimestamp !== undefined;
-/** Neither finished nor being deleted. */
+/** Whether a pod is neither finished nor being deleted. */
 export const isPodActive = (pod: Pod): boolean => !isPodTerminal(pod) && !isTerminating(pod);
 /** Whether the pod counts towards `terminatingReplicas`: it is being deleted and has not finished. */
 export const isPodTerminating = (pod: Pod): boolean => !isPodTerminal(pod) && isTerminating(pod);
@@ -80,7 +80,7 @@ export function nextAvailabilityCheck(pods: readonly Pod[], minReadySeconds: num
   return shortest;
 }
 
-/** The highest restart count of a container, for regular containers and sidecars. */
+/** Returns the highest restart count of a container, for regular containers and sidecars. */
 export function maxRestarts(pod: Pod): { regular: number; sidecar: number } {
   let regular = 0;
   for (const c of pod.status?.containerStatuses ?? []) regular = Math.max(regular, c.restartCount ?? 0);

@@ -34,7 +34,7 @@ export function resolvePodClaim(pod: Pod, entry: core.PodResourceClaim): PodClai
 export const usesClaims = ({ spec, status }: Pod): boolean =>
   spec.resourceClaims !== undefined || status?.extendedResourceClaimStatus !== undefined;
 
-/** The known names of the claims that a pod uses. */
+/** Returns the known names of the claims that a pod uses. */
 export function podClaimNames(pod: Pod): string[] {
   const names = (pod.spec.resourceClaims ?? []).flatMap((entry) => {
     const reference = resolvePodClaim(pod, entry);
@@ -54,5 +54,5 @@ export const addClaimIndex = (pods: Informer<Pod>): void =>
     usesClaims(pod) ? podClaimNames(pod).map((name) => `${pod.metadata.namespace}/${name}`) : [],
   );
 
-/** The pods that use a claim; `key` is its namespace and name. */
+/** Returns the pods that use the claim with the key `namespace/name`. */
 export const podsUsingClaim = (pods: Informer<Pod>, key: string): readonly Pod[] => pods.byIndex(BY_CLAIM, key);

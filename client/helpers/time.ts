@@ -1,10 +1,13 @@
-/** metav1.Time as JSON writes it: UTC, whole seconds. */
+/** Formats epoch milliseconds as a metav1.Time (UTC, whole seconds). */
 export const timestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 19)}Z`;
 
-/** metav1.MicroTime as JSON writes it. */
+/** Formats epoch milliseconds as a metav1.MicroTime. */
 export const microTimestamp = (ms: number): string => `${new Date(ms).toISOString().slice(0, 23)}000Z`;
 
-/** Milliseconds since the epoch; undefined for an absent or unreadable time (Go's zero time). */
+/**
+ * Parses a timestamp to epoch milliseconds. Returns undefined, the equivalent of Go's zero time, if it is absent or
+ * invalid.
+ */
 export function parseTime(text: string | null | undefined): number | undefined {
   if (!text) return undefined;
   const ms = Date.parse(text);

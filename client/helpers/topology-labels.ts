@@ -1,6 +1,6 @@
 /**
- * A node's labels as volumes see them. A real kubelet copies each CSI driver's topology to its node's labels
- * (pkg/volume/csi/nodeinfomanager). Simulated nodes have only the standard zone label, which stands in for those.
+ * Derives CSI topology labels for simulated nodes from the standard zone label. A real kubelet copies each driver's
+ * topology to the node's labels (pkg/volume/csi/nodeinfomanager).
  */
 import { ZONE } from "../../api/kinds/core/node/labels.js";
 
@@ -13,7 +13,7 @@ const DRIVER_ZONE_LABELS = [
   "topology.cinder.csi.openstack.org/zone",
 ];
 
-/** Cached, because the scheduler needs this for each pair of node and volume. */
+/** Caches the extended labels, because the scheduler needs them for each pair of node and volume. */
 const cache = new WeakMap<NodeLabelSet, NodeLabelSet>();
 
 /** Adds the node's zone under each driver's label that the node does not have. */

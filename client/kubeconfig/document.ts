@@ -16,7 +16,7 @@ export interface KubeconfigDocument {
 
 /** Parses a kubeconfig for editing. Throws KubeconfigError if kubectl could not parse it either. */
 export function openKubeconfig(text: string): KubeconfigDocument {
-  // values stay text, because a schema would write 012 as 12
+  // The failsafe schema keeps all scalars as strings, so that 012 is not rewritten as 12.
   const document = parseDocument(text, { schema: "failsafe" });
   const reason = document.errors[0]?.message.split("\n")[0].replace(/:$/, "");
   if (reason) throw new KubeconfigError(reason);
@@ -87,7 +87,7 @@ function readEntries(document: Document): KubeconfigEntries {
   };
 }
 
-/** Quotes texts that YAML would otherwise read as another type. */
+/** Quotes strings that YAML would otherwise parse as another type. */
 function quoteAmbiguousScalars<T extends Node>(node: T): T {
   visit(node, {
     Scalar(key, scalar) {

@@ -36,7 +36,7 @@ export function putCluster(
   const old = findByName(config.contexts, context);
   const previous = config.current === context ? readOwnerExtension(old)?.previousContext : config.current || undefined;
   const fields = clusterFields(connection);
-  // user settings such as a namespace stay only if it is the same cluster
+  // Keep user settings such as the namespace only if the CA shows that this is the same cluster.
   const same =
     itemFields(findByName(config.clusters, cluster), "cluster")["certificate-authority-data"] ===
     fields["certificate-authority-data"];
@@ -92,7 +92,7 @@ export function removeClusters(
     );
   });
   if (ours.length === 0) return { text, contexts: [], current: config.current };
-  /** The users of the removed clusters. */
+  /** The user contexts that belong to the removed clusters. */
   const users = userContexts(config, ours);
   const remaining = config.contexts.filter((context) => !ours.includes(context) && !users.includes(context));
   /** Follows the chain of previous contexts to the first context that is not being removed. */

@@ -1,5 +1,5 @@
 /**
- * Runs the commands that print a user's credentials, which kubeconfigs for clusters in a cloud use. Source: client-go
+ * Runs exec credential plugins, which kubeconfigs for cloud clusters use to obtain credentials. Source: client-go
  * plugin/pkg/client/auth/exec/exec.go.
  */
 import { isatty } from "node:tty";
@@ -20,15 +20,15 @@ export interface ExecCredential {
 
 export interface ExecPlugin {
   /**
-   * The current credentials. The command runs at the first call, and again when its credentials have expired. Rejects
-   * with a CredentialError.
+   * Returns the current credentials. Runs the plugin on the first call and whenever they have expired. Rejects with a
+   * CredentialError.
    */
   issued(): Promise<ExecCredential>;
-  /** To be called when the server has refused these credentials. */
+  /** Reports that the server rejected these credentials, so that they are renewed. */
   refused(old: ExecCredential): Promise<void>;
 }
 
-/** The command returned no credentials, so no request was sent. */
+/** Thrown when a plugin yields no credentials. The request has not been sent. */
 class CredentialError extends LinesError {
   constructor(message: string, hint = "") {
     super([`getting credentials: ${message}`, ...(hint ? ["", ...hint.split("\n")] : [])]);
@@ -44,7 +44,7 @@ const HINT = `It looks like you are trying to use a client-go credential plugin 
 To learn more about this feature, consult the documentation available at:
       https://kubernetes.io/docs/reference/access-authn-authz/authentication/#client-go-credential-plugins`;
 
-/** Prepares the command, which first runs when `issued` is called. Throws KubeconfigError. */
+/** Creates an exec plugin, which does not run until credentials are needed. Throws KubeconfigError. */
 export function execPlugin(
   config: ExecConfig,
   cluster: KubeconfigCluster,

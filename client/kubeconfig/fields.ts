@@ -35,7 +35,7 @@ const scalar = <T extends string | boolean>(go: string, zero: T): FieldReader<T>
 const text = scalar<string>("string", "");
 const flag = scalar<boolean>("bool", false);
 
-/** Base64. */
+/** Decodes a base64 field. */
 const bytes: FieldReader<Buffer> = {
   go: "[]uint8",
   read(value, location) {
@@ -86,7 +86,7 @@ const struct = <F extends Readonly<Record<string, FieldReader<unknown>>>>(
   },
 });
 
-/** For Go's pointers: a missing value is undefined. */
+/** Wraps a reader for a Go pointer field, so that a missing value yields undefined. */
 const optional = <T>(type: FieldReader<T>): FieldReader<T | undefined> => ({
   go: type.go,
   read: (value, location) => (value === undefined || value === null ? undefined : type.read(value, location)),
@@ -100,7 +100,7 @@ const CLUSTER = struct("Cluster", {
   "certificate-authority": text,
   "certificate-authority-data": bytes,
   "proxy-url": text,
-  // no effect here, because mockube never asks for compressed answers
+  // Accepted but unused, because mockube never requests compressed responses.
   "disable-compression": flag,
   extensions: list(struct("NamedExtension", { name: text, extension: anything })),
 });

@@ -54,7 +54,7 @@ function decodeKubeconfigText(file: string, bytes: Buffer): string {
   }
 }
 
-/** The file at the end of a chain of links. It may be missing. */
+/** Follows symlinks to their final target, which may not exist. */
 function followLinks(file: string): string {
   const folder = path.dirname(file);
   if (!fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink()) return file;
@@ -130,7 +130,7 @@ async function withFileLocks<T>(files: readonly string[], deadline: number, acti
       if (performance.now() > deadline)
         throw new KubeconfigError(`${files[0]} is being changed by another program; if there is none, delete ${lock}`);
     } finally {
-      // another program that waited for the lock may have removed the folder
+      // Use `force`, because another program that waited for the lock may have removed the folder.
       for (const lock of taken) fs.rmSync(lock, { force: true });
     }
     await sleep(LOCK_PAUSE_MS);

@@ -32,8 +32,8 @@ export async function writeKubeconfig(
   if (state === undefined) runningServers.add(connection.server);
   await modifyKubeconfig(file, async (text) => {
     change = { context: NAME };
-    // if the file is empty, was lost in a power cut, or has only this cluster at another port, the YAML library need
-    // not be loaded
+    // Avoid loading the YAML library if the file is empty, was zeroed by a power failure, or differs only in the server
+    // address.
     if (/^[\s\0]*$/.test(text) || text.replace(server, server.exec(standalone)?.[0] ?? "") === standalone)
       return standalone;
     const { putCluster } = await import("./edit.js");
@@ -61,10 +61,10 @@ export async function addUser(files: readonly string[], user: UserCertificate, n
   return context;
 }
 
-/** To be called when a cluster has stopped. */
+/** Records that an in-memory cluster has stopped, so that its kubeconfig entry names can be reused. */
 export const forgetKubeconfig = (server: string): void => void runningServers.delete(server);
 
-/** Removes mockube clusters from a kubeconfig: that of a state folder, or all. */
+/** Removes the cluster of `state` from a kubeconfig, or all mockube clusters if `state` is omitted. */
 export async function cleanKubeconfig(file: string, state?: string) {
   const { removeClusters } = await import("./edit.js");
   let removed: Omit<ReturnType<typeof removeClusters>, "text"> = { contexts: [] };

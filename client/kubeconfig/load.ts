@@ -21,8 +21,8 @@ export interface MergedKubeconfig {
 }
 
 /**
- * Merges several files. The first entry with a name wins, and the first current context. Missing files are ignored if
- * there are several. Errors: KubeconfigError, and the system's if there is no file at all.
+ * Loads and merges kubeconfigs. The first file to define a name or a current context wins. Missing files are skipped.
+ * Throws KubeconfigError, or a system error if no file exists.
  */
 export async function loadKubeconfigs(files: readonly string[]): Promise<MergedKubeconfig> {
   const results = await Promise.allSettled(files.map(loadKubeconfig));

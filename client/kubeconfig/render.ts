@@ -11,7 +11,7 @@ export interface AdminConnection {
 export interface KubeconfigOwner {
   /** The state folder of the cluster. */
   readonly state?: string;
-  /** The process of a cluster in memory. */
+  /** The PID of an in-memory cluster. */
   readonly pid?: number;
 }
 
@@ -31,7 +31,7 @@ export const clusterFields = ({ server, ca }: AdminConnection) => ({
   "certificate-authority-data": base64(ca),
 });
 
-/** A kubeconfig with one cluster, one user, and one context, which is the current one. */
+/** Returns a kubeconfig with one cluster, one user, and one context, which is the current one. */
 export function renderKubeconfig(connection: AdminConnection, extension?: OwnerExtension): string {
   const { server, "certificate-authority-data": ca } = clusterFields(connection);
   return `apiVersion: v1
@@ -81,10 +81,10 @@ export const userFields = ({ cert, key }: UserCertificate) => ({
   "client-certificate-data": base64(cert),
   "client-key-data": base64(key),
 });
-/** The name of a context, as kubeadm builds it. */
+/** Returns the name of a context, as kubeadm builds it. */
 export const contextName = (user: string, cluster: string): string => `${user}@${cluster}`;
 
-/** A kubeconfig for one user. */
+/** Returns a kubeconfig for one user. */
 export function renderUserKubeconfig(
   { server, ca }: ClusterAddress,
   user: UserCertificate,

@@ -14,7 +14,7 @@ export interface KubeconfigSelection {
   readonly user: KubeconfigUser | undefined;
 }
 
-/** The chosen context, or the current one by default. Throws KubeconfigError. */
+/** Returns the chosen context, or the current one by default. Throws KubeconfigError. */
 export function selectContext(
   { contexts, clusters, users, current }: MergedKubeconfig,
   requestedName?: string,

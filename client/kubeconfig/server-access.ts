@@ -16,12 +16,15 @@ export interface ServerAccess {
   readonly ca?: string | Buffer;
   readonly insecure?: boolean;
   readonly token?: string;
-  /** The file is read again for later requests; `token` is used when it cannot be read. */
+  /** A token file, which is reloaded periodically. `token` is the fallback if it cannot be read. */
   readonly tokenFile?: string;
   readonly login?: { readonly username: string; readonly password: string };
   readonly cert?: string | Buffer;
   readonly key?: string | Buffer;
-  /** These files are read again for later requests; `cert` and `key` are used until they hold a valid pair. */
+  /**
+   * Client certificate files, which are reloaded periodically. `cert` and `key` are used until the files hold a valid
+   * pair.
+   */
   readonly certificateFiles?: { readonly cert: string; readonly key: string };
   /** A command that prints the user's credentials. */
   readonly plugin?: ExecPlugin;

@@ -1,4 +1,4 @@
-/** The interface `Client` over HTTP. */
+/** Implements `Client` over HTTP. */
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../api/kinds/object.js";
 import type { Scale } from "../../api/kinds/schema/api/autoscaling.v1.js";
@@ -19,13 +19,13 @@ import { createRequestSender, type RestClientOptions, realSleep, type SendReques
 
 /** The informers of the same process. The client reads from them in `modify`, and adds the results of its writes. */
 export interface ObjectCache {
-  /** The object, if an informer of its resource has it. */
+  /** Returns the object, if an informer of its resource has it. */
   cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
   written(ref: ResourceRef, object: ApiObject): void;
 }
 
 export interface RemoteClientOptions extends RestClientOptions {
-  /** Without informers, `modify` asks the server for the object first. */
+  /** The cache that `modify` reads. Without it, `modify` fetches the object from the server. */
   readonly informers?: ObjectCache;
   /** The field manager and User-Agent until `as` names another; "mockube" by default. */
   readonly fieldManager?: string;
@@ -66,15 +66,15 @@ const clientAs = (shared: RemoteClientState, manager: string): Client => ({
 const CONFLICT_ATTEMPTS = 5;
 const CONFLICT_DELAY_MS = 10;
 /**
- * For Leases and node status, so that a retry comes before the node is NotReady. Source: cmd/kubelet/app/server.go
- * heartbeatClientConfig.Timeout.
+ * A short timeout for Lease and node status updates, which leaves time to retry before the node becomes NotReady.
+ * Source: cmd/kubelet/app/server.go heartbeatClientConfig.Timeout.
  */
 const HEARTBEAT_TIMEOUT_MS = 10_000;
 
 interface RemoteCall {
   readonly method: "GET" | "POST" | "PUT" | "PATCH" | "DELETE";
   readonly namespace: string;
-  /** Absent for the resource itself. */
+  /** The object's name. Absent for requests to the collection. */
   readonly name?: string;
   readonly subresource?: string;
   readonly body?: unknown;
@@ -164,7 +164,7 @@ class RemoteResourceClient implements ResourceClient {
       for (let tries = 1; ; tries++) {
         const next = change(current);
         if (!next || sameJson(next, current)) return current;
-        // only the object that `change` has seen may be replaced
+        // Pin the resourceVersion, so that the update replaces only the version that `change` saw.
         const { resourceVersion } = current.metadata;
         try {
           return await this.put(
@@ -212,7 +212,7 @@ class RemoteResourceClient implements ResourceClient {
   async delete(namespace: string, name: string, options: ClientDeleteOptions = {}): Promise<void> {
     const { gracePeriodSeconds, propagationPolicy, preconditions } = options;
     const body = { kind: "DeleteOptions", apiVersion: "v1", gracePeriodSeconds, propagationPolicy, preconditions };
-    // informers wait for the watch event, because the response does not say whether the object is gone
+    // Leave the cache update to the watch, because the response does not say whether the object is gone.
     await this.request({ method: "DELETE", namespace, name: validateResourceName(name), body, options });
   }
 

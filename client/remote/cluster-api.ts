@@ -60,7 +60,7 @@ async function* lines(send: Send, route: string): AsyncGenerator<string> {
     try {
       return yield* text;
     } catch (error) {
-      // the cluster has stopped
+      // A reset connection means that the cluster has stopped, which ends the stream normally.
       if ((error as NodeJS.ErrnoException).code !== "ECONNRESET") throw error;
       return;
     }

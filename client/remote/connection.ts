@@ -17,5 +17,5 @@ interface ConnectionRequestOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Resolves after this time, or when the signal aborts. */
+/** Resolves after `ms` milliseconds, or when the signal aborts. */
 export type Sleep = (ms: number, signal?: AbortSignal) => Promise<void>;

@@ -6,7 +6,7 @@ import { ApiError, qualifiedResource, type Status } from "../../server/errors.js
 import { responseErrorText } from "../../server/webhooks/status.js";
 import type { ResourceRef } from "../client.js";
 
-/** What a request is about, for the error. */
+/** The request details that error messages include. */
 export interface RequestSubject {
   readonly method: string;
   readonly ref: ResourceRef;
@@ -24,9 +24,8 @@ export interface ReceivedResponse {
 }
 
 /**
- * A response that the API server has probably not written: a gateway's error page, or a body that is cut off. client-go
- * derives a reason from the HTTP code. This error has none, so that no caller takes a gateway's 404 for a deleted
- * object, or its 409 for a conflict.
+ * A response that probably did not come from the API server, such as a gateway's error page or a truncated body. Unlike
+ * in client-go, it has no reason, so that callers never mistake a gateway's 404 for NotFound or its 409 for a conflict.
  */
 class UnexpectedResponse extends ApiError {}
 
@@ -41,7 +40,10 @@ export const isRejectedByServer = (error: unknown): boolean =>
 export const hasServerStatus = (error: unknown): error is ApiError =>
   error instanceof ApiError && !(error instanceof UnexpectedResponse);
 
-/** The server's Status, or an UnexpectedResponse with client-go's message. */
+/**
+ * Converts a failed response to an ApiError with the server's Status, or else to an UnexpectedResponse with client-go's
+ * message.
+ */
 export function errorFromResponse(
   { code, type, text, retryAfter }: ReceivedResponse,
   { method, ref, name = "" }: RequestSubject,

@@ -1,28 +1,26 @@
 /**
- * `Client` and `Informers` (client/client.ts) for an API server elsewhere: kube-apiserver or mockube's, over HTTPS.
- * Components that know only these interfaces work there as they do in a cluster of this process:
+ * Implements `Client` and `Informers` (client/client.ts) over HTTPS, so that components can run against any remote API
+ * server:
  *
- *     const server = remoteServer(await readKubeconfig(file)); // client/remote/transport.ts,
- *     client/kubeconfig/server-access.ts const informers = createRemoteInformers(server, {
+ *     const server = createTransport(await readKubeconfig(file));
+ *     const informers = createRemoteInformers(server, {
  *       selections: [
  *         { ref: PODS, fieldSelector: "spec.nodeName!=", isLean: true },
  *         { ref: SECRETS, beside: { ref: PODS } },
  *       ],
  *     });
  *     const client = createRemoteClient(server, { informers });
- *     await informers.ready([PODS, SECRETS]); // an informer that is read earlier is empty
- *     // at the end
+ *     await informers.ready([PODS, SECRETS]); // informers are empty until this resolves
+ *     // on shutdown
  *     informers.stop();
  *     server.close();
  *
- * What differs from the client in the same process:
+ * Differences from the in-process client:
  * - `as` changes the field manager and the User-Agent, not the user.
- * - `modify` begins with the object that an informer has, and asks the server if there is none. Its change runs again
- *   after a conflict with another client.
- * - An informer shows a write of this client when its promise settles, except a deletion, which the watch tells soon
- *   after.
- * - An error has a reason only if the response was a Status: a gateway's 404 is not `NotFound`.
- * - Audit annotations stay with the server, so `annotate` is never called.
+ * - `modify` starts from the cached object, or fetches it if it is not cached. Its callback runs again after a conflict.
+ * - Informers reflect this client's writes as soon as they resolve. Deletions arrive slightly later, through the watch.
+ * - An error has a reason only if the response was a Status, so a gateway's 404 is not `NotFound`.
+ * - `annotate` is never called, because the server does not return audit annotations.
  */
 export { createRemoteClient } from "./client.js";
 

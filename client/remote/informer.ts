@@ -21,7 +21,7 @@ const NONE: readonly ApiObject[] = [];
  * a local write, so only a newer version replaces an object.
  */
 export class RemoteInformer extends IndexedInformer {
-  /** By namespace and name; "" is the namespace of cluster-scoped objects. */
+  /** The cached objects by namespace and name. Cluster-scoped objects use the namespace "". */
   readonly #objects = new Map<string, Map<string, ApiObject>>();
   /** Caches sorted list results until an object in their scope changes. */
   readonly #listCache = new Map<string, readonly ApiObject[]>();
@@ -58,7 +58,7 @@ export class RemoteInformer extends IndexedInformer {
     for (const byName of this.#objects.values()) for (const object of byName.values()) yield [keyOf(object), object];
   }
 
-  /** `mentioning` saves no work here: the objects are parsed already. */
+  /** Adds a handler and replays the cached objects. Ignores `mentioning`, because the objects are already parsed. */
   handle(handler: InformerHandler<ApiObject>): () => void {
     this.handlers.add(handler);
     if (handler.add) for (const object of this.list()) handler.add(object);

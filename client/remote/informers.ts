@@ -8,17 +8,17 @@ import { createRequestSender, type RestClientOptions, realSleep } from "./reques
 export interface RemoteInformersOptions extends RestClientOptions {
   /** Restricts which objects are cached for each resource. */
   readonly selections?: readonly InformerSelection[];
-  /** "mockube" by default. */
+  /** The User-Agent header. Defaults to "mockube". */
   readonly userAgent?: string;
-  /** Called when a list or a watch has failed. It is tried again. */
+  /** Called when a list or watch fails, before it is retried. */
   report?(error: Error, ref: ResourceRef): void;
   readonly random?: () => number;
 }
 
 export interface RemoteInformers extends Informers, ObjectCache {
   /**
-   * Resolves when the informers of these resources have their objects. A resource that the server does not have is
-   * empty. Waits while no server answers. Rejects with an ApiError if the server refuses a list.
+   * Resolves when these resources' informers have synced, waiting through any outage. A resource that is not served
+   * syncs as empty. Rejects with an ApiError if the server rejects a list.
    */
   ready(refs: readonly ResourceRef[]): Promise<void>;
   /**

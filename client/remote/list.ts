@@ -31,7 +31,7 @@ export interface ListRequest extends ClientListOptions {
 /** Whether the resourceVersion or continue token has expired. */
 export const isExpired = (error: unknown): boolean => error instanceof ApiError && error.code === 410;
 
-/** The query of a list or watch. */
+/** Returns the query of a list or watch. */
 export function listQuery(
   { labelSelector, fieldSelector }: ClientListOptions,
   more: Readonly<Record<string, string>>,
@@ -61,7 +61,7 @@ export async function listAll(
     // the continue token expired, so start again without pagination
     if (!page) items.length = 0;
     const { kind = "", apiVersion, metadata = {}, items: found } = page ?? (await fetchPage({}));
-    // items of built-in kinds come without their type
+    // List items of built-in kinds lack kind and apiVersion.
     const type = { kind: kind.replace(/List$/, ""), apiVersion };
     for (const item of found ?? []) items.push(transform(item.kind ? item : { ...type, ...item }));
     next = metadata.continue ?? "";

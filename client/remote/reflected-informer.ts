@@ -10,8 +10,8 @@ export interface InformerSelection extends ClientListOptions {
   readonly namespace?: string;
   /**
    * Watches only the namespaces that contain objects of a primary resource, such as Secrets where there are pods.
-   * `counts` filters the primary objects. They become visible only after their namespace has synced here. Each
-   * namespace has its own watch and connection.
+   * `counts` filters the primary objects. A primary object becomes visible only after this informer has synced its
+   * namespace. Each namespace has its own watch and connection.
    */
   readonly beside?: { readonly ref: ResourceRef; counts?(object: ApiObject): boolean };
   /** Drops `fieldsV1` from managedFields, which can be half of an object. Updates leave the server's copy intact. */
@@ -37,11 +37,11 @@ const namespaceOf = ({ metadata }: ApiObject): string => metadata.namespace ?? "
 export class ReflectedInformer {
   readonly informer: RemoteInformer;
   readonly #reflectors = new Map<string, Reflector>();
-  /** Informers whose `beside` selection refers to this one. */
+  /** The informers that use this informer as their primary resource. See `InformerSelection.beside`. */
   readonly #dependents: ReflectedInformer[] = [];
   /**
-   * The namespaces that are about to be closed. Each pause has its own signal, because Node warns about more than ten
-   * listeners on one.
+   * The namespaces whose watches are about to close. Each has its own AbortController, because Node warns about more
+   * than ten listeners on a signal.
    */
   readonly #closing = new Map<string, AbortController>();
   readonly #transform: (object: ApiObject) => ApiObject;

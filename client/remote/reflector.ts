@@ -34,9 +34,9 @@ const BACKOFF_MAX_MS = 30_000;
 const BACKOFF_RESET_MS = 120_000;
 /** Source: defaultMinWatchTimeout. As much is added at random, so that not all watches end at once. */
 const MIN_WATCH_TIMEOUT_SECONDS = 300;
-/** Bookmarks come about once a minute: without any, the connection may be dead. */
+/** A watch that is silent for this long is assumed dead, because bookmarks arrive about once a minute. */
 const WATCH_IDLE_TIMEOUT_MS = 180_000;
-/** A watch that ends sooner and brings nothing is a failure. */
+/** A watch that ends within this time without any events counts as a failure. */
 const VERY_SHORT_WATCH_MS = 1000;
 /** After these codes, a watch resumes without a relist: the server is busy, or the credentials need renewing. */
 const TRANSIENT_STATUS_CODES: readonly number[] = [401, 403, 429, 503, 504];
@@ -102,7 +102,7 @@ export class Reflector {
     }
   }
 
-  /** The informer keeps its objects after any error, unless discovery confirms that the resource is not served. */
+  /** Handles a failed list or watch. The cache is kept, unless discovery confirms that the resource is not served. */
   async #handleFailure(error: Error): Promise<void> {
     const { informer, request, report } = this.options;
     if (!hasServerStatus(error)) this.#mayHaveReset = true;
@@ -121,7 +121,7 @@ export class Reflector {
   async #meansNotServed(error: Error): Promise<boolean> {
     if (!(error instanceof ApiError) || error.code !== 404) return false;
     const { send, request } = this.options;
-    // if the user may not read discovery, that refusal shows at least that the API server is answering
+    // If discovery is forbidden, the API server itself is responding, so trust the 404.
     return isServed(send, request.ref, { userAgent: request.userAgent, signal: this.#attemptAbort.signal }).then(
       (served) => !served,
       isForbidden,
@@ -153,7 +153,7 @@ export class Reflector {
     return isNewerResourceVersion(this.#lastVersion, metadata.resourceVersion);
   }
 
-  /** Returns the version of the list. */
+  /** Lists all objects into the informer, and returns the list's resourceVersion. */
   async #list(): Promise<string> {
     const { send, request, informer } = this.options;
     const { items, resourceVersion } = await listAll(send, request);
@@ -172,7 +172,7 @@ export class Reflector {
     return resourceVersion;
   }
 
-  /** Follows the changes since a version until the watch ends, and returns their number. */
+  /** Watches from a resourceVersion until the watch ends, and returns the number of events. */
   async #watch(resourceVersion: string): Promise<number> {
     const { server, request, random } = this.options;
     const { ref, namespace, userAgent } = request;
@@ -218,7 +218,7 @@ export class Reflector {
   }
 }
 
-/** Throws for a line that is not a watch event, such as a gateway's own JSON. */
+/** Parses a watch event. Throws for other JSON, such as a gateway's error. */
 function parseEvent(line: string): ReceivedEvent {
   const event = readJson(line) as ReceivedEvent;
   if (event.type !== "ERROR" && !event.object?.metadata?.resourceVersion) throw new Error("not a watch event");

@@ -1,4 +1,4 @@
-/** Sends requests, and tries again as client-go does. Sources: client-go rest/request.go, rest/with_retry.go. */
+/** Sends requests with client-go's retry rules. Sources: client-go rest/request.go, rest/with_retry.go. */
 import type { IncomingMessage } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -49,7 +49,7 @@ export function createRequestSender(
   { atOnce = DEFAULT_CONCURRENCY, pause = realSleep, onResult }: RestClientOptions = {},
 ): SendRequest {
   const limiter = createLimiter(atOnce);
-  // thousands of pods that start at once have several Events each, and Leases must not wait for those
+  // Events get a separate limit, so that the Events of thousands of starting pods do not delay Lease renewals.
   const eventLimiter = createLimiter(Math.ceil(atOnce / 4));
   const send = async (request: RestRequest): Promise<ReceivedResponse> => {
     const { method, path, body, type = "application/json", userAgent, timeoutMs = TIMEOUT_MS, signal } = request;
@@ -66,7 +66,8 @@ export function createRequestSender(
       const isLast = tries === MAX_RETRIES;
       const lane = request.ref.resource === "events" ? eventLimiter : limiter;
       const response = await lane(() => send(request)).catch((error: NodeJS.ErrnoException) => {
-        // a write may have been done before the connection broke, so only its caller knows whether it can be repeated
+        // Retry only reads. A write may have been applied before the connection broke, so only the caller knows whether
+        // repeating it is safe.
         if (isLast || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;
         return undefined;
       });
@@ -83,7 +84,7 @@ export function createRequestSender(
   };
 }
 
-/** How many seconds the server asks to wait before another try. Source: with_retry.go checkWait. */
+/** Returns the Retry-After delay in seconds, if the response is retryable. Source: with_retry.go checkWait. */
 const retryAfterSeconds = ({ code, retryAfter }: ReceivedResponse): number | undefined =>
   code === 429 || code >= 500 ? retryAfter : undefined;
 
@@ -112,7 +113,7 @@ function decodeResponse(response: ReceivedResponse, request: RequestSubject): un
   throw errorFromResponse(response, request);
 }
 
-/** Matches only outside of strings, because hashes often contain as many digits. */
+/** Detects integers that may exceed 2^53. Requires a preceding delimiter, to avoid matching digits inside hashes. */
 const LONG_NUMBER = /(":|[[,])\s*-?\d{16}/;
 
 /** Parses JSON without losing precision for integers beyond 2^53. */

@@ -41,9 +41,7 @@ export interface RestTransport {
    * Resolves when the response headers arrive, whatever the status. A CredentialError means that no request was sent.
    */
   request(method: string, path: string, options?: TransportRequestOptions): Promise<IncomingMessage>;
-  /**
-   * For callers that write HTTP themselves: opens a connection, and returns the headers with the user's credentials.
-   */
+  /** Opens a raw connection, for callers that speak HTTP themselves. They get the credentials from `headers`. */
   connect(): Promise<Socket>;
   headers(): Promise<RemoteHeaders>;
   close(): void;
@@ -128,7 +126,7 @@ export function createTransport(
       signal?.throwIfAborted();
       const sent = request(options, resolve);
       const fail = (error: Error): void => {
-        // a request that is still connecting emits its error only when the attempt ends
+        // Reject immediately, because a request that is still connecting emits its error only when the attempt ends.
         reject(error);
         sent.destroy(error);
       };
@@ -153,7 +151,8 @@ export function createTransport(
     url: access.url,
     async request(method, path, { headers, body, timeoutMs, signal } = {}) {
       const issued = await credentials();
-      // Node sends the body of a DELETE without its length, and the server takes it for the next request
+      // Set Content-Length explicitly. Node omits it for DELETE, so the server would parse the body as the next
+      // request.
       const length = body === undefined ? undefined : { "content-length": String(Buffer.byteLength(body)) };
       const all = {
         host,
@@ -171,7 +170,7 @@ export function createTransport(
         timeout: timeoutMs,
       };
       const response = await send(options, body, signal);
-      // the next request gets new credentials, and reports any error itself
+      // Renew the credentials for the next request. If renewal fails, that request reports the error.
       if (response.statusCode === 401 && issued) await access.plugin?.refused(issued).catch(() => {});
       return response;
     },
@@ -229,7 +228,9 @@ function cachingSecureContext({ ca, cert, key }: ServerAccess): (issued: ExecCre
   };
 }
 
-/** Reads the token again when its file may have changed. If the file cannot be read, the last token is used. */
+/**
+ * Returns a token getter that periodically reloads the token file. It keeps the last token if the file cannot be read.
+ */
 function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<string | undefined> {
   let cached = token;
   let until = 0;
@@ -242,8 +243,8 @@ function cachingTokenSource({ token, tokenFile }: ServerAccess): () => Promise<s
 }
 
 /**
- * Reads the client certificate again when its files may have changed. A rotation writes two files, so the last pair
- * stays in use while they are missing or do not match. Source: transport.go cachingCertificateLoader.
+ * Returns a getter that periodically reloads the client certificate. Rotation writes two files, so it keeps the last
+ * pair while they are missing or mismatched. Source: transport.go cachingCertificateLoader.
  */
 function cachingCertificateLoader({
   certificateFiles: files,

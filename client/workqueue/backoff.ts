@@ -1,4 +1,4 @@
-/** How long to wait after the n-th failure in a row of one key. */
+/** Computes retry delays from each key's consecutive failures. */
 interface Backoff {
   /** Counts a failure of `key`, and returns the milliseconds to wait. */
   next(key: string): number;
@@ -7,7 +7,8 @@ interface Backoff {
 }
 
 /**
- * `base · 2^n` milliseconds up to `max`; the defaults are those of client-go's item exponential failure rate limiter.
+ * Creates a backoff of `base * 2^failures` milliseconds, up to `max`. The defaults match client-go's per-item rate
+ * limiter.
  */
 export function exponentialBackoff(base = 5, max = 1_000_000): Backoff {
   const counts = new Map<string, number>();

@@ -1,7 +1,7 @@
 /** The metrics of work queues, with upstream's names. Source: component-base metrics/prometheus/workqueue. */
 import { formatMetrics, Histogram, type MetricFamily } from "../../api/kinds/prometheus.js";
 
-/** ExponentialBuckets(10e-9, 10, 10). */
+/** The histogram buckets, matching upstream's ExponentialBuckets(10e-9, 10, 10). */
 const BUCKETS = [1e-8, 1e-7, 1e-6, 1e-5, 1e-4, 1e-3, 0.01, 0.1, 1, 10];
 
 /** The counts of all queues with one name. */
@@ -9,7 +9,7 @@ interface QueueMetrics {
   adds: number;
   retries: number;
   depth: number;
-  /** How many seconds keys have waited, and how long work on them has taken. */
+  /** How long keys waited in the queue, in seconds. `work` measures their processing time. */
   readonly waits: Histogram;
   readonly work: Histogram;
 }

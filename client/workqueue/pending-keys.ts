@@ -18,7 +18,7 @@ export class PendingKeys {
     this.#lowPriority.add(key);
   }
 
-  /** Returns whether the key was queued with low priority. */
+  /** Removes a low-priority key, and returns whether it was queued. */
   removeLowPriority(key: string): boolean {
     return this.#lowPriority.delete(key);
   }

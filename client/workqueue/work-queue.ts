@@ -16,7 +16,10 @@ import { PendingKeys } from "./pending-keys.js";
 const LARGE_WORKLOAD_PODS = 500;
 const DELAY_MS_PER_POD = 0.03;
 
-/** Whether more work may start in this turn. Two items always may, so that no controller starves. */
+/**
+ * Whether more work may start in this event loop turn. The first two items are always allowed, so that no controller
+ * starves.
+ */
 export const canStartWork = (ctx: Pick<ControllerContext, "isBehind">, begun: number): boolean =>
   begun < 2 || !ctx.isBehind?.();
 
@@ -43,13 +46,13 @@ export function createWorkQueue(
   const { batchDelayMs } = options;
   const metrics = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
   /**
-   * The keys that need a reconcile, with their enqueue times. Each counts as one unit of `ctx.activity`, or all as one
-   * with `batchDelayMs`.
+   * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
+   * `batchDelayMs`, the entire batch counts as one.
    */
   const dirty = new Map<string, number>();
   const running = new Set<string>();
   const waiting = new PendingKeys();
-  /** With `batchDelayMs`: the waiting keys that must not be delayed. */
+  /** The waiting keys that are exempt from `batchDelayMs`. */
   const urgent = new Set<string>();
   const delayed = new Map<string, { due: number; timer: Timer; repeats?: RecurringTimerKind }>();
   /** Whether processing is scheduled for the end of this turn, for the next idle moment, or both. */

@@ -22,7 +22,7 @@ export const queueMicrotask: typeof outer.queueMicrotask = isFake(outer.queueMic
   ? (run) => void Promise.resolve().then(run)
   : outer.queueMicrotask;
 
-/** A fake `Date` extends the real one, or shares its prototype. */
+/** Finds the real `Date` through the prototype chain. A fake `Date` either extends it or shares its prototype. */
 function findRealDate(prototype: object): DateConstructor {
   return Object.hasOwn(prototype, "getTime")
     ? (prototype.constructor as DateConstructor)

@@ -2,7 +2,7 @@
 import type { TimerOptions } from "node:timers";
 import { scheduler } from "node:timers/promises";
 
-// The methods of the scheduler's class call the real timers, and no test runner replaces them. In Bun, it has no class.
+// Use the scheduler's prototype methods, which no test runner fakes. In Bun, the methods are on the scheduler itself.
 const inherited = Object.getPrototypeOf(scheduler);
 const { wait, yield: nextTurn }: typeof scheduler = "wait" in inherited ? inherited : scheduler;
 

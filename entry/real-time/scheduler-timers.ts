@@ -5,7 +5,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "./promises.js";
 type TimerCallback = (...args: unknown[]) => void;
 
 class PromiseTimer {
-  /** Undefined once the timer has fired or was cleared. */
+  /** Cancels the pending wait. Undefined once the timer has fired or was cleared. */
   #pending: AbortController | undefined;
   #due = 0;
   #ref = true;
@@ -67,7 +67,7 @@ export const setInterval = (run: TimerCallback, ms = 1, ...args: unknown[]): Pro
 export function setImmediate(run: TimerCallback, ...args: unknown[]) {
   let isCleared = false;
   void nextTurn().then(() => isCleared || run(...args));
-  // it keeps the process alive for one turn at most
+  // `ref` and `unref` do nothing, because an immediate keeps the process alive for one turn at most.
   const immediate = {
     ref: () => immediate,
     unref: () => immediate,

@@ -11,7 +11,7 @@ export interface ClassAddress {
   readonly host: string;
 }
 
-/** Addresses by which other machines may reach this one. */
+/** Lists this machine's external IPv4 addresses. */
 export const ownAddresses = (): readonly string[] =>
   Object.values(os.networkInterfaces()).flatMap((all = []) =>
     all.filter(({ internal, family }) => !internal && family === "IPv4").map(({ address }) => address),
@@ -23,7 +23,7 @@ const isLoopback = (host: string): boolean =>
 /** Whether only this machine can open the links. */
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
-/** Throws UserError for a wildcard address, which no browser can open. */
+/** Determines the listen address for a host. Throws UserError for a wildcard address, which browsers cannot open. */
 export function addressOf(host: string, localAddresses = ownAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
     const choice = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";

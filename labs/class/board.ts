@@ -15,18 +15,18 @@ interface BoardParts {
   readonly token: string;
   readonly classroom: Classroom;
   readonly learners: readonly Enrollment[];
-  /** Includes the learners whose cluster never started, who may have earlier results. */
+  /** All learners, including those whose cluster never started, because they may have earlier results. */
   readonly enrolled: readonly Enrollment[];
   /** The join codes, in the same order as `learners`. */
   readonly codes: readonly string[];
-  /** Where learners type their codes. */
+  /** Returns the URL of the join page. */
   url(): string;
 }
 
 export function boardRoutes({ token, classroom, learners, enrolled, codes, url }: BoardParts): ControlRoutes {
   const { lab: first, language } = classroom.round.lesson;
   let offered: Promise<readonly Lab[]> | undefined;
-  /** The built-in labs in course order, after the teacher's own if the class began with one. */
+  /** Lists the built-in labs in course order, preceded by the teacher's custom lab if the class started with one. */
   function labs(): Promise<readonly Lab[]> {
     offered ??= builtInLabs().then((builtIn) =>
       builtIn.some(({ folder }) => folder === first.folder) ? builtIn : [first, ...builtIn],
@@ -70,7 +70,7 @@ export function boardRoutes({ token, classroom, learners, enrolled, codes, url }
     },
     async "POST board/start"(query) {
       const [wanted, round] = [requiredParameter(query, "lab"), requiredParameter(query, "round")];
-      // a lab runs commands on this machine, so a request cannot name just any folder
+      // Accept only the offered labs, because a lab runs commands on this machine.
       if (!(await labs()).some((lab) => labReference(lab) === wanted)) throw new UserError("there is no such lab");
       await classroom.startLab(await findByReference(wanted), Number(round));
       return board();

@@ -1,4 +1,4 @@
-/** A cluster for each learner, all in this process, and one port for all pages. */
+/** Runs a class in one process, with a cluster per learner and a single port for all web pages. */
 import { randomBytes } from "node:crypto";
 import path from "node:path";
 import { createLimiter } from "../../client/limiter.js";
@@ -48,7 +48,7 @@ export interface LearnerLinks extends LearnerName, Pick<LearnerAccess, "port" | 
 export interface LabClass {
   /** The lab with which the class opened. */
   readonly lab: Lab;
-  /** Where learners type their codes. */
+  /** The URL of the join page, where learners enter their codes. */
   readonly url: string;
   /** The link to the teacher's board. */
   readonly link: string;
@@ -60,10 +60,12 @@ export interface LabClass {
 
 /** Keeps the server responsive when a whole class presses Check. */
 const MAX_CONCURRENT_CHECKS = 2;
-/** Higher than the limit for checks: nobody is working yet, and setup mostly waits for pods. */
+/**
+ * Setups may run with more concurrency than checks, because they mostly wait for pods and no learner is working yet.
+ */
 const MAX_CONCURRENT_SETUPS = 8;
 
-/** The requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
+/** Returns the requested lab, or else the one that the class already works on. Changing the lab needs `again`. */
 async function chooseLab(wanted: string | undefined, roster: Roster | undefined, again: boolean): Promise<Lab> {
   if (roster && wanted === undefined) return findByReference(roster.lab);
   const lab = await findLab(wanted ?? (await builtInLabs()).find(({ level }) => level === "beginner")?.name ?? "");

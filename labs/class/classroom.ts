@@ -9,8 +9,8 @@ export interface Classroom {
   /** Whether `startLab` or `retry` is in progress. */
   readonly isStarting: boolean;
   /**
-   * Replaces the lab of round `after` for everyone, so a second click or an outdated board discards nothing. Learners
-   * whose lab does not start have an `error`.
+   * Starts a new lab for everyone, but only if `after` is still the current round. A double click or a stale board
+   * therefore discards no work. Learners whose lab fails to start get an `error`.
    */
   startLab(lab: Lab, after: number): Promise<void>;
   /** Starts the lab again for the learners who have an `error`. */

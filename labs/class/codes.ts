@@ -5,7 +5,7 @@ import { createHmac } from "node:crypto";
 const ALPHABET = "acdefhjkmnprtwxy34679";
 const LENGTH = 6;
 
-/** A code for each token, which stays the same as long as the token does. */
+/** Derives a stable, unique join code from each token. */
 export function codesOf(tokens: readonly string[]): readonly string[] {
   const taken = new Set<string>();
   return tokens.map((token) => {

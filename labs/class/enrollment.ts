@@ -1,4 +1,4 @@
-/** A learner's place in a class. It keeps the link, the port and the results while the class goes from lab to lab. */
+/** A learner's enrollment, which preserves their link, port and results from one lab to the next. */
 import { rm } from "node:fs/promises";
 import path from "node:path";
 import { describeError, UserError } from "../../client/user-error.js";
@@ -18,7 +18,7 @@ export interface ClassRound extends Pick<LearnerSeat, "lesson" | "laptops"> {
 export type LearnerAccess = Pick<Learner, "token" | "port" | "kubeconfig">;
 
 export interface Enrollment extends LearnerName {
-  /** Undefined until the cluster has started once. */
+  /** The learner's credentials and port. Undefined until the cluster has started once. */
   readonly access: LearnerAccess | undefined;
   /** Why the last `join` failed. */
   readonly error: Error | undefined;
@@ -26,9 +26,9 @@ export interface Enrollment extends LearnerName {
   join(round: ClassRound, again?: boolean): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
   conclude(): Promise<void>;
-  /** Stops the cluster when the learner's requests are answered. Pages wait for the next `join`. */
+  /** Waits for the learner's pending requests, then stops the cluster. Pages wait for the next `join`. */
   leave(): Promise<void>;
-  /** The learner's page. A teacher's access counts neither as a visit nor as help used. */
+  /** Returns the learner's page. A teacher's access counts neither as a visit nor as help used. */
   site(isTeacher: boolean): PageSite;
   row(): Omit<LearnerRow, "page" | "code">;
   records(): readonly LabRecord[];
@@ -54,7 +54,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
   let access: LearnerAccess | undefined;
   let error: Error | undefined;
   let routeNames: readonly string[] = [];
-  /** Set from `leave` to the end of `join`. */
+  /** Pending from `leave` until the next `join` finishes. */
   let transition: Promise<void> | undefined;
   let endTransition = (): void => {};
 
@@ -115,7 +115,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
         endTransition = resolve;
       });
       await Promise.allSettled(requests);
-      // a cluster that is still running makes `join` fail, which reports it
+      // Ignore errors here. If the cluster keeps running, the next `join` fails and reports it.
       await previous?.stop().catch(() => {});
     },
     site(isTeacher) {

@@ -9,7 +9,7 @@ interface Budget {
   readonly refillMs: number;
 }
 
-/** With 30 learners, who have 30 of 86 million codes, guessing finds one after a month on average. */
+/** The limit across all addresses. With 30 valid codes out of 86 million, guessing one takes a month on average. */
 const GLOBAL_BUDGET: Budget = { burst: 500, refillMs: 1000 };
 const ADDRESS_BUDGET: Budget = { burst: 100, refillMs: 2000 };
 const GLOBAL_KEY = "";

@@ -1,10 +1,10 @@
-/** What learners get: files in the folder of the class, and lines on the teacher's terminal. */
+/** Writes learners' links and kubeconfigs to the class folder, and formats the links for the teacher's terminal. */
 import path from "node:path";
 import { oneLine } from "../../api/kinds/text.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerLinks } from "./class.js";
 
-/** A line for each learner: the name, the code and the link. */
+/** Returns a line for each learner: the name, the code and the link. */
 export function table(learners: readonly LearnerLinks[]): readonly string[] {
   const width = Math.max(...learners.map(({ name }) => name.length));
   return learners.map(({ name, code, link }) => oneLine(`${name.padEnd(width)}  ${code}  ${link}`));

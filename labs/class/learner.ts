@@ -22,11 +22,14 @@ import { withTeacherHints } from "./teacher-hints.js";
 import type { Laptops } from "./terminal/laptops.js";
 
 export interface Learner {
-  /** Opens only this learner's page. */
+  /** The token that grants access to this learner's page only. */
   readonly token: string;
   readonly port: number;
   readonly kubeconfig: string;
-  /** Hints and solutions that the teacher opens are neither counted nor shown to the learner. */
+  /**
+   * Returns the learner's page. Hints and solutions that the teacher opens are neither counted nor shown to the
+   * learner.
+   */
   site(isTeacher: boolean): PageSite;
   /** Ends the lab if it is an exam, and records the result. */
   finishExam(): Promise<void>;
@@ -46,13 +49,16 @@ export interface LearnerSeat {
   /** The number of the class's round. */
   readonly round: number;
   readonly notebook: Notebook;
-  /** Undefined when learners have no terminals. */
+  /** The simulated machines behind the terminals. Undefined if learners have no terminals. */
   readonly laptops: Laptops | undefined;
-  /** The URL of the page that a token opens; undefined before the pages are served. */
+  /** Returns the URL of the page that a token opens; undefined before the pages are served. */
   link(token: string): string | undefined;
 }
 
-/** All learners share one heap, and all of them may make the same mistake at once. */
+/**
+ * Per-learner resource limits. They are low because all learners share one heap, and may all make the same mistake at
+ * once.
+ */
 const LEARNER_LIMITS = { maxPods: 1000, programMemory: 32 * 1024 * 1024 };
 
 export async function startLearner(seat: LearnerSeat): Promise<Learner> {
@@ -60,7 +66,7 @@ export async function startLearner(seat: LearnerSeat): Promise<Learner> {
   let token = "";
   const cluster = await startCluster({
     ...{ state: folder, host: address.listen, san: [address.host], port, pace },
-    // a learner is administrator of the cluster but no user of this machine, so its network and files stay out of reach
+    // A learner administers the cluster, but must not reach this machine's network or files.
     outside: false,
     environment: "kind",
     ...LEARNER_LIMITS,

@@ -1,4 +1,4 @@
-/** The lab of a class in the cluster of one learner. */
+/** Runs a class's lab in one learner's cluster. */
 import { readdir, readFile, rm, stat } from "node:fs/promises";
 import path from "node:path";
 import { decodeText } from "../../api/kinds/text.js";
@@ -21,7 +21,7 @@ import { beginStep, type LabSession } from "../engine/steps.js";
 export interface Lesson {
   readonly lab: Lab;
   readonly language: string;
-  /** Whether the teacher chose the language. Otherwise, learners start in that of their browsers. */
+  /** Whether the teacher chose the language. Otherwise, learners start in their browser's language. */
   readonly isLanguageSet?: boolean;
   /** Limits how many checks run at once, because they run on the teacher's machine. */
   readonly schedule: Limiter;
@@ -29,14 +29,13 @@ export interface Lesson {
   readonly preparing: Limiter;
 }
 
-/** Keeps a number from the cluster within the bounds of the lab, because learners can change it. */
+/** Clamps a number read from the cluster, where learners can edit it. */
 export const clampCount = (value: number, max = Number.MAX_SAFE_INTEGER): number =>
   Math.min(Math.max(Math.trunc(value) || 0, 0), max);
 
 /**
- * Begins the lab if it has not begun, and returns a function that reads the progress. Only numbers are read from the
- * cluster: its learner is an administrator, and could store another lab there, whose commands would run on this
- * machine.
+ * Starts the lab if needed, and returns a function that loads the session. Only numbers are read from the stored
+ * progress. Otherwise a learner could store another lab there, whose commands would run on this machine.
  */
 export async function openLesson(
   cluster: Cluster,
@@ -78,7 +77,7 @@ export async function openLesson(
   };
 }
 
-/** The files that learners find in their folder, as text. */
+/** Returns the files that learners find in their folder, as text. */
 export async function filesOf({ folder }: Lab): Promise<Kit["files"]> {
   const files = path.join(folder, "files");
   const names = await readdir(files, { recursive: true }).catch(() => []);

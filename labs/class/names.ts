@@ -19,7 +19,7 @@ const idOf = (name: string): string =>
     .replace(/[^\p{L}\p{M}\p{N}]+/gu, "-")
     .replace(/^-|-$/g, "");
 
-/** Throws UserError for an invalid name, and for two names that are too similar. */
+/** Derives an ID for each name. Throws UserError if a name is invalid or two names have the same ID. */
 export function learnersOf(names: readonly string[]): readonly LearnerName[] {
   const known = new Map<string, string>();
   return names.map((name) => {

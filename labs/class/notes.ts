@@ -1,13 +1,13 @@
 /**
- * What the board shows of a learner. It is kept outside the learner's cluster, so it outlasts a reset and a change of
- * lab. Pure, apart from the file that keeps it.
+ * Records a learner's progress for the teacher's board. It is stored outside the learner's cluster, so it survives
+ * resets and lab changes.
  */
 import { readFile } from "node:fs/promises";
 import { createLimiter } from "../../client/limiter.js";
 import { writeFileAtomic } from "../../cluster/state/atomic-write.js";
 import type { LearnerRow } from "../../ui/class/state.js";
 
-/** A hint of a step, by its number, or else the step's solution. */
+/** A hint that was opened, or the step's solution if `hint` is absent. */
 interface HelpUsed {
   readonly step: number;
   readonly hint?: number;
@@ -21,7 +21,7 @@ export interface LabRecord extends Pick<LearnerRow, "step" | "hasCome" | "exam">
 }
 
 export interface LearnerNotes extends Omit<LabRecord, "lab">, Pick<LearnerRow, "missing" | "vain"> {
-  /** Absent until the lab has started, and in the files of earlier releases. */
+  /** The current lab. Absent before it starts, and in files from earlier releases. */
   readonly lab?: LabRecord["lab"];
   /** When the step was last started or reset. */
   readonly begun: number;
@@ -37,7 +37,7 @@ export const emptyNotes = (round: number, now: number): LearnerNotes => ({
   ...{ help: [], round, earlier: [] },
 });
 
-/** The earlier labs, and then the current one. */
+/** Returns the earlier labs, and then the current one. */
 export const recordsOf = ({ earlier, lab, step, hasCome, help, exam }: LearnerNotes): readonly LabRecord[] =>
   lab ? [...earlier, { lab, step, hasCome, help, exam }] : earlier;
 
@@ -79,7 +79,7 @@ export const recordHelp = (notes: LearnerNotes, used: HelpUsed): LearnerNotes =>
     ? notes
     : { ...notes, help: [...notes.help, used] };
 
-/** The first result is final, even if the learner then changes the copy in the cluster. */
+/** Records an exam result. The first result is final, even if the learner later edits the copy in the cluster. */
 export const recordExam = (notes: LearnerNotes, { points, all, passed }: Required<LearnerRow>["exam"]): LearnerNotes =>
   notes.exam ? notes : { ...notes, exam: { points, all, passed } };
 
@@ -94,8 +94,8 @@ export interface Notebook {
 }
 
 /**
- * Time in which the class did not run does not count as a learner's delay. Without a readable file, the learner is in
- * the current `round`, so that no work is deleted on a guess.
+ * Loads a learner's notes, and resets the idle time so that downtime does not count. If the file is unreadable, assumes
+ * the current `round`, so that no work is deleted.
  */
 export async function openNotebook(file: string, round: number): Promise<Notebook> {
   const schedule = createLimiter();

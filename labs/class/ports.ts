@@ -3,13 +3,13 @@ import { UserError } from "../../client/user-error.js";
 import type { LearnerName } from "./names.js";
 import type { Roster } from "./roster.js";
 
-/** The port of the pages; those of the clusters follow. */
+/** The default port for the web pages. The clusters use the ports after it. */
 const DEFAULT_PORT = 6500;
 
 interface ClassPorts {
   /** The port of the pages. */
   readonly pages: number;
-  /** The ports of the clusters, in the order of the learners. 0: any free port. */
+  /** The clusters' ports in learner order. 0 means any free port. */
   readonly clusters: readonly number[];
 }
 
@@ -19,7 +19,10 @@ const isFree = (host: string, port: number): Promise<boolean> =>
     server.once("error", () => resolve(false)).listen({ host, port }, () => server.close(() => resolve(true)));
   });
 
-/** A learner keeps the same port. New ports are close together, so that a firewall can open them as one range. */
+/**
+ * Assigns ports. Returning learners keep their ports, and new ports are close together so that a firewall can open them
+ * as one range.
+ */
 export async function portsFor(
   learners: readonly LearnerName[],
   wanted: number | undefined,

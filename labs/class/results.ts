@@ -28,13 +28,13 @@ function cellsOf(record: LabRecord, { csv }: BoardTexts): readonly (string | num
   const { hints, solutions } = countHelp(record);
   const isFinished = lab.isExam ? exam !== undefined : step >= lab.steps;
   const status = isFinished ? csv.finished : hasCome || step > 0 ? csv.unfinished : csv.notStarted;
-  // the tasks of an exam have no order, so the current one says nothing
+  // Exam tasks can be done in any order, so the current step does not indicate progress.
   const stepsDone = lab.isExam ? undefined : step;
   const score = [exam?.points, exam?.all, exam && (exam.passed ? csv.yes : csv.no)];
   return [lab.name, status, stepsDone, lab.steps, hints, solutions, ...score];
 }
 
-/** A row for each learner and lab. Without the byte order mark, Excel does not read the file as UTF-8. */
+/** Builds the CSV, with one row per learner and lab. Excel needs the byte order mark to read it as UTF-8. */
 export const resultsCsv = (
   learners: readonly { readonly name: string; readonly records: readonly LabRecord[] }[],
   texts: BoardTexts,

@@ -1,6 +1,6 @@
 /**
- * What stays the same when a class restarts, so that links and kubeconfigs stay valid. Tokens and certificates of the
- * clusters are in their own folders.
+ * The class settings that persist across restarts, so that links and kubeconfigs stay valid. Each cluster's own
+ * credentials are in its folder.
  */
 import { readFile } from "node:fs/promises";
 import path from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Which pages a token opens: the teacher's opens the board and every page, a learner's only the learner's own. Without
- * a token there is only the join page, which exchanges a code for a token.
+ * Maps tokens to pages. The teacher's token opens the board and every learner's page, while a learner's token opens
+ * only that learner's page. The join page needs no token, and exchanges a code for one.
  */
 import { requiredParameter } from "../../server/http/control.js";
 import type { JoinResponse } from "../../ui/class/state.js";

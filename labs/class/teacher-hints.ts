@@ -1,4 +1,4 @@
-/** The hints in a teacher's view of a learner's page. Opening one leaves the learner's progress as it is. */
+/** Lets a teacher open hints on a learner's page without changing the learner's progress. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import { textsAt } from "../engine/format.js";
@@ -7,7 +7,7 @@ import { type LabSession, localized } from "../engine/steps.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
   let opened = { begun: 0, count: 0 };
-  /** The step's hints, and how many of them the learner or the teacher has opened. */
+  /** Returns the step's hints, and how many of them the learner or the teacher has opened. */
   async function hintsFor(query: URLSearchParams) {
     const current = { ...(await session()), language: languageIn(query) };
     const { lab, progress } = current;
@@ -28,7 +28,7 @@ export function withTeacherHints(routes: ControlRoutes, session: () => Promise<L
     },
     async "POST lab/hint"(query, body) {
       const { all, count, begun } = await hintsFor(query);
-      // the lab's own route says why there is no hint
+      // Delegate to the normal route, which explains why there is no hint.
       if (all.length === 0) return routes["POST lab/hint"](query, body);
       opened = { begun, count: Math.min(count + 1, all.length) };
       return { text: all[opened.count - 1], isLast: opened.count === all.length };

@@ -14,7 +14,10 @@ const ENVIRONMENT = new CelEnvironment({
   variables: Object.fromEntries(["object", "before", ...Object.keys(VARIABLES)].map((name) => [name, "dyn"])),
   bind: true,
 });
-/** Comparing two roles as large as `edit` takes a good part of the API server's limit. */
+/**
+ * Checks get a higher CEL cost limit than the API server allows, because comparing two roles as large as `edit` is
+ * expensive.
+ */
 const COST_LIMIT = 5 * CALL_LIMIT;
 const MIN_POLL_MS = 50;
 const MAX_POLL_MS = 1000;
@@ -37,11 +40,11 @@ function compile(expression: string): CelProgram {
 function evaluate(program: CelProgram, variables: Readonly<Record<string, unknown>>): boolean | string {
   const values = Object.entries(variables).map(([name, value]) => [name, celValue(value)]);
   const outcome = program.run(Object.fromEntries(values), COST_LIMIT);
-  // the field does not exist yet
+  // An evaluation error usually means that a field does not exist yet.
   return "error" in outcome ? outcome.error : outcome.value === true;
 }
 
-/** Whether an expression is true for an object. Returns the error of an expression that cannot be read. */
+/** Evaluates a CEL expression against an object. Returns whether it is true, or the evaluation error. */
 export const holds = (expression: string, object: unknown): boolean | string =>
   evaluate(compile(expression), { object });
 
@@ -49,13 +52,13 @@ export const holds = (expression: string, object: unknown): boolean | string =>
 export interface LabCheckContext {
   readonly api: ClusterApi;
   readonly desk: CommandEnvironment;
-  /** Runs a command in the learner's own folder, where that is not the one of `desk`. */
+  /** Runs a script in the learner's home folder, if that differs from the folder in `desk`. */
   readonly runAtHome?: (script: string) => Promise<ScriptResult>;
   /** The step that is checked. */
   readonly progress: { readonly step: number };
 }
 
-/** kubectl commands use the lab's own kubeconfig, which the learner cannot break. */
+/** Runs a check's script. Scripts that call kubectl use the lab's own kubeconfig, which the learner cannot break. */
 const runCheck = (script: string, { desk, runAtHome }: LabCheckContext): Promise<ScriptResult> =>
   runAtHome && !/\bkubectl\b/.test(script) ? runAtHome(script) : run(script, desk);
 
@@ -66,11 +69,11 @@ async function getObjects(what: string, { api, desk }: LabCheckContext): Promise
   return code === 0 ? { object: JSON.parse(stdout) } : { error: stderr.trim() };
 }
 
-/** Records `before` for the checks of a step that read it. */
+/** Saves the objects' initial UIDs, for checks that read the `before` variable. */
 export async function recordStart({ checks }: StepDefinition, context: LabCheckContext): Promise<void> {
   const results = new Map<string, unknown>();
   for (const { get, holds = "" } of checks) {
-    // compiling every expression here would let a mistake in one keep the step from starting
+    // Search the source instead of compiling it, so that an invalid expression cannot prevent the step from starting.
     if (!get || !/\bbefore\b/.test(holds)) continue;
     const result = await getObjects(get, context);
     results.set(get, "object" in result ? result.object : undefined);
@@ -88,7 +91,7 @@ async function isTrue(
   for (const name of program.variables) {
     if (name === "before") {
       variables.before = await savedUids(context.api, context.progress.step, get);
-      // without a record, the learner could never finish the step
+      // Pass the check if nothing was recorded, because the learner could otherwise never finish the step.
       if (!variables.before) return true;
     } else if (Object.hasOwn(VARIABLES, name))
       variables[name] = await VARIABLES[name](object as ApiObject, context.api);
@@ -126,7 +129,7 @@ async function failuresNow({ checks }: StepDefinition, context: LabCheckContext)
   return failures;
 }
 
-/** The cluster's revision, which grows with every write. */
+/** Returns the cluster's revision, which grows with every write. */
 const revisionOf = async ({ api }: LabCheckContext): Promise<string> =>
   (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 

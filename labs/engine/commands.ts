@@ -23,7 +23,7 @@ export const withLimit = <T>({ schedule }: CommandEnvironment, work: () => Promi
 /** The script timeout, far longer than any lab command needs. */
 export const SCRIPT_TIMEOUT_MS = 60_000;
 
-/** Ends a command and all processes that it has started: they are one process group. */
+/** Kills a command's process group, which includes every process that it started. */
 function killGroup({ pid }: ChildProcess, signal: NodeJS.Signals = "SIGKILL"): void {
   try {
     if (pid) process.kill(-pid, signal);
@@ -51,7 +51,7 @@ function untrack(child: ChildProcess): void {
   if (running.size === 0) process.off("SIGINT", stop).off("SIGTERM", stop);
 }
 
-/** Runs a script until its first command that fails. */
+/** Runs a script, stopping at the first failed command. */
 export function run(
   script: string,
   { folder, env }: CommandEnvironment,

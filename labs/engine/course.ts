@@ -1,4 +1,4 @@
-/** What a learner can do at each step of a lab, on the command line and on the page. */
+/** The learner's actions in a lab, shared by the CLI and the web page. */
 import type { ClusterApi } from "../../client/remote/cluster-api.js";
 import { UserError } from "../../client/user-error.js";
 import type { CheckFailure } from "./check.js";
@@ -15,25 +15,25 @@ const CHECK_TIMEOUT_MS = 5000;
 /** A check gives up after this long without changes, which is longer than any stage of a simulated pod. */
 const QUIET_MS = 2000;
 
-/** The lab that has begun in a cluster. `env` is for its commands, and says where kubectl finds that cluster. */
+/** Loads the session of the lab that is running in a cluster. `env` must point kubectl at that cluster. */
 export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
   const progress = await progressOf(api);
   return { api, progress, lab: await findByReference(progress.lab), desk: { folder: progress.desk, env } };
 }
 
-/** There is no help while an exam runs. */
+/** Throws while an exam is in progress, because exams offer no help. */
 function refuseInExam(session: LabSession): void {
   if (session.lab.exam && session.progress.finished === 0) throw new UserError(phrasesFor(localized(session)).inExam);
 }
 
-/** The checks of the step that still fail. */
+/** Checks the current step, and returns the checks that fail. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
   refuseInExam(session);
   if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
   return waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
 }
 
-/** Each call returns the next hint, up to the last. */
+/** Reveals the next hint, or repeats the last one. */
 export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
   refuseInExam(session);
   const { api, lab, progress } = session;
@@ -45,7 +45,7 @@ export async function nextHint(session: LabSession): Promise<{ readonly text: st
   return { text, isLast: at === hints.length - 1 };
 }
 
-/** The commands that solve the step; after an exam, those of all tasks. */
+/** Returns the current step's solution. After an exam, returns the solutions of all tasks. */
 export function solutions(session: LabSession): readonly { readonly title: string; readonly commands: string }[] {
   refuseInExam(session);
   const { lab, progress } = session;
@@ -59,8 +59,8 @@ export function solutions(session: LabSession): readonly { readonly title: strin
 }
 
 /**
- * Solves the step for a learner who wants to skip it, because the next steps build on it. `ran`: the commands, if it
- * was not done already.
+ * Solves a step that the learner skips, because later steps build on it. `ran` holds the commands, unless the step was
+ * already done.
  */
 export async function solveStep(session: LabSession): Promise<{ readonly solved: LabSession; readonly ran?: string }> {
   const step = stepAt(session);
@@ -93,14 +93,14 @@ export async function goTo(session: LabSession, number: number): Promise<LabSess
   return beginStep(session, number - 1);
 }
 
-/** The lab that a learner takes after this one: the next of the course that is not done. */
+/** Finds the next unfinished lab in course order, wrapping around. */
 export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
   const labs = await builtInLabs();
   const at = labs.findIndex((lab) => lab.name === name);
   return [...labs.slice(at + 1), ...labs.slice(0, Math.max(at, 0))].find((lab) => !isDone(lab));
 }
 
-/** Ends an exam and counts its points. The result of an exam that has ended stays as it is. */
+/** Ends and scores an exam. If it has already ended, returns the saved result. */
 export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
   if (!lab.exam) throw new UserError(phrasesFor(localized(session)).noExam);
@@ -116,15 +116,12 @@ export async function finishExam(session: LabSession): Promise<ExamResult> {
   return result;
 }
 
-/**
- * Brings the cluster back to the beginning of the step. An exam's task with a namespace of its own leaves the work on
- * other tasks as it is.
- */
+/** Resets the cluster to the start of the step. For an exam task with its own namespace, other tasks are unaffected. */
 export async function restartStep(session: LabSession): Promise<LabSession> {
   const { api } = session;
   if (session.lab.exam && stepAt(session)?.namespace) await prepareStep(session, session.progress.step);
   else await restoreStep(api);
-  // these may have changed since the step began
+  // Keep the current values of these fields, which may have changed since the snapshot.
   const { lab, desk, language, finished, score } = session.progress;
   const progress = {
     ...(await progressOf(api)),

@@ -1,4 +1,4 @@
-/** Which labs the user has finished: each leaves a file in its state folder. */
+/** Tracks finished labs with a marker file in each lab's state folder. */
 
 import { existsSync } from "node:fs";
 import { writeFile } from "node:fs/promises";
@@ -9,7 +9,7 @@ import type { Progress } from "./progress.js";
 
 const FILE = "done";
 
-/** The state folder of a lab, unless the user chooses another. */
+/** Returns the state folder of a lab, unless the user chooses another. */
 export const stateFolder = (lab: Pick<Lab, "name">): string => path.join(homedir(), ".mockube", "labs", lab.name);
 
 /** Marks a lab as finished in its state folder, which is the parent of the learner's folder. */

@@ -11,11 +11,11 @@ export interface ExamResult extends ExamSummary {
 
 const MINUTE_MS = 60_000;
 
-/** The minutes that are left in an exam. */
+/** Returns the minutes that are left in an exam. */
 export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
   Math.max(0, minutes - Math.floor((Date.now() - started) / MINUTE_MS));
 
-/** The result of a finished exam, in the learner's language. */
+/** Returns the result of a finished exam, in the learner's language. */
 export function resultOf(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
   const texts = inLanguage(lab, language).steps;
   const steps = lab.steps.map(({ points: of = 1, checks, lesson }, i) => {

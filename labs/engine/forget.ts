@@ -7,7 +7,7 @@ import { claimStore } from "../../storage/index.js";
 const STORE = "store.db";
 /** The credentials that links and kubeconfigs depend on. */
 const CREDENTIALS = "credentials.json";
-/** What `mockube lab start` makes next to the files of its cluster. */
+/** The folders that `mockube lab start` creates next to the cluster's files. */
 const LAB_FOLDERS = ["bin", "files", "shell"];
 
 /**
@@ -29,7 +29,7 @@ export async function clearClusterState(folder: string, isRemoved = (_name: stri
   }
 }
 
-/** Like `clearClusterState`, for a folder that the user has chosen, which may hold other files, or no lab at all. */
+/** Like `clearClusterState`, but removes only mockube's files, because a user-chosen folder may contain other files. */
 export async function clearLabState(folder: string): Promise<void> {
   if ([STORE, CREDENTIALS].some((name) => existsSync(path.join(folder, name))))
     await clearClusterState(folder, (name) => isClusterFile(name) || LAB_FOLDERS.includes(name));

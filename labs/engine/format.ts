@@ -1,6 +1,8 @@
 /**
- * Reads a lab from its folder: lab.yaml has the steps, checks and solutions; en.md and other languages have the texts;
- * files/ has the learner's files.
+ * Reads a lab from its folder:
+ * - lab.yaml defines the steps, checks and solutions.
+ * - en.md and its translations hold the prose.
+ * - files/ holds the learner's starting files.
  */
 import { existsSync } from "node:fs";
 import { cp, mkdir, readdir, stat } from "node:fs/promises";
@@ -17,11 +19,11 @@ export interface LabCheck {
   /** The arguments of `kubectl get`: `statefulset/web`, `pods -l app=web`. */
   readonly get?: string;
   /**
-   * A CEL expression about `object`, which is the result of `get`. Several objects are a list, in `object.items`.
-   * variables/ has the other variables.
+   * A CEL expression that must be true. `object` is the result of `get`, with multiple objects in `object.items`. See
+   * variables/ for the other variables.
    */
   readonly holds?: string;
-  /** A command, and the complete output that it must print. */
+  /** A command to run. Its entire output must equal `prints`. */
   readonly run?: string;
   readonly prints?: string;
 }
@@ -39,7 +41,7 @@ export interface StepDefinition {
   readonly solution: string;
   /** Other commands that solve the step, for `mockube lab test`. */
   readonly also?: readonly string[];
-  /** Commands that look right and are not: the checks must refuse each. */
+  /** Plausible but incorrect solutions, each of which must fail the checks. */
   readonly wrong?: readonly string[];
 }
 
@@ -47,9 +49,9 @@ export interface Lab {
   readonly name: string;
   readonly folder: string;
   readonly level: string;
-  /** How long the lab usually takes; the time limit of an exam. */
+  /** The lab's typical duration, or an exam's time limit. */
   readonly minutes: number;
-  /** Its place in the course, within its level; labs without one come last. */
+  /** The lab's position within its level. Labs without an order come last. */
   readonly order?: number;
   /** An exam gives no help, and counts the points at the end. */
   readonly exam?: { readonly pass: number };
@@ -69,7 +71,7 @@ const isFields = (value: unknown): value is LabFields =>
   typeof value === "object" && value !== null && !Array.isArray(value);
 
 type LabFieldPath = readonly (string | number)[];
-/** A field, and the rest of a sentence about it. */
+/** A field's path, and the error message that follows it. */
 type LabProblem = readonly [field: LabFieldPath, problem: string];
 
 function* unknownFields(fields: LabFields, known: ReadonlySet<string>, at: LabFieldPath): Generator<LabProblem> {
@@ -111,7 +113,7 @@ function* validateLab(lab: LabFields): Generator<LabProblem> {
   }
 }
 
-/** Where a field begins in the text. For a missing field, where its nearest parent begins. */
+/** Returns a field's offset in the YAML source. For a missing field, returns its nearest ancestor's offset. */
 function offsetOf(document: Document, field: LabFieldPath): number {
   if (field.length === 0) return document.contents?.range?.[0] ?? 0;
   const parent = document.getIn(field.slice(0, -1), true);
@@ -147,7 +149,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
   return { fields, mistakes };
 }
 
-/** What is missing in the texts of a language. */
+/** Reports the steps and sections that a translation lacks. */
 function* missingIn({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
   if (texts.steps.length !== steps.length) yield `has ${texts.steps.length} steps, but lab.yaml has ${steps.length}`;
   for (const [i, { checks }] of steps.entries())
@@ -196,8 +198,8 @@ export async function findLab(name: string): Promise<Lab> {
 }
 
 /**
- * How a lab is stored: a built-in lab by its name, because mockube may be reinstalled elsewhere, any other by its
- * folder.
+ * Returns the reference under which a lab is saved. Built-in labs use their name, because mockube may be reinstalled
+ * elsewhere. Other labs use their folder.
  */
 export const labReference = ({ name, folder }: Lab): string => (path.dirname(folder) === LESSONS ? name : folder);
 
@@ -211,7 +213,7 @@ export function findByReference(reference: string): Promise<Lab> {
   return findLab(isOldPath && isLab(path.join(LESSONS, name)) ? name : reference);
 }
 
-/** mockube's labs in the order of the course: by level, then by `order`, and short ones first. */
+/** Loads the built-in labs, sorted by level, `order` and duration. */
 export async function builtInLabs(): Promise<readonly Lab[]> {
   const labs = await Promise.all((await readdir(LESSONS)).sort().map((name) => readLab(path.join(LESSONS, name))));
   const orderOf = ({ order = Number.MAX_SAFE_INTEGER }: Lab): number => order;
@@ -227,12 +229,12 @@ export async function copyLabFiles({ folder }: Lab, workDir: string): Promise<vo
   if (await stat(files).catch(() => undefined)) await cp(files, workDir, { recursive: true });
 }
 
-/** The texts in the wanted language, else in English, else in any language. */
+/** Returns the texts in the wanted language, else in English, else in any language. */
 export function inLanguage({ texts }: Lab, language: string): LabTexts {
   return texts.get(language) ?? texts.get("en") ?? ([...texts.values()][0] as LabTexts);
 }
 
-/** The texts of a step; undefined after the last step. */
+/** Returns the texts of a step; undefined after the last step. */
 export const textsAt = (
   lab: Lab,
   { language, step }: { readonly language: string; readonly step: number },

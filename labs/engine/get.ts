@@ -51,7 +51,7 @@ export function parseGetArgs(text: string): GetRequest | undefined {
 
 const DISCOVERY = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
-/** All resources that can be listed, in the order in which kubectl searches them for a name. */
+/** Returns all resources that can be listed, in the order in which kubectl searches them for a name. */
 async function discoverKinds(api: ClusterApi): Promise<readonly ServedKind[]> {
   const kinds: ServedKind[] = [];
   for (const root of ["/api", "/apis"]) {

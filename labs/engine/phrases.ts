@@ -69,5 +69,5 @@ const ko: LabPhrases = {
     `${all}점 중 ${points}점, ${minutes}분 중 ${took}분; ${pass}% 이상이면 합격입니다`,
 };
 
-/** Falls back to English for other languages. */
+/** Returns the messages for a language, falling back to English. */
 export const phrasesFor = ({ language }: { readonly language: string }): LabPhrases => (language === "ko" ? ko : en);

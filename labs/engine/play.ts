@@ -13,8 +13,8 @@ import { beginStep, type LabSession, waitForStep } from "./steps.js";
 /** This is generous, because the cluster's clock skips idle time. */
 const CHECK_TIMEOUT_MS = 10_000;
 /**
- * A near miss may pass only once its pods have started, so it is checked until the cluster stops changing, or for this
- * long.
+ * How long to check a wrong solution, unless the cluster settles sooner. It might wrongly pass only after its pods have
+ * started.
  */
 const NEAR_MISS_MS = 2000;
 const QUIET_MS = 300;
@@ -44,7 +44,7 @@ export async function playLab(
   });
   const problems: string[] = [];
   try {
-    // kubectl stores a cache for every cluster
+    // Use a temporary cache folder, because kubectl leaves a cache behind for every cluster.
     const env = { ...environmentFor(cluster, kubeconfig), KUBECACHEDIR: path.join(folder, "cache") };
     const api = await connect(kubeconfig, true);
     let session: LabSession = { api, lab, desk: { folder: workDir, env }, progress: firstStep(lab, workDir, "en") };
@@ -79,7 +79,7 @@ export async function playLab(
   return problems;
 }
 
-/** Plays two labs at a time: one continues while the other waits for its commands. */
+/** Plays labs two at a time, so that one can proceed while the other waits for its commands. */
 export function playAll(labs: readonly Lab[], options?: PlayOptions): readonly Promise<readonly string[]>[] {
   const lanes: Promise<unknown>[] = [Promise.resolve(), Promise.resolve()];
   return labs.map((lab, i) => {

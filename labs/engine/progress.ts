@@ -1,6 +1,4 @@
-/**
- * The learner's progress, kept in the cluster itself: it survives a restart, and a snapshot restores it with the rest.
- */
+/** Stores the learner's progress in the cluster, so that it survives restarts and is included in snapshots. */
 
 import { CONFIG_MAPS } from "../../api/kinds/resources.js";
 import type { ConfigMap } from "../../api/kinds/schema/api/core.v1.js";
@@ -30,10 +28,7 @@ export interface Progress {
   readonly score?: ExamScore;
 }
 
-/**
- * For each task of an exam, the numbers of the checks that failed when it ended; undefined for a task that was not
- * begun.
- */
+/** The indexes of each exam task's failed checks, or undefined for a task that was never started. */
 export type ExamScore = readonly (readonly number[] | undefined)[];
 
 const NOT_BEGUN = "-";
@@ -56,7 +51,7 @@ export const firstStep = (lab: Lab, desk: string, language: string): Progress =>
 const COLLECTION_PATH = "/api/v1/namespaces/kube-system/configmaps";
 const NAME = "mockube-lab";
 const SNAPSHOT = "lab-step";
-/** More than any lab has. Learners can edit the ConfigMap, so its numbers must not size anything. */
+/** Caps the step number. Learners can edit the ConfigMap, so its values must not cause huge allocations. */
 const MAX_STEPS = 1000;
 
 export async function progressOf(api: ClusterApi): Promise<Progress> {
@@ -72,7 +67,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   return {
     lab: data.lab,
     step: Number(data.step),
-    // earlier versions prepared the tasks in their order
+    // Earlier versions did not store `prepared`, because they prepared tasks in order.
     prepared:
       data.prepared === undefined
         ? Array.from({ length: Math.min(Number(data.step) + 1, MAX_STEPS) }, (_, i) => i)
@@ -87,7 +82,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
   };
 }
 
-/** The step in the progress ConfigMap; undefined for any other object. */
+/** Returns the step in the progress ConfigMap, or undefined for any other object. */
 export const stepIn = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
   metadata.namespace === "kube-system" && metadata.name === NAME
     ? { step: Number(data?.step), begun: Number(data?.begun) }

@@ -13,11 +13,11 @@ import { explainFailure, type LabSession, localized, stepAt } from "./steps.js";
 interface LabRouteOptions {
   /** The lab and its current progress. */
   readonly session: () => Promise<LabSession>;
-  /** Whether the lab's language was set with `--language`. Otherwise, a page starts in that of the browser. */
+  /** Whether the lab's language was set with `--language`. Otherwise, a page starts in the browser's language. */
   readonly isLanguageSet?: boolean;
   /** Whether the page offers a shell on this machine. */
   readonly terminal: boolean;
-  /** The lab that follows. Absent in a class, where the teacher begins labs. */
+  /** Finds the next lab. Absent in a class, where the teacher starts labs. */
   readonly after?: () => Promise<Lab | undefined>;
   /** Called after each check, with the messages of its failures. */
   readonly onChecked?: (missing: readonly string[]) => void;
@@ -82,7 +82,7 @@ function createLastCheck() {
       last = { attempt: attemptOf(session), failures };
       byLanguage.clear();
     },
-    /** Undefined if the step has not been checked since it began. */
+    /** Returns the last check's result, or undefined if the step has not been checked since it began. */
     async resultFor(session: LabSession): Promise<CheckResult | undefined> {
       const check = last;
       if (check?.attempt !== attemptOf(session)) return undefined;
@@ -94,7 +94,7 @@ function createLastCheck() {
   };
 }
 
-/** After an exam, the title of each task is a comment above its commands. */
+/** Formats the solution commands. After an exam, each task's title precedes its commands as a comment. */
 const solutionText = (session: LabSession): string =>
   solutions(session)
     .map(({ title, commands }) => (session.lab.exam ? `# ${title}\n${commands}` : commands))
@@ -103,7 +103,7 @@ const solutionText = (session: LabSession): string =>
 export const languageIn = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
-/** Each route responds in the language of its `language` parameter, or else in that of the lab. */
+/** Creates the lab's routes. Responses use the `language` query parameter, which defaults to the lab's language. */
 export function labRoutes(options: LabRouteOptions): ControlRoutes {
   const { onChecked, reset = restartStep } = options;
   const lastCheck = createLastCheck();
@@ -121,7 +121,7 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
       const current = await session(query);
       const failures = await checkStep(current);
       lastCheck.record(current, failures);
-      // in the language of the lab, which is that of the teacher's board
+      // Report failures in the lab's language, which the teacher's board uses.
       const messages = textsAt(current.lab, current.progress)?.missing;
       onChecked?.(failures.map(({ check }) => messages?.get(check.name) ?? check.name));
       return (await lastCheck.resultFor(current)) as CheckResult;

@@ -21,7 +21,7 @@ import { beginStep, type LabSession } from "./steps.js";
 
 export interface LabOptions {
   readonly language: string;
-  /** Whether the user chose the language. Otherwise a resumed lab keeps its own. */
+  /** Whether the user chose the language. Otherwise a resumed lab keeps its saved language. */
   readonly isLanguageChosen?: boolean;
   /** Discards earlier progress. */
   readonly again?: boolean;
@@ -54,7 +54,7 @@ async function createBin(folder: string, executable: string): Promise<string> {
   return bin;
 }
 
-/** Throws while the lab is running, because its cluster would lose its files. */
+/** Deletes a lab's saved state. Throws if the lab is still running. */
 async function discardProgress(folder: string): Promise<void> {
   const [{ clearLabState: forgetLab }, { StorageError }] = await Promise.all([
     import("./forget.js"),
@@ -74,7 +74,7 @@ export async function openLab(
 ): Promise<RunningLab> {
   const lab = await findLab(name);
   const folder = path.resolve(state ?? stateFolder(lab));
-  // before anything is discarded
+  // Check the port before discarding any progress.
   if (pagePort !== undefined) await assertPortFree({ port: pagePort });
   if (again) await discardProgress(folder);
   await makeFolder(folder);
@@ -103,7 +103,7 @@ export async function openLab(
     const env = { ...environmentFor(cluster, kubeconfig), PATH };
     const api = await connect(kubeconfig, true);
     const fresh: LabSession = { api, lab, desk: { folder: desk, env }, progress: firstStep(lab, desk, language) };
-    // the first start may have been interrupted
+    // Progress may be missing if the first start was interrupted.
     const saved = isNew ? undefined : await progressOf(api).catch(() => undefined);
     const progress = saved
       ? { ...saved, lab: fresh.progress.lab, desk, language: isLanguageChosen ? language : saved.language }
@@ -117,7 +117,7 @@ export async function openLab(
       port: pagePort,
       more: labRoutes({
         session: () => progressSaved().then(() => sessionWith(api, env)),
-        // a resumed lab may have kept the language of an earlier flag
+        // A resumed lab may have saved a language that was chosen in an earlier run.
         isLanguageSet: isLanguageChosen || progress.language !== language,
         terminal: terminals !== undefined,
         after: () => labAfter(lab),

@@ -1,4 +1,4 @@
-/** What learners do in a lab, independent of the terminal. */
+/** Prepares, starts and checks the steps of a lab, independently of the user interface. */
 import { UserError } from "../../client/user-error.js";
 import { type CheckFailure, failuresOf, type LabCheckContext, recordStart } from "./check.js";
 import { run, withLimit } from "./commands.js";
@@ -10,11 +10,11 @@ import { type ExamScore, type Progress, saveProgress, snapshotStep } from "./pro
 export interface LabSession extends LabCheckContext {
   readonly lab: Lab;
   readonly progress: Progress;
-  /** The language that a page asked for. Unlike that of `progress`, it is not saved. */
+  /** The language that a page requested. Unlike `progress.language`, it is not saved. */
   readonly language?: string;
 }
 
-/** The progress in the reader's language, for looking up texts. */
+/** Returns the progress with the session's language applied, for looking up translations. */
 export const localized = ({ progress, language = progress.language }: LabSession): Progress => ({
   ...progress,
   language,
@@ -22,7 +22,7 @@ export const localized = ({ progress, language = progress.language }: LabSession
 
 export const stepAt = ({ lab, progress }: LabSession): StepDefinition | undefined => lab.steps[progress.step];
 
-/** The session as the checks of any step see it. */
+/** Returns the context for checking the given step, which need not be the current one. */
 const atStep = (session: LabSession, step: number): LabCheckContext => ({ ...session, progress: { step } });
 
 /** Runs the commands that prepare a step, and records its objects. The namespace of an exam's task is recreated. */
@@ -39,10 +39,7 @@ export async function prepareStep(session: LabSession, step: number): Promise<vo
   if (lab.steps[step]) await recordStart(lab.steps[step], atStep(session, step));
 }
 
-/**
- * Goes to a step, and makes the snapshot to which `reset` returns. The tasks of an exam are prepared once, however
- * often the learner comes back.
- */
+/** Starts a step, and takes the snapshot that `reset` restores. An exam task is prepared only on the first visit. */
 export async function beginStep(session: LabSession, step: number): Promise<LabSession> {
   const { api, lab } = session;
   const { prepared } = session.progress;
@@ -69,7 +66,7 @@ export async function waitForStep(
   return step ? failuresOf(step, session, timeoutMs, quietMs) : [];
 }
 
-/** The result of an exam at this moment. */
+/** Scores an exam against the cluster's current state. */
 export async function scoreNow(session: LabSession): Promise<ExamScore> {
   const { lab, progress } = session;
   const score: (readonly number[] | undefined)[] = [];
@@ -82,7 +79,7 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
   return score;
 }
 
-/** What `mockube why` says about the object of a check. Undefined if it waits for nothing. */
+/** Returns the `mockube why` explanation for a failed check's object, or undefined if the object is not waiting. */
 export async function explainFailure(session: LabSession, { check }: CheckFailure): Promise<string | undefined> {
   const { api } = session;
   const request = check.get ? parseGetArgs(check.get) : undefined;

@@ -1,7 +1,4 @@
-/**
- * The texts of a lab in one language, as Markdown: a title, and a section for each step with its hints and the messages
- * of failing checks.
- */
+/** Parses a lab's Markdown file, which has a title and one section per step with hints and failure messages. */
 export interface StepTexts {
   readonly title: string;
   readonly text: string;
@@ -38,8 +35,8 @@ function sectionsOf(text: string): Section[] {
 }
 
 /**
- * `### Hint`, `### Why` and `### Missing: NAME` are read by the program; other headings of that level belong to the
- * text.
+ * Parses a lab's Markdown. `### Hint`, `### Why` and `### Missing: NAME` are special sections. Other third-level
+ * headings are part of the step's text.
  */
 export function parseLabTexts(text: string): LabTexts {
   const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];

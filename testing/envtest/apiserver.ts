@@ -42,7 +42,7 @@ export async function runApiServer(args: readonly string[], { print, printError 
   try {
     supervise(await connect(etcd), args, folders, printError);
   } catch (error) {
-    // etcd has noticed first that envtest was killed
+    // The etcd stand-in may have exited because envtest was killed. If so, clean up here.
     if (isOrphan()) await removeLeftovers(folders);
     fail(klogError(`${etcd}: ${(error as Error).message}`));
   }
@@ -93,7 +93,7 @@ function supervise(
   connection.on("error", () => {});
   connection.on("close", () => {
     if (isOrphan()) return void cleanUpAndExit();
-    // an API server outlives its etcd: this process stays to remove the folders if envtest is killed, too
+    // A real API server outlives etcd. Stay alive too, to remove the folders if envtest is killed later.
     if (ready && !isStopping && code === undefined) setInterval(() => {}, 60_000);
     else process.exit(code ?? 1);
   });

@@ -6,7 +6,7 @@ import { parsePortRange } from "./port-range.js";
 /** The values of each flag, in their order; a flag can be repeated. */
 export type EnvtestFlags = ReadonlyMap<string, readonly string[]>;
 
-/** The command line cannot be read. */
+/** Thrown for an invalid command line. */
 export class ArgumentError extends Error {}
 
 /** Flags whose number may have a fraction. */
@@ -29,7 +29,7 @@ function validateValue(name: string, value: string): string | undefined {
   }
 }
 
-/** Throws ArgumentError. `--help` is treated like other flags. */
+/** Parses the command line, treating `--help` as an ordinary flag. Throws ArgumentError. */
 export function readArguments(args: readonly string[]): EnvtestFlags {
   const flags = new Map<string, string[]>();
   const positionals: string[] = [];
@@ -83,6 +83,6 @@ function readShort(
 
 /** Returns a flag's last value. */
 export const getFlagValue = (flags: EnvtestFlags, name: string): string | undefined => flags.get(name)?.at(-1);
-/** All values of a repeatable, comma-separated flag. */
+/** Returns all values of a repeatable, comma-separated flag. */
 export const getFlagList = (flags: EnvtestFlags, name: string): readonly string[] | undefined =>
   flags.get(name)?.flatMap((text) => text.split(",").filter(Boolean));

@@ -17,7 +17,7 @@ interface AssetOptions extends EnvtestSettings {
 
 export async function writeAssets(folder: string, { main, warn, ...settings }: AssetOptions): Promise<void> {
   await makeFolder(folder);
-  // real programs, such as those that setup-envtest downloads
+  // Never overwrite real binaries, such as those that setup-envtest downloads.
   const foreignFile = PROGRAMS.map((name) => path.join(folder, name)).find(
     (file) => existsSync(file) && !isMockubeScript(readHead(file)),
   );
@@ -29,7 +29,7 @@ export async function writeAssets(folder: string, { main, warn, ...settings }: A
   const kubectl = findKubectl(process.env.PATH);
   if (!kubectl) warn("there is no kubectl on the PATH: suites that call it will fail");
   try {
-    // envtest's etcd keeps its objects in a SQLite file
+    // Check early that SQLite is available, because the etcd stand-in needs it.
     sqliteName();
   } catch (error) {
     warn(`no suite can run: ${(error as Error).message}`);
@@ -48,7 +48,7 @@ async function writeProgram(folder: string, name: string, text: string): Promise
   await rename(temporary, path.join(folder, name));
 }
 
-/** The first kubectl on the PATH that is not a script of mockube's. */
+/** Returns the first kubectl on the PATH that is not a script of mockube's. */
 function findKubectl(variable = ""): string | undefined {
   const folders = variable.split(path.delimiter).filter(Boolean);
   return folders.map((folder) => path.resolve(folder, "kubectl")).find(isProgram);

@@ -12,12 +12,12 @@ export const PROTOCOL = "mockube-apiserver";
 
 export interface Etcd {
   readonly dataDir: string;
-  /** `serve` also gets the connections that were made before this call. */
+  /** Sets the handler for API server connections, including those that arrived earlier. */
   onApiServer(serve: (connection: Socket) => void): void;
   close(): void;
 }
 
-/** The last value of a flag, in any of the forms that Go accepts. */
+/** Returns the last value of a flag, in any of the forms that Go accepts. */
 function flagValue(args: readonly string[], name: string, defaultValue: string): string {
   let value = defaultValue;
   args.forEach((arg, index) => {

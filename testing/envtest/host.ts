@@ -96,7 +96,7 @@ async function run(
     for (const warning of warnings) log.warn({}, warning);
     const nodePorts = parsePortRange(getFlagValue(flags, "service-node-port-range") ?? "");
     const options: LauncherOptions = {
-      // envtest hides the output, but its clients log the server's warnings
+      // Pass the warnings to the server too. envtest hides our output, but its clients log Warning headers.
       [LAUNCHER_SETTINGS]: { nodePorts, warnings },
       state: path.join(dataDir, STATE),
       environment: "none",
@@ -123,7 +123,7 @@ async function run(
   connection.end();
 }
 
-/** Errors are always logged; `--v` sets the level for the rest. */
+/** Creates a klog-style logger. Errors are always logged, and other messages depend on `--v`. */
 function createKlogLogger(verbosity: number, write: (text: string) => void): Logger {
   const line = (severity: "I" | "W" | "E", minVerbosity: number) => (fields: object, message: string) => {
     if (verbosity < minVerbosity) return;

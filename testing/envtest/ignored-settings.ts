@@ -1,4 +1,4 @@
-/** Finds the settings that the launcher accepts without effect, so that no suite relies on one unawares. */
+/** Finds flags that are accepted but have no effect, so that users can be warned. */
 import { DEFAULT_GATES } from "../../api/kinds/releases/default-gates.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { FLAGS } from "../../server/http/flags.js";
@@ -13,7 +13,7 @@ const APPLIED = [
   /^(disable-admission-plugins|admission-control-config-file|service-node-port-range)$/,
   /^audit-(policy-file|log-(path|format|mode|maxsize|maxbackup|maxage))$/,
 ];
-/** Logging, profiling and the connection to etcd change no response of the API. */
+/** Flags for logging, profiling and etcd, which do not affect API responses. */
 const IRRELEVANT = /^(v|vmodule|log-.*|logging-format|(contention-)?profiling|etcd-(servers|\w+file|.*-timeout))$/;
 /** Switches that are off in kube-apiserver by default, and always on in mockube. */
 const ALWAYS_ON = ["allow-privileged", "enable-bootstrap-token-auth"];
@@ -24,7 +24,7 @@ const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value.trim());
 function changesGate(setting: string, version: KubernetesVersion): boolean {
   const [name, value = ""] = setting.replace(/^\s*(kube)?:/, "").split("=");
   const gate = name.trim();
-  // some beta gates are on by default and some are off, so either value changes some
+  // Beta gates have mixed defaults, so either value of AllBeta changes at least one gate.
   if (gate === "AllBeta") return true;
   return isTrue(value) !== (Object.hasOwn(DEFAULT_GATES, gate) && DEFAULT_GATES[gate].includes(version));
 }
@@ -55,7 +55,7 @@ const HINTS: Readonly<Record<string, string>> = {
   "service-cluster-ip-range": ": dual-stack is not supported",
 };
 
-/** One warning for each setting. */
+/** Returns one warning per ignored flag value. */
 export const describeIgnoredSettings = (flags: EnvtestFlags, version: KubernetesVersion): string[] =>
   [...flags.keys()].flatMap((name) =>
     [...new Set(ignoredValues(flags, name, version))].map(

@@ -1,7 +1,8 @@
 const pad2 = (n: number): string => String(n).padStart(2, "0");
 
 /**
- * A log line in the format of Kubernetes' programs: `I1220 00:45:49.106259   19053 serving.go:405] …`. Source: k8s.io/klog formatHeader.
+ * Returns a log line in the format of Kubernetes' programs, such as `I1220 00:45:49.106259   19053 serving.go:405] …`.
+ * Source: k8s.io/klog formatHeader.
  */
 export function klogLine(severity: "I" | "W" | "E", location: string, text: string, now = new Date()): string {
   const day = pad2(now.getMonth() + 1) + pad2(now.getDate());

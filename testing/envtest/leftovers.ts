@@ -9,14 +9,13 @@ import path from "node:path";
 const ENVTEST_FOLDER = /^(k8s_test_framework_|envtest-serving-certs-)\d+$/;
 
 /**
- * Removes the folders that a killed envtest made and cannot remove itself. A folder that the test suite has chosen
- * (`CertDir`, `DataDir`) stays.
+ * Removes the temporary folders of a killed envtest. Folders that the test suite chose (`CertDir`, `DataDir`) are kept.
  */
 export async function removeLeftovers(folders: Iterable<string>): Promise<void> {
   const temporary = await realpath(os.tmpdir());
   for (const folder of new Set(folders)) {
     const realPath = await realpath(folder).catch(() => undefined);
-    // another process may still be writing there
+    // Retry, because another process may still be writing to the folder.
     if (realPath && path.dirname(realPath) === temporary && ENVTEST_FOLDER.test(path.basename(realPath)))
       await rm(realPath, { recursive: true, force: true, maxRetries: 5 }).catch(() => {});
   }

@@ -16,9 +16,9 @@ export interface EnvtestStart {
 }
 
 export type EnvtestMessage =
-  /** Folders to remove if envtest cannot do it any more. */
+  /** The folders to remove if envtest is killed. */
   | { readonly folders: readonly string[] }
-  /** When envtest saw the namespace `default` (serving-certs.ts). */
+  /** The time at which envtest read the `default` namespace. See serving-certs.ts. */
   | { readonly seen: number }
   | { readonly stderr: string }
   /** The API server answers requests. */
@@ -39,7 +39,7 @@ export function readMessages(connection: Socket, onMessage: (line: EnvtestStart 
   });
 }
 
-/** The variable in which the script of `kube-apiserver` names its version of Kubernetes. */
+/** The environment variable through which the `kube-apiserver` script passes the Kubernetes version. */
 export const VERSION_VARIABLE = "MOCKUBE_ENVTEST_VERSION";
 /** The variable for the request latency, in milliseconds. */
 export const LATENCY_VARIABLE = "MOCKUBE_ENVTEST_LATENCY";

@@ -64,7 +64,7 @@ export async function toClusterOptions(
   };
 }
 
-/** The flags of the audit log. kube-apiserver writes none without a policy. */
+/** Extracts the audit log flags. As in kube-apiserver, there is no audit log without a policy. */
 export function auditFlagsOf(flags: EnvtestFlags, cwd: string): AuditFlags | undefined {
   const [log, policy] = [getFlagValue(flags, "audit-log-path"), getFlagValue(flags, "audit-policy-file")];
   if (!log || !policy) return undefined;
@@ -88,8 +88,8 @@ function throwAggregate(errors: readonly string[]): void {
 const MODES = ["AlwaysAllow", "AlwaysDeny", "ABAC", "Webhook", "RBAC", "Node"];
 
 /**
- * The first mode that allows a request wins, so AlwaysAllow makes the others irrelevant. Node decides only about
- * requests of kubelets, which mockube does not have.
+ * Reduces a list of authorization modes to one. AlwaysAllow overrides the others, because any mode can allow a request.
+ * Node is ignored, because it applies only to kubelets' requests.
  */
 function chooseAuthorizationMode(modes: readonly string[]): AuthorizationMode {
   const unsupported = modes.find((mode) => mode !== "Node" && !AUTHORIZATION_MODES.includes(mode as AuthorizationMode));
@@ -98,7 +98,7 @@ function chooseAuthorizationMode(modes: readonly string[]): AuthorizationMode {
   return modes.includes("AlwaysAllow") ? "AlwaysAllow" : "RBAC";
 }
 
-/** mockube's Services have IPv4 addresses only. */
+/** Picks the IPv4 range, because mockube's Services support only IPv4. */
 function chooseServiceRange(cidrs: readonly string[]): string {
   const parsed = cidrs.map(parseCIDRSloppy);
   const bad = parsed.indexOf(undefined);
@@ -109,8 +109,8 @@ function chooseServiceRange(cidrs: readonly string[]): string {
 }
 
 /**
- * Without flags, the certificate is read from `--cert-dir`. Source: apiserver pkg/server/options/serving.go
- * MaybeDefaultWithSelfSignedCerts.
+ * Loads the serving certificate from the given files, or else from `--cert-dir`. Source: apiserver
+ * pkg/server/options/serving.go MaybeDefaultWithSelfSignedCerts.
  */
 function certificateOf(cert?: string, key?: string, dir?: string): ClusterOptions["certificate"] {
   if (cert && key) return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };

@@ -1,7 +1,10 @@
 /** Ends a process together with its parent. */
 import { isProcessRunning } from "../../client/local-machine.js";
 
-/** The scripts pass the process id of the parent in this variable: the shell knows it before Node has started. */
+/**
+ * The environment variable in which the scripts pass the parent's PID. The shell records it, because the parent may
+ * exit before Node has started.
+ */
 export const PARENT_PID_VARIABLE = "MOCKUBE_PARENT";
 
 const POLL_INTERVAL_MS = 250;

@@ -39,7 +39,7 @@ Flags:
 `,
 };
 
-/** Whether a word of the command line is `--help`. */
+/** A shell fragment that looks for `--help` among the arguments. */
 const HELP_CHECK = `for word in "$@"; do
   case $word in --help | -help | -h)`;
 
@@ -58,7 +58,7 @@ exit 127
 
 /** What `mockube envtest-assets` sets for the API server. */
 export interface EnvtestSettings {
-  /** Default: the newest one that mockube has when the script runs. */
+  /** The Kubernetes version. Defaults to the newest that mockube supports when the script runs. */
   readonly kubernetesVersion?: string;
   /** How long each get and list is delayed. */
   readonly latencyMs?: number;

@@ -1,7 +1,7 @@
 /**
- * Finds the folder that envtest makes for the certificates of webhooks. No flag names it, but envtest makes it right
- * after it has seen the namespace `default`, so its time identifies it. Source: controller-runtime pkg/envtest,
- * server.go Start, webhook.go setupCA.
+ * Finds envtest's folder for webhook certificates by its timestamp. No flag names the folder, but envtest creates it
+ * right after reading the `default` namespace. Source: controller-runtime pkg/envtest, server.go Start, webhook.go
+ * setupCA.
  */
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { readdir, stat } from "node:fs/promises";
@@ -28,7 +28,7 @@ export function onDefaultNamespaceRead(callback: () => void): void {
   subscribe(CHANNEL, onRequest);
 }
 
-/** The longest time from an envtest's first folder until it sees the namespace. */
+/** The maximum time between an envtest creating its first folder and reading the `default` namespace. */
 const START_MS = 60_000;
 
 /** Whether no other envtest was starting at the same time, judging by other control planes' temporary folders. */

@@ -1,4 +1,4 @@
-/** Reads the file that says what `mockube load` does. */
+/** Parses the load description file of `mockube load`. */
 import path from "node:path";
 import { isKind } from "../../api/kinds/conventions.js";
 import type { ApiObject } from "../../api/kinds/object.js";
@@ -9,7 +9,9 @@ import { toPortable } from "../../cluster/copies/import-export/portable.js";
 import type { LoadRamp, LoadRate } from "./rate.js";
 import { compileTemplate, type Filler } from "./template.js";
 
-/** The objects of one template. Shares are fractions: 0.3 is 30%. */
+/**
+ * The objects generated from one template. `scale`, `update` and `delete` are fractions of `count`, so 0.3 means 30%.
+ */
 export interface LoadObjects {
   readonly apiVersion: string;
   readonly kind: string;
@@ -98,7 +100,7 @@ function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
     if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
     return { seconds, target: numberOf(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
   });
-  // k6 begins its ramps at 0, too
+  // As in k6, ramps start at a rate of 0 by default.
   const first = rate ?? (ramps.length > 0 ? 0 : 10);
   if (typeof first !== "number" || !(first >= 0 && first <= MAX_COUNT) || (first === 0 && ramps.length === 0))
     throw new Error("rate: must be a number of requests per second");
@@ -147,10 +149,10 @@ async function objectsOf(
   };
 }
 
-/** `kubectl get -o yaml` prints fields that no new object may have. */
+/** Strips server-set fields, so that the output of `kubectl get -o yaml` works as a template. */
 function withoutServerFields(template: ApiObject): ApiObject {
   const object = toPortable(template, () => false);
-  // each Service needs ports of its own
+  // Drop node ports, because each generated Service needs different ones.
   if (object.apiVersion === "v1" && isKind(object, "Service"))
     for (const port of object.spec.ports ?? []) delete port.nodePort;
   return object;
@@ -164,7 +166,7 @@ function compile(value: unknown, fieldPath: string): Filler {
   }
 }
 
-/** `known` lists the allowed fields. By default, all are allowed. */
+/** Checks that a value is an object. If `known` is given, other fields are rejected. */
 function fieldsOf(value: unknown, fieldPath: string, known?: readonly string[]): LoadFields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
     throw new Error(`${fieldPath}: needs fields, such as ${known?.at(-1) ?? "kind"}`);

@@ -1,4 +1,4 @@
-/** Counts durations in steps of 2%, so that a run of days needs no more memory than one of seconds. */
+/** A latency histogram with buckets 2% apart, so that memory use does not grow with the length of a run. */
 const STEP = Math.log(1.02);
 
 export class Latencies {
@@ -11,7 +11,7 @@ export class Latencies {
     this.count++;
   }
 
-  /** The quantile in milliseconds, or undefined without samples. */
+  /** Returns the quantile in milliseconds, or undefined without samples. */
   quantile(share: number): number | undefined {
     let remaining = Math.ceil(share * this.count);
     for (const [step, count] of [...this.counts].sort(([a], [b]) => a - b)) {

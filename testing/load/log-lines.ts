@@ -5,12 +5,12 @@ import { createGunzip } from "node:zlib";
 import { assertText, compressionOf, encodingOf } from "../../api/kinds/text.js";
 import { describeReadError } from "../../cluster/options/text-file.js";
 
-/** In characters. Writes are much shorter, but an event can contain the whole response to a list request. */
+/** The line length limit in characters. It is large because an audit event can contain an entire list response. */
 export const MAX_LINE_LENGTH = 32_000_000;
 /** Enough bytes to recognize compression and encoding. */
 const HEAD_BYTES = 8;
 
-/** The first bytes of a stream, and the whole stream including them. */
+/** Reads a stream's first bytes without consuming them. */
 async function peek(stream: AsyncIterable<Buffer>): Promise<{ head: Buffer; chunks: AsyncIterable<Buffer> }> {
   const iterator = stream[Symbol.asyncIterator]();
   let head = Buffer.alloc(0);
@@ -30,7 +30,7 @@ async function* readText(file: string): AsyncGenerator<string, void> {
   const stream = createReadStream(file);
   try {
     const raw = await peek(stream);
-    // errors of the pipeline are thrown when its last stream is read
+    // The callback can ignore errors, because reading the last stream throws them.
     const { head, chunks } =
       compressionOf(raw.head) === "gzip" ? await peek(pipeline(raw.chunks, createGunzip(), () => {})) : raw;
     assertText(head, file);
@@ -46,7 +46,7 @@ async function* readText(file: string): AsyncGenerator<string, void> {
   }
 }
 
-/** Ends early at the signal. A line is truncated soon after `MAX_LINE_LENGTH`. */
+/** Yields a file's lines until the signal aborts. Overlong lines are truncated shortly after `MAX_LINE_LENGTH`. */
 export async function* readLines(file: string, signal: AbortSignal): AsyncGenerator<string, void> {
   let line = "";
   let afterCarriageReturn = false;

@@ -21,7 +21,7 @@ export const NAMESPACES: ResourceDescription = {
   hasStatus: true,
 };
 
-/** Objects with the label of this description, the namespaces first. */
+/** Lists the objects that carry a load's label, namespaces first. */
 export async function listOwnedObjects(
   api: ClusterApi,
   name: string,

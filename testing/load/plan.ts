@@ -1,6 +1,5 @@
 /**
- * Decides which object is created, scaled, updated or deleted, and when. Pure: the same description gives the same
- * steps.
+ * Plans which objects to create, scale, update and delete, and when. The same description always yields the same plan.
  */
 import { type Random, seededRandom } from "../../cluster/random.js";
 import type { LoadDescription, LoadObjects } from "./description.js";
@@ -10,12 +9,12 @@ import { randomInteger } from "./template.js";
 type LoadVerb = "create" | "scale" | "update" | "delete";
 
 export interface LoadStep {
-  /** Milliseconds from the beginning. */
+  /** The send time, in milliseconds since the start of the run. */
   readonly at: number;
   readonly verb: LoadVerb;
   readonly objects: LoadObjects;
   readonly name: string;
-  /** The number of its namespace, from 1. */
+  /** The 1-based number of the object's namespace. */
   readonly namespace: number;
   readonly body?: unknown;
 }
@@ -23,7 +22,7 @@ export interface LoadStep {
 /** A slot for one object, which is empty after a deletion. */
 interface Slot {
   readonly objects: LoadObjects;
-  /** Starts at 1. A replacement for a deleted object gets a new index, and so a new name. */
+  /** The object's 1-based index. A replacement for a deleted object gets a new index, and therefore a new name. */
   index: number;
   replicas: number;
   exists: boolean;
@@ -31,7 +30,7 @@ interface Slot {
 }
 
 interface PlannedOperation {
-  /** Its sort key within the round. */
+  /** The operation's sort key within the round. */
   readonly order: number;
   readonly verb: LoadVerb;
   readonly slot: Slot;

@@ -3,11 +3,11 @@ import type { RestTransport } from "../../client/remote/transport.js";
 import type { LoadReport } from "./report.js";
 import type { LoadRequest } from "./request.js";
 
-/** Below the limit of kube-apiserver for writes, which other clients share. */
+/** The concurrency limit. It stays below kube-apiserver's limit on concurrent writes, which other clients share. */
 const MAX_IN_FLIGHT = 50;
 /** Slightly longer than kube-apiserver's own limit of a minute. */
 const REQUEST_TIMEOUT_MS = 70_000;
-/** Requests that are skipped do no I/O, so the loop yields to signal handlers after this many. */
+/** The loop yields after this many requests. Skipped requests do no I/O, and would otherwise starve signal handlers. */
 const REQUESTS_PER_TURN = 1000;
 
 interface LoadPlayerOptions {
@@ -69,7 +69,7 @@ async function send(
 ): Promise<void> {
   const { method, path, type, body, creates, object } = request;
   if (request.follows && refused.has(object)) {
-    // no request follows a deletion
+    // A deletion is an object's last request, so the entry can be dropped.
     if (method === "DELETE") refused.delete(object);
     return;
   }

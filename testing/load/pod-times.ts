@@ -2,15 +2,15 @@ import type { Pod } from "../../api/kinds/schema/api/core.v1.js";
 import { Latencies } from "./latencies.js";
 
 /**
- * How long pods take to be scheduled and to run, as a watcher sees it. ClusterLoader2 calls these create_to_schedule
- * and create_to_run; it reads them from timestamps of whole seconds.
+ * Measures how long pods take to be scheduled and to run, from watch events. ClusterLoader2 calls these
+ * create_to_schedule and create_to_run, but derives them from whole-second timestamps.
  */
 export class PodTimes {
   readonly scheduled = new Latencies();
   readonly running = new Latencies();
   private readonly pending = new Map<string, { readonly since: number; isScheduled: boolean }>();
 
-  /** Pods that do not run yet. */
+  /** The number of pods that are not running yet. */
   get waiting(): number {
     return this.pending.size;
   }

@@ -12,9 +12,9 @@ export interface PodWatch {
 }
 
 const PODS = "/api/v1/pods";
-/** Controllers may take this long to make the next pod. */
+/** How long to wait for controllers to create another pod before the run counts as settled. */
 const QUIET_MS = 1000;
-/** A node may pull an image for this long. */
+/** How long to wait for pending pods, which may be pulling images, before they count as stuck. */
 const STUCK_MS = 30_000;
 const RETRY_MS = 1000;
 
@@ -48,7 +48,7 @@ export async function watchPods(
     return version;
   };
   const watch = async (from: string): Promise<void> => {
-    // a server ends each watch after some minutes, and may be restarted
+    // Reconnect in a loop, because servers time out watches and may restart.
     for (let version: string | undefined = from; isOpen; ) {
       version = await (version === undefined ? currentVersion() : watchFrom(version)).catch(() => undefined);
       if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });

@@ -14,7 +14,7 @@ export interface LoadRate {
   readonly stages: readonly LoadRamp[];
 }
 
-/** The time of each request in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
+/** Yields each request's send time in milliseconds. The last stage's rate continues indefinitely, unless it is 0. */
 export function* requestTimes({ rate, burst, stages }: LoadRate): Generator<number, void> {
   let from = rate;
   let stageStart = 0;

@@ -17,16 +17,16 @@ const METHODS: Readonly<Record<string, string>> = {
 /** Writes of the control plane are skipped, because the target cluster's own controllers repeat them. */
 const CONTROL_PLANE =
   /^system:(serviceaccount:kube-system:|node:|kube-|apiserver$|aggregator$|cloud-controller-manager$)/;
-/** Connections into containers, and tokens, which the log does not show. */
+/** Subresources that cannot be replayed, because the log contains neither streams nor tokens. */
 const UNPLAYABLE = new Set(["exec", "attach", "portforward", "proxy", "token"]);
 /** Reviews are POST requests that change nothing. */
 const REVIEWS = /reviews$/;
 const WRITE = /"verb":\s*"(?:create|update|patch|delete|deletecollection)"/;
 
 export interface ReplayCounts {
-  /** Writes that are logged in full. */
+  /** The number of writes that can be replayed. */
   playable: number;
-  /** Writes that cannot be played, because the log does not have their objects. */
+  /** The number of writes that cannot be replayed, because the log lacks their bodies. */
   incomplete: number;
 }
 
@@ -43,7 +43,7 @@ export async function* replay(
   let hasEvents = false;
   for await (const rawLine of readLines(file, signal)) {
     lineNumber++;
-    // this also removes a byte order mark where files were joined
+    // `trim` also removes the byte order marks that concatenated files can contain.
     const line = rawLine.trim();
     if (!line) continue;
     hasText = true;
@@ -93,7 +93,7 @@ export function isPlayable({ stage, verb, objectRef, responseStatus, requestURI,
 // biome-ignore lint/suspicious/noExplicitAny: objects of any kind
 type ReplayBody = any;
 
-/** Undefined if the event lacks the request body. */
+/** Converts an audit event to a request. Returns undefined if the event lacks the request body. */
 export function toRequest(event: AuditEvent, at: number): LoadRequest | undefined {
   const { verb, requestURI, objectRef = {}, requestObject, responseObject } = event;
   const {
@@ -121,14 +121,14 @@ export function toRequest(event: AuditEvent, at: number): LoadRequest | undefine
         ).text
       : undefined,
     object: subresource ? root.slice(0, -subresource.length - 1) : root,
-    // namespaces are their own namespace in the log
+    // The audit log reports a Namespace's own name as its namespace.
     namespace: resource === "namespaces" ? undefined : namespace,
-    // a patch of server-side apply can create, too
+    // Count updates and patches too, because a server-side apply can create an object.
     creates: !isRemoval && !subresource,
   };
 }
 
-/** The log omits the patch type, so it is inferred from the body and query parameters. */
+/** Infers the patch type, which the log omits, from the body and query parameters. */
 function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string {
   const patch = requestObject as ReplayBody;
   if (Array.isArray(patch)) return "application/json-patch+json";
@@ -136,11 +136,15 @@ function patchType({ requestObject, requestURI, objectRef }: AuditEvent): string
   return isBuiltIn(objectRef?.apiGroup ? `${objectRef.apiGroup}/v1` : "v1") ? STRATEGIC_PATCH : MERGE_PATCH;
 }
 
-/** The log has DeleteOptions in an internal version that clients cannot send, with preconditions for other UIDs. */
+/**
+ * Makes logged DeleteOptions replayable. They have an internal apiVersion, and their preconditions refer to the
+ * recorded cluster's UIDs.
+ */
 const deleteOptions = ({ preconditions: _, ...options }: ReplayBody): ReplayBody => ({ ...options, apiVersion: "v1" });
 
 /**
- * Removes fields that are specific to the recorded cluster. `name` is the name it generated, which later requests use.
+ * Removes fields that are specific to the recorded cluster. `name` is the generated name in that cluster, which later
+ * requests use.
  */
 function portableBody(body: ReplayBody, name?: string): ReplayBody {
   if (Array.isArray(body) || !body.metadata) return body;

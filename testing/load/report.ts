@@ -28,7 +28,7 @@ export class LoadReport {
   /** `onWarning` is called once for each distinct warning. */
   constructor(private readonly onWarning?: (warning: string) => void) {}
 
-  /** The server has warned of something in a request, such as an unknown field. */
+  /** Reports a server warning, such as an unknown field, unless it was reported before. */
   recordWarning({ verb, resource }: { readonly verb: string; readonly resource: string }, text: string): void {
     const warning = `${verb} ${resource}: ${text}`;
     if (this.warnings.size > MAX_WARNINGS || this.warnings.has(warning)) return;
@@ -56,7 +56,7 @@ export class LoadReport {
     else this.failures.set(reason, { count: 1, message });
   }
 
-  /** The result, as `--json` prints it. */
+  /** Returns the result, as `--json` prints it. */
   summary(seconds: number, pods?: PodTimes) {
     const times = (latencies: Latencies) => ({
       count: latencies.count,

@@ -5,7 +5,7 @@ import { isBuiltIn } from "../../cluster/copies/import-export/groups.js";
 import type { LoadStep } from "./plan.js";
 
 export interface LoadRequest {
-  /** Milliseconds from the beginning. */
+  /** The send time, in milliseconds since the start of the run. */
   readonly at: number;
   /** `verb` and `resource` label the request in the report, as in `scale deployments`. */
   readonly verb: string;
@@ -20,8 +20,8 @@ export interface LoadRequest {
   /** Whether a 201 response means that an object was created. */
   readonly creates: boolean;
   /**
-   * Whether to skip the request unless this run created the object, since another client's may have the same name. A
-   * replay sends every request.
+   * Whether to skip the request unless this run created the object, because another client's object may have the same
+   * name. A replay sends every request.
    */
   readonly follows?: boolean;
 }
@@ -47,7 +47,7 @@ export function requestOf(
     follows: verb !== "create",
   };
   if (verb === "delete") {
-    // as kubectl does: some old kinds would leave their pods behind
+    // Request background deletion as kubectl does, because some legacy kinds orphan their pods by default.
     return { ...common, method: "DELETE", path: `${object}?propagationPolicy=Background` };
   }
   const text = jsonText(body).text;

@@ -15,7 +15,7 @@ export interface LoadSource {
   readonly namespaces: ReadonlySet<string>;
   readonly prepare?: (request: LoadRequest) => Promise<void> | undefined;
   readonly created?: (request: LoadRequest, response: string) => void;
-  /** What the run has created so far. */
+  /** Lists the objects that the run has created so far. */
   owned(): Promise<readonly OwnedObject[]>;
   /** Returns notes to append to the report. */
   notes(): readonly string[];

@@ -10,7 +10,7 @@ export type Filler = (index: number, random: Random) => unknown;
 const PLACEHOLDER = /\{\{\s*(.*?)\s*\}\}/g;
 const isNumber = (text: string): boolean => /^-?(0|[1-9]\d{0,14})(\.\d+)?$/.test(text);
 
-/** A whole number from `from` to `to`. */
+/** Returns a random integer between `from` and `to`, inclusive. */
 export const randomInteger = (random: Random, from: number, to: number): number =>
   from + Math.floor(random() * (to - from + 1));
 

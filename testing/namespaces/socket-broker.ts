@@ -41,7 +41,7 @@ export interface SocketBroker {
   /** Opens a UDP port. */
   bind(port: number, address?: string): Promise<DatagramSocket>;
   connect(port: number, address?: string): Promise<Socket>;
-  /** Ends the process. The next request starts it again. */
+  /** Stops the helper process. The next request restarts it. */
   close(): void;
 }
 
@@ -74,7 +74,7 @@ export function createSocketBroker({ nsenter }: NamespaceTools, owner: number, i
     started.on("close", () => child === started && close());
     return started;
   }
-  /** Asks for one socket. */
+  /** Creates a method that requests a socket from the helper process. */
   const request =
     <T>(what: "listen" | "bind" | "connect") =>
     (port: number, address = "127.0.0.1"): Promise<T> => {

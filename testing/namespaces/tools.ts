@@ -13,7 +13,7 @@ export type NamespaceTools<More extends OptionalTool = never> = Readonly<
 >;
 export type SandboxTools = NamespaceTools<OptionalTool>;
 
-/** The path of a program in these folders. */
+/** Returns the path of a program in these folders. */
 export function findProgram(name: string, folders: string): string | undefined {
   return folders
     .split(":")

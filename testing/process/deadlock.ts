@@ -1,14 +1,14 @@
 /**
- * Ends a deadlock between a test and its cluster: the test's thread sleeps until a command exits, and the command waits
- * for the cluster, which runs in that thread. This code runs in another thread, and needs Linux's /proc.
+ * Breaks a deadlock between a test and its cluster. The deadlock occurs when a test blocks on a command that calls the
+ * cluster, which runs in the same thread. This code runs in a worker thread, and needs Linux's /proc.
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { MessagePort } from "node:worker_threads";
 
-/** The cluster of a test or hook. The arrays are shared memory with one number each. */
+/** A request to monitor one test or hook, whose cluster listens on `port`. Each array is a counter in shared memory. */
 export interface DeadlockWatch {
   readonly port: number;
-  /** The test's thread increases it while its event loop runs. Negative once the test has ended. */
+  /** A counter that the test thread increments while its event loop runs. Negative once the test has ended. */
   readonly heartbeats: Int32Array;
   /** How many commands were terminated. */
   readonly terminated: Int32Array;
@@ -22,10 +22,13 @@ export interface BackgroundCommands {
 }
 
 const CHECK_MS = 250;
-/** Two seconds, well within the default timeout of Vitest and Jest. */
+/**
+ * The number of checks without a heartbeat that indicates a deadlock. This is two seconds, well within the default
+ * timeouts of Vitest and Jest.
+ */
 const MISSED_CHECKS = 8;
 
-/** A process may exit at any moment, and then its files are gone. */
+/** Runs `read` and ignores errors, because a process's /proc files vanish when it exits. */
 function tryReadProc<T>(read: () => T): T | undefined {
   try {
     return read();
@@ -49,8 +52,9 @@ const ignoresSigint = (pid: number): boolean => /^SigIgn:.*[2367abef]$/m.test(re
 const readsDevNull = (pid: number): boolean => tryReadProc(() => readlinkSync(`/proc/${pid}/fd/0`)) === "/dev/null";
 
 /**
- * The children that a process waits for. A shell starts `command &` with SIGINT ignored and /dev/null as its input
- * (POSIX, "Asynchronous Lists"). If it has only such children, it is in `wait`.
+ * Returns the children that a process is waiting for, excluding background jobs. A shell starts those with SIGINT
+ * ignored and stdin from /dev/null (POSIX, "Asynchronous Lists"). If all children are background jobs, the shell must
+ * be waiting for them with `wait`.
  */
 function awaitedChildrenOf(pid: number): number[] {
   const children = childrenOf(pid);
@@ -87,7 +91,8 @@ function isConnected(pids: readonly number[], port: number): boolean {
 }
 
 /**
- * Monitors the test thread, whose /proc folder is `thread`. The `tests` port receives a `DeadlockWatch` for each test.
+ * Watches a test thread, and terminates any command that deadlocks with its cluster. `thread` is the thread's folder in
+ * /proc. Through `tests`, the thread announces each test and its background commands.
  */
 export function watchForDeadlocks(thread: string, tests: MessagePort): void {
   let background: BackgroundCommands = { pids: [], isSpawning: false };
@@ -102,7 +107,8 @@ export function watchForDeadlocks(thread: string, tests: MessagePort): void {
     const timer = setInterval(() => {
       const beats = Atomics.load(heartbeats, 0);
       if (beats < 0) return clearInterval(timer);
-      // a thread that computes, or waits for a CPU, will respond by itself
+      // Count a missed heartbeat only if the thread is asleep. A thread that is busy or waiting for a CPU is not
+      // deadlocked.
       missed = beats === seen && isSleeping(thread) ? missed + 1 : 0;
       seen = beats;
       if (missed < MISSED_CHECKS) return;

@@ -1,8 +1,8 @@
 import { UserError } from "../../client/user-error.js";
 
 /**
- * Refuses a command that runs shell scripts on the host. The `sh` of Git for Windows is not enough: the scripts are
- * executed directly, and stopped as a process group.
+ * Throws on Windows, for commands that run shell scripts on the host. Git for Windows is not enough, because the
+ * scripts are executed directly and stopped as a process group.
  */
 export function requirePosixShell(command: string, platform = process.platform): void {
   if (platform === "win32")

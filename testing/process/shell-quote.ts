@@ -9,14 +9,14 @@ export function quote(word: string, platform = process.platform): string {
 const posixQuote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
 const powerShellQuote = (word: string): string => `'${word.replace(/['\u2018-\u201b]/g, "$&$&")}'`;
 
-/** The commands that set an environment variable, one for each shell that the user may have. */
+/** Returns the commands that set an environment variable, one for each shell that the user may have. */
 export function setVariableCommands(
   name: string,
   value: string,
   { platform, env }: Pick<NodeJS.Process, "platform" | "env"> = process,
 ): readonly string[] {
   if (platform !== "win32") return [`export ${name}=${quote(value, platform)}`];
-  // Git Bash and MSYS2
+  // Git Bash and MSYS2 set MSYSTEM, and use POSIX syntax.
   if (env.MSYSTEM) return [`export ${name}=${posixQuote(value)}`];
   return [`PowerShell:  $env:${name} = ${powerShellQuote(value)}`, `cmd.exe:     set "${name}=${value}"`];
 }

@@ -5,9 +5,9 @@
 import { type ChildProcess, spawn } from "node:child_process";
 
 /**
- * Reads a process ID, and the ID of its process group if it has its own. A second line dismisses the watchdog. If the
- * pipe closes instead, mockube has died: the processes get SIGTERM, and SIGKILL after the kubelet's minimum grace
- * period. Each gets SIGTERM only once, because a second one often aborts a shutdown.
+ * The watchdog script. Its first input line has a PID and an optional process group, and a second line dismisses it. If
+ * the pipe closes instead, mockube has died. The script then sends SIGTERM, followed by SIGKILL after the kubelet's
+ * minimum grace period. Each process gets SIGTERM only once, because a second one often aborts a graceful shutdown.
  */
 const SCRIPT = `
 read -r pid group || exit
@@ -23,9 +23,9 @@ kill -s KILL -- $group $pids
 `;
 
 /**
- * Starts a process with `start`, and guards it and its descendants until it has exited and its output has closed.
- * `isGroupLeader`: it is spawned with `detached`. Windows needs no watchdog: libuv puts children into a job object that
- * ends with the parent.
+ * Starts a process, and ensures that it and its descendants stop if mockube dies before its output closes. Set
+ * `isGroupLeader` if it is spawned with `detached`. Windows needs no watchdog, because libuv's job object ends children
+ * with their parent.
  */
 export function withWatchdog<T extends ChildProcess>(start: () => T, { isGroupLeader = false } = {}): T {
   if (process.platform === "win32") return start();

@@ -1,15 +1,15 @@
 /**
- * Answers the DNS queries of a process that has the pod's network: with the cluster's DNS, and for other names with the
- * resolver of this machine.
+ * Resolves DNS queries for a process on the pod network. Cluster names use the cluster's DNS, and other names use the
+ * host's resolver.
  */
 import { lookup } from "node:dns/promises";
 import { parseAddress } from "../../dns/wire/address.js";
 import { finish, receive } from "../../dns/wire/message.js";
 import { emptyAnswer, nameOf, RCODE, TYPE } from "../../dns/wire/records.js";
 
-/** The name of this machine, as `host.docker.internal` is in Docker. */
+/** The DNS name of the host machine, like Docker's `host.docker.internal`. */
 const MACHINE_NAME = "host.mockube.internal";
-/** The address of this machine, and the pod's gateway. Calico uses the same one. */
+/** The host's address as seen from the pod, which is also the pod's gateway. Calico uses the same address. */
 export const MACHINE_ADDRESS = "169.254.1.1";
 
 const TTL = 5;

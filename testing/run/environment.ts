@@ -74,7 +74,7 @@ interface JoinedNamespaces {
   readonly network?: PodNetwork;
 }
 
-/** Undefined if the process runs without namespaces. */
+/** Creates the process's Linux namespaces. Returns undefined if it runs without them. */
 async function openNamespaces(
   folder: string,
   volumes: readonly PlacedVolume[],
@@ -109,7 +109,7 @@ export async function prepareRunEnvironment(container: RunContainer, settings: R
   const folder = temporaryFolder();
   cleanup.add(() => removeFolder(folder));
   try {
-    // the files for name resolution belong to the pod's network
+    // Skip the pod's name resolution files, such as resolv.conf, unless the process uses the pod network.
     const resolverFiles =
       options.network === "pod"
         ? []

@@ -1,7 +1,7 @@
 /**
- * Mounts volumes at their container paths for one process, in a Linux mount namespace. An unprivileged user cannot
- * create /var/run/secrets, so the process gets its own root folder, in which the parents of each volume are new and
- * everything else is mounted from the host.
+ * Mounts volumes at their container paths in a Linux mount namespace. An unprivileged user cannot create
+ * /var/run/secrets, so the process gets a new root folder. In it, each volume's parent folders are recreated, and
+ * everything else is bind-mounted from the host.
  */
 import {
   type Dirent,
@@ -52,13 +52,13 @@ function makeMountPoint(target: string, isFolder: boolean): void {
   if (!isFolder && !entryExists(target)) writeFileSync(target, "");
 }
 
-/** Whether the machine has a file or folder at the path that the volume can cover. */
+/** Whether the host already has a suitable mount point at the volume's path. */
 function isCoverable({ path: file, source }: PlacedVolume): boolean {
   const stats = existsSync(file) ? lstatSync(file) : undefined;
   return stats !== undefined && !stats.isSymbolicLink() && stats.isDirectory() === statSync(source).isDirectory();
 }
 
-/** A folder that the user may not read, such as /root, counts as empty. */
+/** Lists a folder. An unreadable folder, such as /root, counts as empty. */
 function entriesOf(folder: string): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
@@ -122,7 +122,7 @@ export function openMounts(
   hostname = "",
 ): Promise<NamespaceHolder> {
   const [root, list] = [path.join(folder, "mounted"), path.join(folder, "fstab")];
-  // nofail: a file of the machine may be gone by then
+  // Use nofail, because a host file may be deleted before it is mounted.
   const lines = prepareRoot(root, volumes).map(
     ([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`,
   );
@@ -142,7 +142,7 @@ export function openMounts(
   ]);
 }
 
-/** The prefix that runs a command in the namespaces, with the same user and working directory. */
+/** Returns the prefix that runs a command in the namespaces, with the same user and working directory. */
 export const nsenterPrefix = (
   { nsenter, unshare }: NamespaceTools,
   owner: number,

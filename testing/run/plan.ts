@@ -3,8 +3,8 @@ import path from "node:path";
 import type { RunContainer } from "../../cluster/run/messages.js";
 
 /**
- * The container's arguments without the program, which the user's command replaces. With a wrapper entry point, the
- * program is in `args`.
+ * Returns the container's arguments without the program, which the user's command replaces. With a wrapper entry point,
+ * the program is in `args`.
  */
 export const argumentsOf = ({ command, args }: Pick<RunContainer, "command" | "args">): readonly string[] =>
   command.length > 0 ? [...command.slice(1), ...args] : args.slice(args[0]?.startsWith("/") ? 1 : 0);
@@ -56,7 +56,7 @@ export function processEnv(
     HOSTNAME: container.hostname,
     // controller-runtime looks for the certificates of its webhooks below the temporary folder
     ...(unmounted.some((mount) => mount.startsWith("/tmp/")) && { TMPDIR: path.join(root, "tmp") }),
-    // client-go prefers ~/.kube/config to the token of the pod, and that file may lead to a real cluster
+    // Set KUBECONFIG, because client-go would otherwise prefer ~/.kube/config, which may point to a real cluster.
     KUBECONFIG: kubeconfig,
     ...Object.fromEntries(containerEnv.map(([name, value]) => [name, withRoot(value, root, unmounted)])),
     ...(server && {
@@ -67,7 +67,7 @@ export function processEnv(
   };
 }
 
-/** A kubeconfig for the files of a ServiceAccount in `folder`; without them, the process is anonymous. */
+/** Builds a kubeconfig from the ServiceAccount files in `folder`. Without a folder, it has no credentials. */
 export const kubeconfigFor = (server: string, namespace: string, folder: string | undefined): object => ({
   apiVersion: "v1",
   kind: "Config",

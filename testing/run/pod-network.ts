@@ -1,7 +1,7 @@
 /**
- * Gives a process the network of its pod. It runs in a network namespace with the pod's address. A veth pair leads to a
- * second namespace, the gateway, in which every address is a local one. mockube listens there on all ports that the
- * process may want, and passes each connection on to the address that it was for.
+ * Puts a process on its pod's network. The process runs in a network namespace with the pod's IP. A veth pair links it
+ * to a gateway namespace, in which every address is local. mockube listens there on all likely ports, and forwards each
+ * connection to its original destination.
  */
 import { readFileSync } from "node:fs";
 import { connect, type Server, type Socket } from "node:net";
@@ -12,13 +12,13 @@ import { createSocketBroker } from "../namespaces/socket-broker.js";
 import type { NamespaceTools } from "../namespaces/tools.js";
 import { createResolver, MACHINE_ADDRESS } from "./dns.js";
 
-/** A program of this machine may listen on 127.0.0.1 or on ::1. */
+/** Connects to a port on the host, trying both 127.0.0.1 and ::1. */
 export const connectToMachine = (port: number): Socket =>
   connect({ host: "localhost", port, autoSelectFamily: true, noDelay: true });
 
 /**
- * Runs in the gateway. $1 is a process in the pod's namespace, $2 the pod's address. As in containers, each user may
- * listen on low ports.
+ * The setup script, which runs in the gateway namespace. $1 is a PID in the pod's namespace, and $2 is the pod's IP. As
+ * in containers, unprivileged users may bind low ports.
  */
 const SETUP = `
 ip link set lo up
@@ -37,19 +37,19 @@ echo $$
 read -r _
 `;
 
-/** SSH, HTTP and HTTPS. */
+/** The ports that are always forwarded: SSH, HTTP and HTTPS. */
 const DEFAULT_PORTS = [22, 80, 443];
 const DNS_PORT = 53;
 /** The offset of the answer count in a DNS message. Source: RFC 1035, 4.1.1. */
 const ANSWER_COUNT = 6;
-/** Probes come every few seconds, and each would start the broker again. */
+/** A long idle timeout, so that periodic probes do not restart the socket broker each time. */
 const BROKER_IDLE_MS = 60_000;
 
 /** The cluster operations that the pod's network needs. */
 export interface ClusterSide {
-  /** The ports of all Services and their endpoints. */
+  /** Returns the ports of all Services and their endpoints. */
   ports(): readonly number[];
-  /** Rejects if no program answers there. */
+  /** Connects to an address in the cluster. Rejects if nothing listens there. */
   connect(address: string, port: number): Promise<Duplex>;
   queryDns(query: Buffer): Promise<Buffer | undefined>;
 }
@@ -62,7 +62,7 @@ export interface PodNetwork {
   close(): Promise<void>;
 }
 
-/** The TCP ports on which programs of this machine listen. Source: proc(5). */
+/** Returns the TCP ports on which programs of this machine listen. Source: proc(5). */
 function machinePorts(): number[] {
   const tables = ["tcp", "tcp6"].map((name) => {
     try {

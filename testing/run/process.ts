@@ -1,4 +1,4 @@
-/** The user's process. */
+/** Starts and signals the user's program for `mockube run`. */
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { constants } from "node:os";
@@ -9,7 +9,7 @@ import { findProgram } from "../namespaces/tools.js";
 import { withWatchdog } from "../process/watchdog.js";
 
 export interface UserProcess {
-  /** The exit code, after all output. */
+  /** Resolves to the exit code once all output has been read. */
   readonly exited: Promise<number>;
   /** Signals the process and its descendants, such as the binary that `go run` starts. */
   signal(signal: NodeJS.Signals): void;

@@ -19,7 +19,7 @@ import {
 } from "./environment.js";
 import { resolveProgram, startProcess, type UserProcess } from "./process.js";
 
-/** After this time without a pod, the user learns what the workload waits for. */
+/** If no pod has started after this long, print what the workload is waiting for. */
 const EXPLAIN_AFTER_MS = 5000;
 /** Source: pkg/kubelet/kuberuntime minimumGracePeriodInSeconds. */
 const MIN_GRACE_MS = 2000;
@@ -47,7 +47,7 @@ class WorkloadRun {
   private ended: Promise<void> | undefined;
   private current: ProcessRun | undefined;
   private finish = (_: number | Error): void => {};
-  /** The exit code, or what has gone wrong. */
+  /** Resolves to the exit code, or to the error that ended the run. */
   readonly result = new Promise<number | Error>((resolve) => {
     this.finish = resolve;
   });
@@ -125,7 +125,8 @@ class WorkloadRun {
   }
 
   /**
-   * Gives the process a short grace period, because it may not have received a signal yet, as when the cluster stops.
+   * Sends SIGTERM if needed, and SIGKILL after a short grace period. The process may not have been signalled yet, for
+   * example when the cluster stops.
    */
   private kill(run: ProcessRun): void {
     this.terminate(run);
@@ -141,7 +142,7 @@ class WorkloadRun {
   }
 
   private async start(start: number, container: RunContainer): Promise<void> {
-    // the last process may still have the ports
+    // Wait for the previous process, which may still hold the ports.
     await this.ended;
     if (this.isEnding) return;
     const environment = await prepareRunEnvironment(container, this.settings);
@@ -170,7 +171,7 @@ class WorkloadRun {
   }
 }
 
-/** Returns the exit code of the process. */
+/** Runs a local command in place of a workload's container, and returns its exit code. */
 export async function runWorkload(
   kubeconfig: readonly string[],
   workload: string,

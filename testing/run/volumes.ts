@@ -1,4 +1,4 @@
-/** The volumes of the container as files of this machine. */
+/** Materializes a container's volumes as files on the host. */
 import {
   existsSync,
   lstatSync,
@@ -23,9 +23,9 @@ const DATA = "..data";
 
 /** A volume, or the part of it that is mounted. */
 export interface PlacedVolume {
-  /** Its path in the container. */
+  /** The mount path in the container. */
   readonly path: string;
-  /** Its path on this machine. */
+  /** The path on the host. */
   readonly source: string;
 }
 
@@ -46,14 +46,14 @@ function createPathResolver(folder: string, names: HostNames): (name: string) =>
   };
 }
 
-/** A subPath is linked or mounted, so its name on disk may be escaped. */
+/** Resolves a subPath on the host. Its name may be escaped, because the program reaches it through a link or mount. */
 const subPathIn = (volume: string, subPath: string): string =>
   hostNamesFor(volume).path(volume, path.posix.resolve("/", subPath));
 
 export const entryExists = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
 
 /**
- * Replaces all files at once, so that programs which watch them see what they see in a pod. Source:
+ * Replaces a volume's files atomically, as the kubelet does, so that file watchers behave as in a pod. Source:
  * pkg/volume/util/atomic_writer.go.
  */
 export function writeVolume(folder: string, files: readonly RunFile[], host?: HostFileSystem): void {
@@ -80,7 +80,7 @@ export function writeVolume(folder: string, files: readonly RunFile[], host?: Ho
   if (old) rmSync(old, { recursive: true });
 }
 
-/** Windows allows symbolic links only with a privilege, and some file systems have none. */
+/** Throws if symlinks cannot be created in a folder. Windows requires a privilege, and some file systems lack them. */
 function requireSymbolicLinks(folder: string): void {
   const link = path.join(folder, "link");
   try {
@@ -92,12 +92,12 @@ function requireSymbolicLinks(folder: string): void {
   }
 }
 
-/** The folder that has the volume of this mount. */
+/** Returns the folder that has the volume of this mount. */
 export const volumeFolder = (folder: string, mount: number): string => path.join(folder, "volumes", String(mount));
 
 /**
- * Writes the volumes below `folder`. Volumes that are folders stay where the cluster has them, unless it runs on
- * another machine.
+ * Writes the volumes below `folder`. Folder-backed volumes are used in place, unless the cluster runs on another
+ * machine.
  */
 export function placeVolumes(folder: string, mounts: readonly RunMount[]): PlacedVolume[] {
   requireSymbolicLinks(folder);

@@ -19,7 +19,7 @@ export function createBaseClusterCache<Options, C extends { stop(): Promise<void
       return cluster;
     },
     async stop() {
-      // tests have already got the error of a cluster that did not start
+      // Ignore startup errors here, because the tests have already received them.
       await Promise.all(
         started.splice(0).map(({ cluster }) => cluster.then((running) => running.stop()).catch(() => {})),
       );

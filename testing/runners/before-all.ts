@@ -1,4 +1,4 @@
-/** Applies what Vitest's `test.beforeAll` writes to the clusters of all tests in a file or a `describe`. */
+/** Makes the changes of a Vitest `test.beforeAll` hook visible in the cluster of every test in its file or suite. */
 import type { Cluster, ThreadCluster } from "mockube";
 import { type BaseClusterCache, createBaseClusterCache } from "./base-clusters.js";
 import { createFailureReporter } from "./failure-report.js";
@@ -29,19 +29,19 @@ interface HookLayer {
   readonly clusters: BaseClusterCache<object, Cluster | ThreadCluster>;
 }
 
-/** The suites from the file to the innermost one. */
+/** Yields the enclosing suites, from the file inward. */
 function* enclosingSuites(inner: Suite): Iterable<Suite> {
   if (inner !== inner.file) yield* enclosingSuites(inner.suite ?? inner.file);
   yield inner;
 }
 
-/** The fixture that a hook takes, read from the text of the function, as Vitest does. */
+/** Finds the fixture that a hook destructures by parsing its source, as Vitest does. */
 export function requestedFixture(hook: (...args: never[]) => unknown): FixtureName | undefined {
   const [, pattern = ""] = (hook.length > 0 && /\(\s*\{([^}]*)\}/.exec(String(hook))) || [];
   return /\bthreadCluster\b/.test(pattern) ? "threadCluster" : /\bcluster\b/.test(pattern) ? "cluster" : undefined;
 }
 
-/** The argument of a hook. Throws if the hook takes another fixture, which would be missing. */
+/** Builds a hook's fixtures argument. Accessing any other fixture throws, because it is not available. */
 const hookArgument = (name: FixtureName, cluster: Cluster | ThreadCluster): Partial<FixtureClusters> =>
   new Proxy({ [name]: cluster } as Partial<FixtureClusters>, {
     get(fixtures, requested) {
@@ -83,7 +83,7 @@ export function createHookLayers(
     clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> =>
       latestClusters(name, suite).getOrStart(options) as Promise<FixtureClusters[N]>,
 
-    /** The functions that Vitest runs before and after the tests of a suite. */
+    /** Returns the functions that Vitest runs before and after the tests of a suite. */
     hooksFor(name: FixtureName, write: FixtureWriter) {
       const teardowns: (() => unknown)[] = [];
       let layer: HookLayer | undefined;

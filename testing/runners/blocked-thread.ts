@@ -13,22 +13,22 @@ import { Worker } from "node:worker_threads";
 import { type BackgroundCommands, childrenOfThread, type DeadlockWatch } from "../process/deadlock.js";
 
 const HEARTBEAT_MS = 100;
-/** A shorter pause may be work of the cluster itself. */
+/** The shortest pause that counts as blocking. Shorter pauses may be the cluster's own work. */
 const BLOCKED_MS = 1000;
 /** A busy machine pauses threads too, so a pause counts only if the test failed because of a command. */
 const COMMAND_FAILURE = /Command failed|spawnSync|TLS handshake timeout/;
 const NEW_CONNECTIONS = "net.server.socket";
-/** Node publishes here just before it starts a command asynchronously. */
+/** The diagnostics channel on which Node announces each asynchronous spawn, just before it happens. */
 const NEW_CHILD_PROCESSES = "child_process";
 
-/** Shared by the tests of this thread. Null where it cannot run. */
+/** The watchdog thread that all tests in this thread share, or null if it cannot run. */
 let watchdog: Worker | null | undefined;
 
 function startWatchdog(): Worker | null {
   // the script does not exist when mockube runs from source
   const script = fileURLToPath(new URL("../cluster/deadlock.js", import.meta.url));
   if (!existsSync("/proc/thread-self/children") || !existsSync(script)) return null;
-  // a thread at a breakpoint looks like a blocked one
+  // Disable the watchdog under a debugger, because a thread at a breakpoint looks blocked.
   if (process.features.inspector && createRequire(script)("node:inspector").url()) return null;
   const worker = new Worker(script, { workerData: readlinkSync("/proc/thread-self"), execArgv: [], env: {} });
   // watchdog errors are harmless: a blocked test just takes longer to fail

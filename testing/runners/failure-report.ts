@@ -1,6 +1,6 @@
 /**
- * The report that test runners add to the error of a failed test. What the cluster knows comes from `cluster.diagnose`
- * (`cluster/calls/diagnosis`), which the clients in other languages use too.
+ * Builds the report that is appended to a failed test's error. Its cluster diagnostics come from `cluster.diagnose`
+ * (`cluster/calls/diagnosis`), which the clients for other languages also use.
  */
 import type { Cluster, ThreadCluster } from "mockube";
 import { watchForBlocking } from "./blocked-thread.js";
@@ -15,9 +15,9 @@ export interface TestFailure {
 export interface FailureReporter {
   /** Returns likely causes of the failure that `message` does not mention, or "". Never rejects. */
   describe(message?: string): Promise<string>;
-  /** The error to fail with, if mockube has terminated a command and `describe` has not said so. */
+  /** Returns an error if mockube terminated a command and `describe` has not reported it yet. */
   takeTermination(): Error | undefined;
-  /** Call it when the test has ended. */
+  /** Stops observing. Call it when the test ends. */
   stop(): void;
 }
 
@@ -65,7 +65,8 @@ export async function explainFailure(failure: TestFailure | undefined, reporter:
   const report = await reporter.describe(message);
   if (!report) return;
   const explained = `${message}\n\n${report}`;
-  // runners search for the stack's lines after the message. `Reflect.set`, because a DOMException's message is read-only
+  // Update the stack too, because runners expect it to start with the message. `Reflect.set` does not throw on a
+  // DOMException, whose message is read-only.
   Reflect.set(failure, "message", explained);
   Reflect.set(
     failure,

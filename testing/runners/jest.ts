@@ -1,18 +1,18 @@
-/** `import { clusterPerTest } from "mockube/jest"`: each test gets its own cluster. */
+/** The `mockube/jest` entry point, which gives each test its own cluster. */
 // Jest provides this module itself, even if its globals are off
 import { afterAll, afterEach, beforeAll, beforeEach } from "@jest/globals";
 import { explainFailure, type TestFailure } from "./failure-report.js";
 import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
-/** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
+/** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
 const START_TIMEOUT_MS = 30_000;
 
 /** An error as Jest records it. Most are pairs of the thrown value and an error with the test declaration's stack. */
 type JestError = TestFailure | [thrown: TestFailure | string | undefined, declared: Error];
 
 /**
- * The errors of the running test. Jest tells hooks nothing about their test, so this reads the state of jest-circus. If
- * that changes, only the report is lost.
+ * Returns the errors of the running test. Jest tells hooks nothing about their test, so this reads the state of
+ * jest-circus. If that changes, only the report is lost.
  */
 function currentErrors(): readonly JestError[] {
   const key = Object.getOwnPropertySymbols(globalThis).find(({ description }) => description === "JEST_STATE_SYMBOL");
@@ -32,7 +32,7 @@ function currentErrors(): readonly JestError[] {
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<undefined>({
   before: (run) => beforeAll(run, START_TIMEOUT_MS),
   after: (run) => afterAll(run),
-  // if the function took an argument, Jest would wait until it is called
+  // Declare no parameter, because Jest would treat it as a `done` callback and wait for it.
   beforeEach: (run) => beforeEach(() => run(undefined)),
   afterEach: (run) => afterEach(() => run(undefined)),
   async explain(_, reporter) {

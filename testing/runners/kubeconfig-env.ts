@@ -1,7 +1,6 @@
 /**
- * Sets `KUBECONFIG` to the cluster of the current test, so that the tested code and the programs that it starts use
- * that cluster, and not the one of the user who runs the tests. Hooks, and tests without a cluster, do not find the
- * user's cluster either.
+ * Points `KUBECONFIG` at the current test's cluster, so that the code under test and its child processes never reach
+ * the user's real cluster. The user's cluster is also hidden from hooks and from tests without a cluster.
  */
 import { readFileSync } from "node:fs";
 import { CLUSTER_ENV_VARIABLES, pointToKubeconfig } from "../../cluster/identity/environment.js";
@@ -40,7 +39,7 @@ const appliedValues = new Set([NO_CLUSTER]);
 /** The value of `KUBECONFIG` while no test has a cluster. If undefined, the original value is used. */
 let idleKubeconfig: string | undefined;
 
-/** Under `mockube exec`, tests may use the cluster that it provides. */
+/** Whether the tests run under `mockube exec`, whose cluster they may use. */
 function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.ProcessEnv): boolean {
   try {
     return Boolean(url && file && readFileSync(file, "utf8").includes(url));
@@ -51,8 +50,8 @@ function isUnderMockubeExec({ MOCKUBE_URL: url, KUBECONFIG: file }: NodeJS.Proce
 
 function updateEnvironment(): void {
   const current = process.env.KUBECONFIG;
-  // The author of the tests has chosen another cluster. Unsetting the variable, or restoring its earlier value, does
-  // not count as a choice.
+  // Leave `KUBECONFIG` alone if the tests have set it themselves. Unsetting it or restoring an earlier value does not
+  // count.
   if (current && current !== lastApplied && !appliedValues.has(current)) return;
   const last = active.at(-1);
   const file = last
@@ -72,8 +71,8 @@ function updateEnvironment(): void {
 }
 
 /**
- * Makes this cluster the current one. If a test has several clusters, the last one counts. The returned function must
- * be called when the test no longer has the cluster.
+ * Points `KUBECONFIG` at a test's cluster, and returns a function that undoes this. If a test has several clusters, the
+ * latest wins.
  */
 export function pushKubeconfig(kubeconfig: string, test?: unknown): () => void {
   const entry: ActiveKubeconfig = { test, kubeconfig };

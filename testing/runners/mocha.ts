@@ -1,4 +1,4 @@
-/** `import { clusterPerTest } from "mockube/mocha"`: each test gets its own cluster. */
+/** The `mockube/mocha` entry point, which gives each test its own cluster. */
 
 import { explainFailure, type TestFailure } from "./failure-report.js";
 import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
@@ -11,12 +11,10 @@ interface MochaContext {
 }
 type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
 
-/** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
+/** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
 const START_TIMEOUT_MS = 30_000;
 
-/**
- * Finds a hook by its name in the interface bdd or tdd. Mocha provides them as globals, so Mocha need not be imported.
- */
+/** Registers a hook under its BDD or TDD name. Mocha provides hooks as globals, so no import is needed. */
 function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
   const found = names
     .map((name) => (globalThis as unknown as Record<string, MochaHook | undefined>)[name])

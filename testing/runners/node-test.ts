@@ -1,4 +1,4 @@
-/** `import { clusterPerTest } from "mockube/node-test"`: each test gets its own cluster. */
+/** The `mockube/node-test` entry point, which gives each test its own cluster. */
 import { after, afterEach, before, beforeEach, type TestContext } from "node:test";
 import { type ClusterPerTest, createClusterPerTest } from "./per-test.js";
 
@@ -28,7 +28,7 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestConte
   after: (run) =>
     after(() =>
       run().catch((error: Error) => {
-        // node:test shows only the first error of a suite, which may be that of the terminated command
+        // Print the error too. node:test shows only a suite's first error, which may come from the terminated command.
         console.error(error.message);
         throw error;
       }),
@@ -37,7 +37,7 @@ export const clusterPerTest: ClusterPerTest = createClusterPerTest<NodeTestConte
   afterEach: (run) => afterEach((test) => run(test as NodeTestContext)),
   isSubtest: (test, running) => test.fullName?.startsWith(`${running.fullName} > `) ?? true,
   fail(test, error) {
-    // a test that has failed already keeps its first error
+    // A failed test keeps its first error, so add this one as a diagnostic.
     if (test.passed === false) for (const line of error.message.split("\n")) test.diagnostic(line);
     throw error;
   },

@@ -11,7 +11,7 @@ import { validateOptionsStrictly } from "../../cluster/options/validate.js";
 import { createFailureReporter, type FailureReporter } from "./failure-report.js";
 import { hideUserKubeconfig, pushKubeconfig } from "./kubeconfig-env.js";
 
-// never restored, because no hook is guaranteed to run last
+// The user's kubeconfig is never restored, because no hook is guaranteed to run last.
 hideUserKubeconfig();
 
 /**
@@ -71,7 +71,7 @@ const ASYNC_METHODS: ReadonlySet<PropertyKey> = new Set<keyof Cluster>([
 export const createClusterPerTest = <T>(hooks: RunnerHooks<T>): ClusterPerTest =>
   (({ thread = false, ...options }: ClusterOptions & { readonly thread?: boolean } = {}) => {
     validateOptionsStrictly("clusterPerTest", options);
-    // safe, because the `thread: true` overload hides the members that a ThreadCluster lacks
+    // The cast is safe, because the `thread: true` overload hides the members that a ThreadCluster lacks.
     const start = thread
       ? () => startClusterInThread(options as ThreadOptions) as Promise<unknown> as Promise<Cluster>
       : () => startCluster(options);
@@ -167,7 +167,7 @@ function createCurrentClusterProxy<T>(hooks: RunnerHooks<T>, start: () => Promis
       );
     },
     has: (_, name) => name in (currentCluster() ?? {}),
-    // for `{ ...cluster }`
+    // These traps make `{ ...cluster }` work.
     ownKeys: () => Reflect.ownKeys(currentCluster() ?? {}),
     getOwnPropertyDescriptor: (_, name) => Reflect.getOwnPropertyDescriptor(currentCluster() ?? {}, name),
   });

@@ -1,4 +1,4 @@
-/** `import { test } from "mockube/vitest"`: each test that takes `cluster` gets its own. */
+/** The `mockube/vitest` entry point, whose `cluster` fixture gives each test its own cluster. */
 import { type Cluster, type ClusterOptions, startCluster, startClusterInThread, type ThreadCluster } from "mockube";
 import { afterAll, test as base, beforeAll, type TestAPI, type TestContext } from "vitest";
 import { validateOptionsStrictly } from "../../cluster/options/validate.js";
@@ -24,10 +24,10 @@ interface ClusterFixtures {
 // called on import, because hooks and top-level code run before the first test
 hideUserKubeconfig();
 
-/** The time limit for the start of a cluster, which takes longer than the default limit of a hook. */
+/** The timeout for starting a cluster, which can exceed the runner's default hook timeout. */
 const START_TIMEOUT_MS = 30_000;
 
-/** Shared by all test objects, because Vitest makes a worker's fixtures again for each `extend`. */
+/** The base clusters. They live at module level, because Vitest recreates worker fixtures for each `extend`. */
 const origins = { here: createBaseClusterCache(startCluster), inThread: createBaseClusterCache(startClusterInThread) };
 
 const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.inThread });
@@ -35,7 +35,7 @@ const layers = createHookLayers({ cluster: origins.here, threadCluster: origins.
 interface WorkerFixtures extends ClusterFixtures {
   /** Stops the shared clusters with the worker. */
   clusterOrigins: typeof origins;
-  /** Per file, because other files of the worker may not use mockube. */
+  /** A file-scoped fixture, because other files in the same worker may not use mockube. */
   clusterFile: undefined;
 }
 
@@ -58,10 +58,10 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
   if (task.result?.state === "fail") await explainFailure(task.result.errors?.at(-1), reporter);
   reporter.stop();
   await cluster.stop();
-  // Vitest keeps the fixtures of all tests until the end of the file: a thousand clusters would take a gigabyte
+  // Release the cluster. Vitest keeps all fixtures until the file ends, and a thousand clusters would take a gigabyte.
   Reflect.deleteProperty(task.context, name);
   const termination = unexpected ?? reporter.takeTermination();
-  // not thrown, because Vitest would skip the teardown of other fixtures
+  // Record the error instead of throwing it, because Vitest would skip the teardown of other fixtures.
   if (termination && task.result) {
     const { name: errorName, message, stack } = termination;
     task.result.state = "fail";
@@ -72,13 +72,13 @@ async function provideCluster<Name extends "cluster" | "threadCluster">(
 // biome-ignore lint/suspicious/noExplicitAny: Vitest's own types have a shape for each way to call it
 type UntypedVitest = Record<"extend" | "beforeAll", (...args: any[]) => any>;
 
-/** The options in the argument of `extend`, if they are a value and not a function. */
+/** Returns the options in the argument of `extend`, if they are a value and not a function. */
 const extractClusterOptions = ([fixtures, ...rest]: readonly unknown[]): unknown =>
   fixtures === "clusterOptions" ? rest.at(-1) : [(fixtures as Partial<ClusterFixtures>).clusterOptions].flat()[0];
 
 /**
  * Adds a `beforeAll` that can write to the clusters of all tests that follow: `test.beforeAll(({ cluster }) =>
- * cluster.apply("manifests"))`. `options`: those of the clusters.
+ * cluster.apply("manifests"))`. `options` are the cluster options.
  */
 function withHooks(test: UntypedVitest, options: unknown): UntypedVitest {
   const { extend, beforeAll: originalBeforeAll = beforeAll } = test;
@@ -120,7 +120,7 @@ const extended = base.extend<WorkerFixtures>({
     },
     { scope: "file", auto: true },
   ],
-  // `clusterOrigins` is listed, so that Vitest stops the shared clusters
+  // Depend on `clusterOrigins`, so that Vitest sets it up and later stops the shared clusters.
   cluster: ({ clusterOptions, clusterOrigins: _, task }, use) => provideCluster("cluster", clusterOptions, task, use),
   threadCluster: ({ clusterOptions, clusterOrigins: _, task }, use) =>
     provideCluster("threadCluster", clusterOptions, task, use),

@@ -1,4 +1,4 @@
-/** Starts the teacher's board, and follows the class. */
+/** Starts the teacher's board, which polls the class's progress. */
 import { render } from "preact";
 import { type PageApi, PageRequestError } from "../api.js";
 import { Notice } from "../views/notice.js";
@@ -13,7 +13,7 @@ const POLL_MS = 2000;
 /** Runs the teacher's board until the signal is aborted. */
 export function startBoard(root: HTMLElement, server: PageApi, signal = new AbortController().signal): void {
   let state: BoardState = { texts: textsFor(navigator.language), board: undefined, problem: undefined };
-  /** Why the last action failed. It is shown until the next one. */
+  /** The last action's error message, shown until the next action. */
   let failure: string | undefined;
   const set = (change: Partial<BoardState>): void => {
     state = { ...state, ...change };

@@ -10,7 +10,7 @@ interface KitProps {
   readonly of: Kit;
   /** Whether the steps are collapsed, because the learner knows them already. */
   readonly isKnown: boolean;
-  /** Called with the name and the text of a file. */
+  /** Saves a file with the given name and content. */
   readonly save: (name: string, text: string) => void;
 }
 

@@ -1,7 +1,7 @@
-/** Saves a file like any download of the browser. */
+/** Saves a file as a browser download. */
 export function saveFile(name: string, text: string): void {
   const href = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
   Object.assign(document.createElement("a"), { href, download: name.split("/").at(-1) }).click();
-  // some browsers read the file only after this function
+  // Revoke the URL later, because some browsers start the download asynchronously.
   setTimeout(() => URL.revokeObjectURL(href), 60_000);
 }

@@ -1,11 +1,13 @@
-/** Shows above the cluster how a learner can work on their own machine. */
+/** A bar above the cluster view that explains how learners can work on their own machines. */
 import { useState } from "preact/hooks";
 import { loadChoice, saveChoice } from "../storage.js";
 import { KitView, KUBECONFIG } from "./kit.js";
 import { saveFile } from "./save-file.js";
 import type { Kit } from "./state.js";
 
-/** Remembers that the learner has saved the kubeconfig, and so knows the steps. */
+/**
+ * The storage key that records that the learner has downloaded the kubeconfig, and no longer needs the instructions.
+ */
 const SAVED = "kubeconfig-saved";
 
 function save(name: string, text: string): void {

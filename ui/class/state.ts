@@ -1,4 +1,4 @@
-/** What the server says about a learner. */
+/** A learner's row on the teacher's board, as sent by the server. */
 export interface LearnerRow {
   readonly id: string;
   readonly name: string;
@@ -8,9 +8,9 @@ export interface LearnerRow {
   readonly code: string;
   /** The 0-based index of the current step. Equals the number of steps once the lab is finished. */
   readonly step: number;
-  /** What was missing at the last check of this step; undefined before the first check. */
+  /** The failure messages from this step's last check. Undefined before the first check. */
   readonly missing?: readonly string[];
-  /** The failed checks since the last progress. */
+  /** The number of failed checks since the learner last made progress. */
   readonly vain: number;
   /** The time since the last progress. */
   readonly quietMs: number;
@@ -38,14 +38,14 @@ export interface Board {
   readonly isExam: boolean;
   /** The ID of the lab. */
   readonly lab: string;
-  /** Grows with each lab that is started. */
+  /** A counter that increases each time a lab is started. */
   readonly round: number;
   /** The labs that the teacher can start, in course order. */
   readonly labs: readonly { readonly id: string; readonly title: string }[];
   /** Whether a lab is being started. */
   readonly isStarting: boolean;
   readonly language: string;
-  /** Where learners type their codes. */
+  /** The URL of the join page. */
   readonly url: string;
   readonly learners: readonly LearnerRow[];
 }
@@ -58,7 +58,7 @@ export interface ResultsFile {
 /** The response to `POST door`. Contains a token only if the join code is valid. */
 export interface JoinResponse {
   readonly token?: string;
-  /** There were too many wrong codes: the page tries again after this time. */
+  /** How long to wait before retrying, after too many wrong codes. */
   readonly waitMs?: number;
 }
 

@@ -8,8 +8,8 @@ export const isFinished = ({ step, exam }: LearnerRow, { steps }: Pick<Board, "s
   step >= steps || exam !== undefined;
 
 /**
- * Whether a learner is stuck: after three failed checks, or without progress for twice the usual time of a step.
- * Learners who have not opened the page yet, or have finished, are not. Pure.
+ * Whether a learner has failed three checks, or made no progress for twice the average step time. Always false for
+ * learners who have not joined or have finished.
  */
 export function isStuck(learner: LearnerRow, { steps, minutes }: Pick<Board, "steps" | "minutes">): boolean {
   const { missing, vain, quietMs, hasCome } = learner;

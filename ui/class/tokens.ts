@@ -1,13 +1,13 @@
-/** The kinds of tokens in the links of a class, by which the page knows what to show. Pure. */
+/** Builds and classifies the tokens in class links. A token's prefix determines which page is shown. */
 const [BOARD, LEARNER] = ["board.", "learner."];
 
 export const boardToken = (secret: string): string => BOARD + secret;
 export const learnerToken = (secret: string): string => LEARNER + secret;
-/** The token that opens a learner's page for the teacher. */
+/** Returns the token that opens a learner's page for the teacher. */
 export const visitToken = (board: string, id: string): string => `${board}/${encodeURIComponent(id)}`;
 
 export const opensBoard = (token: string): boolean => token.startsWith(BOARD) && !token.includes("/");
-/** Whether it is a learner's own token. */
+/** Whether a token belongs to a learner. */
 export const opensLearner = (token: string): boolean => token.startsWith(LEARNER);
 /** Whether to show how learners use kubectl on their own machines. */
 export const hasKit = (token: string): boolean =>

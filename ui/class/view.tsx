@@ -84,7 +84,9 @@ function Learner({ of, board, texts, actions }: LearnerProps) {
   );
 }
 
-/** Starts another lab, by default the next of the course, and downloads the results. */
+/**
+ * Renders the controls for starting another lab and downloading the results. The next lab in the course is preselected.
+ */
 function ClassControls({ board, texts, actions }: Omit<LearnerProps, "of">) {
   const { labs, isStarting } = board;
   const [chosen, choose] = useState<string>();
@@ -125,7 +127,7 @@ function Failures({ board, texts, actions }: Omit<LearnerProps, "of">) {
 
 export interface BoardState {
   readonly texts: BoardTexts;
-  /** Undefined until the server has answered. */
+  /** The class's state. Undefined until the first response arrives. */
   readonly board: Board | undefined;
   /** An error message. */
   readonly problem: string | undefined;

@@ -8,14 +8,14 @@ export interface HistoryChange {
   /** Milliseconds since the epoch. */
   readonly at: number;
   readonly key: string;
-  /** Absent if the object was deleted. */
+  /** The object's new summary. Absent if it was deleted. */
   readonly now?: ObjectSummary;
 }
 
 /** All objects at one moment, by key. */
 export type ClusterSnapshot = ReadonlyMap<string, ObjectSummary>;
 
-/** The first message for a page; changes follow. */
+/** The first message of the history stream. Later messages contain only changes. */
 export interface HistoryStart {
   readonly at: number;
   /** The initial snapshot. */
@@ -23,7 +23,10 @@ export interface HistoryStart {
   readonly changes: readonly HistoryChange[];
 }
 
-/** How many changes are kept. The oldest half is dropped at once, which is faster than one by one. */
+/**
+ * The maximum number of changes kept. At the limit, the oldest half is dropped, which is faster than dropping them one
+ * by one.
+ */
 const MAX_CHANGES = 8000;
 const KEPT_CHANGES = MAX_CHANGES / 2;
 

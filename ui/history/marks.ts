@@ -4,13 +4,13 @@ import { displayStateOf } from "../model/pods.js";
 import type { ClusterHistory } from "./history.js";
 import type { ObjectSummary } from "./summary.js";
 
-/** More marks would merge into a line. */
+/** The maximum number of marks. Any more would blur into a solid line. */
 export const MAX_MARKS = 60;
 
 export interface SliderMark {
-  /** The slider's value: an index into the stops, or their number for now. */
+  /** The slider position, as an index into the stops. The position after the last stop is the live view. */
   readonly place: number;
-  /** The name of an object that began to fail there. */
+  /** The name of an object that started failing at this position. */
   readonly failed?: string;
 }
 
@@ -20,7 +20,7 @@ function isFailing(object: ObjectSummary | undefined): boolean {
   return object?.kind === "PersistentVolumeClaim" && object.status === "Lost";
 }
 
-/** The first object that began to fail at each place of the slider. */
+/** Returns the first object that began to fail at each place of the slider. */
 export function failuresOf(
   { first, changes }: ClusterHistory,
   stops: readonly number[],
@@ -39,7 +39,9 @@ export function failuresOf(
   return failures;
 }
 
-/** A mark for each change. If there are too many, neighbours share one, which shows their first failure. */
+/**
+ * Creates a mark for each change. If there are too many, adjacent changes share a mark that shows their first failure.
+ */
 export function marksOf(changes: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
   const marks = new Map<number, SliderMark>();
   for (let place = 1; place <= changes; place++) {

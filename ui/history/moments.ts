@@ -3,16 +3,16 @@ import type { ClusterHistory, HistoryChange } from "./history.js";
 
 /** Changes within this time are shown as one. */
 const MERGE_WINDOW_MS = 120;
-/** A pause between two series of changes, such as two rollouts. */
+/** The minimum gap that separates two series of changes, such as two rollouts. */
 const PAUSE_MS = 10_000;
-/** A shorter series is probably not a rollout, but something like an image pull retry. */
+/** The minimum number of changes in a series. Shorter series are usually image pull retries rather than rollouts. */
 const MIN_SERIES_LENGTH = 5;
 
 export function momentsOf(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
-    // An Event only reports a change. This runs for each frame with thousands of changes, so the keys are not split
-    // completely.
+    // Skip Events, which only report other changes. Avoid fully parsing the key, because this runs on thousands of
+    // changes per frame.
     const from = key.indexOf("/") + 1;
     if (key.startsWith("Event/") || !isShown(key.slice(from, key.indexOf("/", from)))) continue;
     const last = moments.length - 1;
@@ -22,13 +22,15 @@ export function momentsOf(changes: readonly HistoryChange[], isShown: (namespace
   return moments;
 }
 
-/** The timeline's positions: the start, and the time after each change except the last, which is the live view. */
+/**
+ * Returns the timeline's positions: the start, and the time after each change except the last, which is the live view.
+ */
 export const stopsOf = (
   { begins, changes }: ClusterHistory,
   isShown: (namespace: string) => boolean,
 ): readonly number[] => [begins, ...momentsOf(changes, isShown).slice(0, -1)];
 
-/** The stop before the last long series of changes, which is where a replay begins. */
+/** Returns the stop before the last long series of changes, which is where a replay begins. */
 export function lastSeries(stops: readonly number[]): number | undefined {
   let end = stops.length;
   for (let i = stops.length - 1; i > 0; i--) {

@@ -4,10 +4,10 @@ import { namespaceFilter, type PageState } from "../state.js";
 import type { ClusterHistory } from "./history.js";
 import { lastSeries, stopsOf } from "./moments.js";
 
-/** How many changes are shown in a second. */
+/** The playback speeds, in changes per second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const;
 
-/** The next moment with something to see. Undefined means now. */
+/** Finds the next moment with a visible change. Returns undefined when playback reaches the present. */
 function nextOf(history: ClusterHistory, moment: number, isShown: (namespace: string) => boolean): number | undefined {
   let from = moment;
   for (const stop of stopsOf(history, isShown)) {

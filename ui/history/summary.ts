@@ -19,7 +19,7 @@ export interface PodSummary extends SummaryBase {
   readonly restarts: number;
   readonly node?: string;
   readonly ip?: string;
-  /** The Service that should publish its hostname. Undefined if it sets no hostname. */
+  /** The Service that should publish the pod's hostname. Undefined if the pod sets no hostname. */
   readonly subdomain?: string;
   readonly claims: readonly string[];
   readonly labels?: LabelPairs;
@@ -36,14 +36,14 @@ export interface WorkloadSummary extends SummaryBase {
     | "Job"
     | "ReplicationController"
     | "CronJob";
-  /** The wanted number of pods; undefined if it is not set. */
+  /** The desired number of pods, if specified. */
   readonly wanted?: number;
   readonly ready: number;
-  /** The number of a StatefulSet's first pod. */
+  /** A StatefulSet's start ordinal. */
   readonly first?: number;
-  /** The claim templates of a StatefulSet: `www` stands for `www-web-0`. */
+  /** The names of a StatefulSet's claim templates, such as `www` for the claim `www-web-0`. */
   readonly claims?: readonly string[];
-  /** Counts the revisions of a Deployment, for a ReplicaSet that belongs to one. */
+  /** The revision number, for a ReplicaSet that belongs to a Deployment. */
   readonly revision?: number;
   /** The labels of the workload's pods. */
   readonly labels?: LabelPairs;
@@ -113,9 +113,7 @@ export interface ReachPeer {
 export interface PolicySummary extends SummaryBase {
   readonly kind: "NetworkPolicy";
   readonly pods: LabelSelector;
-  /**
-   * Who may reach the pods; a rule without `from` allows all connections. Undefined if the policy does not limit this.
-   */
+  /** The ingress rules. A rule without `from` allows all sources. Undefined if the policy does not restrict ingress. */
   readonly ingress?: readonly { readonly from?: readonly ReachPeer[]; readonly ports: readonly string[] }[];
 }
 
@@ -144,7 +142,7 @@ export interface EventSummary extends SummaryBase {
   readonly reason: string;
   readonly message: string;
   readonly count: number;
-  /** Milliseconds since the epoch. */
+  /** When the Event last occurred, in epoch milliseconds. */
   readonly last: number;
 }
 
@@ -162,7 +160,7 @@ export type ObjectSummary =
   | EndpointsSummary
   | EventSummary;
 
-/** The key of an object: `Pod/default/web-0`, `Node//node-1`. */
+/** Returns the key of an object, such as `Pod/default/web-0`, `Node//node-1`. */
 export const keyOf = (kind: string, namespace: string, name: string): string => `${kind}/${namespace}/${name}`;
 export const summaryKey = ({ kind, namespace, name }: ObjectSummary): string => keyOf(kind, namespace, name);
 

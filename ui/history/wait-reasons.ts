@@ -1,4 +1,4 @@
-/** Keeps what objects waited for, so that past moments can show it. Pure. */
+/** Records why objects were waiting, so that the timeline can show past reasons. */
 import { isOutdated, type WaitReason } from "../model/reasons.js";
 import type { ClusterSnapshot } from "./history.js";
 

@@ -14,7 +14,10 @@ interface LabView {
 const POLL_MS = 3000;
 
 interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "task" | "reset" | "finish"> {
-  /** Loads the lab, if there is one. `onFound` gets it in the server's language, and can still set the page's. */
+  /**
+   * Loads the lab, if there is one. `onFound` receives it in the server's default language, and may then set the page's
+   * language.
+   */
   begin(onFound: (course: LabCourse) => void): Promise<void>;
   /** Loads the texts again after the language has changed. */
   translate(): void;
@@ -26,7 +29,7 @@ export function createLabActions(
   set: (change: Pick<LabView, "lab">) => void,
   signal: AbortSignal,
 ): LabActions {
-  /** Counts the requests for the lab and the actions, so that a late response does not undo a newer one. */
+  /** A request counter, which prevents a stale response from overwriting a newer one. */
   let sequence = 0;
   const ask = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
     server.ask<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
@@ -34,7 +37,7 @@ export function createLabActions(
     const { lab } = get();
     if (lab) set({ lab: { ...lab, ...part } });
   };
-  /** The result of an exam stays when the learner looks at its tasks again. */
+  /** Shows a step. A finished exam's result stays visible while the learner reviews its tasks. */
   const showStep = (course: LabCourse): void => {
     const result = course.exam?.finished ? get().lab?.result : undefined;
     set({ lab: { course, isBusy: false, ...(result ? { result } : {}) } });
@@ -56,7 +59,8 @@ export function createLabActions(
     change({ result });
   }
   /**
-   * Loads the lab before the result. The class may have moved to another exam, and requesting its result would end it.
+   * Reloads the lab, and then the result if the exam has finished. The order matters, because the class may have moved
+   * to another exam, which requesting the result would end.
    */
   async function refresh(isResultStale = false): Promise<void> {
     const { exam } = await load();

@@ -22,7 +22,7 @@ export function inline(text: string): ComponentChild[] {
   return [...pieces, text.slice(from)];
 }
 
-/** Joins lines to list items: a line without a list mark belongs to the item before it. */
+/** Groups lines into list items. A line without a list marker continues the previous item. */
 function itemsOf(lines: readonly string[]): string[] {
   const items: string[] = [];
   for (const line of lines) {
@@ -33,7 +33,7 @@ function itemsOf(lines: readonly string[]): string[] {
   return items;
 }
 
-/** The languages of blocks with commands. A block without a language has commands, too. */
+/** The code block languages that contain shell commands. This includes blocks without a language. */
 const COMMANDS = ["", "sh", "console"];
 
 interface MarkdownProps {
@@ -74,7 +74,7 @@ export function Markdown({ text, onCode }: MarkdownProps) {
   return <>{blocks}</>;
 }
 
-/** A block of commands. */
+/** Renders a block of commands. */
 export const Code = ({ text, children }: { readonly text: string; readonly children?: ComponentChild }) => (
   <div class="code">
     <pre>

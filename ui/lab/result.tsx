@@ -4,12 +4,12 @@ import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
   readonly of: ExamSummary;
-  /** The command that begins the exam again, if the learner can. */
+  /** The command that restarts the exam, if the learner may do so. */
   readonly again: string | undefined;
   readonly texts: Texts;
 }
 
-/** The result of an exam that has ended: the points of each task, and what was missing. */
+/** Renders the result of an exam that has ended: the points of each task, and what was missing. */
 export const Result = ({ of: { steps, points, all, passed, pass }, again, texts }: ResultProps) => (
   <div class={passed ? "result passed" : "result"}>
     <p>

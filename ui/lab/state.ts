@@ -1,4 +1,4 @@
-/** The state of a lab: what the server says, and the results of the buttons. */
+/** Types for the lab API's responses and the lab panel's state. */
 interface LabStep {
   readonly title: string;
   readonly text: string;
@@ -82,7 +82,7 @@ export interface ExamSummary {
 export interface LabState {
   readonly course: LabCourse;
   readonly isBusy: boolean;
-  /** How often Check was pressed. The result is scrolled into view each time, even if it is the same. */
+  /** The number of times Check was pressed. Each increment scrolls the result into view, even if it is unchanged. */
   readonly checks?: number;
   readonly solution?: string;
   readonly result?: ExamSummary;

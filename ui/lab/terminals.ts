@@ -1,4 +1,4 @@
-/** The terminals of a lab, each in a tab, and the choice of the one that receives a command. */
+/** Manages a lab's terminal tabs, and decides which terminal receives pasted commands. */
 import type { Actions } from "../actions.js";
 import type { PageApi } from "../api.js";
 import type { PageState } from "../state.js";
@@ -24,7 +24,7 @@ export function terminalTabs(
   const screens = new Map<number, Promise<TerminalScreen>>();
   /** What to paste into each added terminal once it is open. */
   const pending = new Map<number, string>();
-  /** The last terminal that was added for a command, while the user has not typed in it. */
+  /** The ID of the terminal last opened for a command, until the user types in it. */
   let unused: number | undefined;
   let lastId = FIRST_TAB.shown;
 

@@ -14,7 +14,10 @@ interface ButtonProps {
   readonly look?: "main";
 }
 
-/** These buttons only look disabled, because a disabled button loses the focus. Actions wait for each other anyway. */
+/**
+ * A button that uses `aria-disabled` while busy, because `disabled` would drop the focus. Clicks are ignored while an
+ * action runs.
+ */
 const Button = ({ label, onClick, isBusy, look }: ButtonProps) => (
   <button type="button" class={look} aria-disabled={isBusy || undefined} onClick={onClick}>
     {label}
@@ -27,7 +30,7 @@ interface LabProps {
   readonly actions: Actions;
 }
 
-/** The buttons of a step; an exam offers no help until it is over. */
+/** Renders the buttons of a step; an exam offers no help until it is over. */
 function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
   const { exam, step, steps, checked, hasNoMoreHints } = course;
   if (exam && !exam.finished)
@@ -57,7 +60,7 @@ function Buttons({ of: { course, isBusy }, texts, actions }: LabProps) {
   );
 }
 
-/** The tasks of an exam, which can be taken in any order. */
+/** Renders the tasks of an exam, which can be taken in any order. */
 const Tasks = ({ of: { course, isBusy }, texts, actions }: LabProps) => (
   <nav class="buttons" aria-label={texts.tasks}>
     {course.exam?.tasks.map((title, i) => (
@@ -90,7 +93,7 @@ function Revealed({ version, children }: { readonly version?: unknown; readonly 
   return <div ref={place}>{children}</div>;
 }
 
-/** The hints, the solution and the result of the check. Screen readers read only what is new. */
+/** Renders the hints, the solution and the result of the check. Screen readers read only what is new. */
 function Checks({ of: { course, checks, solution, problem }, texts, onCode }: ChecksProps) {
   const { checked, hints = [] } = course;
   return (
@@ -131,7 +134,7 @@ function Checks({ of: { course, checks, solution, problem }, texts, onCode }: Ch
   );
 }
 
-/** Only the text scrolls, so the step's heading and the buttons are always visible. */
+/** Renders the lab panel. Only its text scrolls, so the heading and buttons stay visible. */
 export function Lab({ of, texts, actions }: LabProps) {
   const { course, result } = of;
   const { title, intro, step, steps, now, exam, terminal } = course;

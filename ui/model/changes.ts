@@ -7,7 +7,7 @@ import { displayStateOf, type PodDisplayState } from "./pods.js";
 export interface ChangeDescription {
   readonly key: string;
   readonly name: string;
-  /** The new state of a pod; undefined if it is gone, and for other objects. */
+  /** The pod's new display state. Undefined for deleted pods and for other kinds. */
   readonly look?: PodDisplayState;
   /** kubectl's status of the pod, or the state of another object. */
   readonly status?: string;
@@ -23,7 +23,7 @@ export interface ChangeSummary {
 const MAX_ITEMS = 4;
 
 interface ChangeInterval {
-  /** The moment before. */
+  /** The start of the interval, exclusive. */
   readonly from: number;
   readonly moment: number;
   isShown(namespace: string): boolean;
@@ -31,7 +31,9 @@ interface ChangeInterval {
 
 const readyEndpoints = (object: ObjectSummary | undefined): number =>
   object?.kind === "EndpointSlice" ? object.answers.filter(({ ready }) => ready).length : 0;
-/** The state of a workload, a claim or a node. A ReplicaSet only repeats what its Deployment says. */
+/**
+ * Returns the status of a workload, claim or node. ReplicaSets are skipped, because they duplicate their Deployment.
+ */
 function stateOf(object: ObjectSummary | undefined): string {
   if (object?.kind === "PersistentVolumeClaim") return object.status;
   if (object?.kind === "Node") return nodeProblem(object) ? "NotReady" : "Ready";
@@ -60,7 +62,7 @@ function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSum
 
 const orderOf = ({ key }: ChangeDescription): number => (key.startsWith("Pod/") ? 0 : 1);
 
-/** What happened after `from`, until `moment`. */
+/** Summarizes the changes after `from`, up to and including `moment`. */
 export function summarizeChanges(history: ClusterHistory, { from, moment, isShown }: ChangeInterval): ChangeSummary {
   const before = history.at(from);
   const snapshot = history.at(moment);

@@ -19,8 +19,8 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
 ]);
 
 /**
- * Ignores finished pods once the workload is complete: a Deployment keeps evicted pods, and a Job keeps failed
- * attempts.
+ * Finds a workload's first failing pod. Finished pods are ignored once the workload is complete, because Deployments
+ * keep evicted pods and Jobs keep failed attempts.
  */
 export function faultOf({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
@@ -28,7 +28,7 @@ export function faultOf({ slots, wanted, ready }: WorkloadModel): FaultModel | u
   return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };
 }
 
-/** What the kubelet says after the status in a reason: `configmap "settings" not found`. */
+/** Extracts the kubelet's message from a wait reason, such as `configmap "settings" not found`. */
 export function kubeletMessage({ slot }: FaultModel, reason = ""): string {
   const status = slot.pod?.status ?? "";
   const [, ...details] = reason.slice(Math.max(0, reason.indexOf(status))).split(": ");

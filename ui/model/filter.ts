@@ -14,7 +14,7 @@ export function matcherOf(query: string): (text: string) => boolean {
   };
 }
 
-/** Everything that an object can be found by. */
+/** Joins an object's searchable fields into one string. */
 function searchTextOf(object: ObjectSummary): string {
   const parts = [object.name];
   if ("status" in object) parts.push(object.status);
@@ -68,7 +68,7 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
   };
 }
 
-/** The objects that match, with their pods, and whatever routes to these pods or stores their data. */
+/** Filters the model to matching objects, their pods, and those pods' Services, Ingresses and storage. */
 export function search(model: ViewModel, query: string): ViewModel {
   if (query.trim() === "") return model;
   const matches = matcherOf(query);
@@ -94,18 +94,18 @@ export function search(model: ViewModel, query: string): ViewModel {
   return keepOnly(model, keys, true);
 }
 
-/** A pod that has ended is not a problem if its workload is complete without it. */
+/** Whether a pod has a problem. A finished pod counts only if it failed and its workload is incomplete. */
 function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: WorkloadModel): boolean {
   if (pod?.ended) return look === "failing" && (wanted === undefined || ready < wanted);
   return look !== "ready" || nodeTrouble !== undefined;
 }
 
-/** The objects that have a problem. `withRelated` adds the Ingresses and claims of their pods, which a map needs. */
+/** Filters the model to objects with problems. `withRelated` adds their pods' Ingresses and claims, for the map. */
 export function problemsIn(model: ViewModel, waits: ReadonlyMap<string, ShownReason>, withRelated: boolean): ViewModel {
   const keys = new Set<string>();
   for (const group of model.groups) {
     const { key, kind, slots, wanted = 0, ready } = group;
-    // a Job counts completions, which a healthy one lacks while it runs
+    // Skip the count for Jobs, because a healthy running Job has fewer completions than desired.
     if ((kind !== "Job" && ready < wanted) || waits.get(key)?.isStuck) keys.add(key);
     for (const slot of slots) if (hasProblem(slot, group)) keys.add(slot.key);
   }

@@ -10,7 +10,10 @@ export interface NodeModel {
   readonly pods: readonly { readonly key: string; readonly name: string; readonly look: PodDisplayState }[];
 }
 
-/** Why a node cannot run its pods. A stopped node only becomes NotReady after a delay. */
+/**
+ * Returns why a node cannot run pods, if there is a problem. "stopped" is separate, because a stopped node becomes
+ * NotReady only after a delay.
+ */
 export function nodeProblem(node: NodeObjectSummary): "stopped" | "notReady" | undefined {
   if (node.stopped) return "stopped";
   return node.ready ? undefined : "notReady";

@@ -1,4 +1,4 @@
-/** The lines below the name of a pod. Pure. */
+/** Computes the DNS names and labels shown below a pod's name. */
 
 import { compareLabels, type LabelMatch } from "./services.js";
 import type { ViewModel } from "./view-model.js";

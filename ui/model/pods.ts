@@ -3,7 +3,7 @@ import type { PodSummary } from "../history/summary.js";
 
 export type PodDisplayState = "ready" | "starting" | "failing" | "ended" | "leaving" | "missing";
 
-/** Statuses of kubectl for pods that do not recover by themselves. */
+/** Matches the kubectl statuses of pods that will not recover on their own. */
 const FAILING = /BackOff|Err|Invalid|OOMKilled|Unknown|Evicted|ExitCode|Signal|Failed|Deadline|Unschedulable/;
 
 export function displayStateOf({ deleting, ended, ready, status }: PodSummary): PodDisplayState {
@@ -23,7 +23,7 @@ export const SYMBOLS: Readonly<Record<PodDisplayState, string>> = {
   missing: "·",
 };
 
-/** The number at the end of a StatefulSet's pod name; -1 if there is none. */
+/** Returns the number at the end of a StatefulSet's pod name; -1 if there is none. */
 export const ordinalOf = (name: string): number => Number(/-(\d+)$/.exec(name)?.[1] ?? -1);
 
 /** The maximum number of pods with their own symbol, per workload or node and per view. */

@@ -54,7 +54,7 @@ export const peerNamespaces =
     return object?.kind === "Namespace" && matchesValidSelector(selector, object.labels);
   };
 
-/** The names that a peer of a policy stands for, with the keys of pods and workloads. */
+/** Resolves a policy peer to display names, each with the key of its pod or workload if it has one. */
 function sourcesOf(
   snapshot: ClusterSnapshot,
   pods: PodsByNamespace,

@@ -35,7 +35,7 @@ function ownSentence({ sentence, because, rule }: ReasonSummary): string {
   return `${sentence.slice(0, sentence.indexOf(cause))}${cause}${rule ? ` (${rule})` : ""}`;
 }
 
-/** The explanation in lines, with the cause first. "" if the object waits for nothing. */
+/** Formats an explanation with the root cause first. Returns "" if the object is not waiting. */
 export function summarizeReasons(
   { reasons, timeStandsStill, text }: Explained,
   { continues }: Pick<Texts, "continues">,
@@ -45,7 +45,7 @@ export function summarizeReasons(
     // without a rule, the line would only repeat what the map shows
     ...(reason.below.length > 0 && reason.rule ? [ownSentence(reason)] : []),
   ]);
-  // one line of the text says how to move the clock
+  // If the clock is stopped, include the line that explains how to advance it.
   const advice = timeStandsStill && text.split("\n").find((line) => line.includes("mockube clock"));
   if (advice) lines.push(advice.trim());
   return [...new Set(lines)].join("\n");
@@ -54,7 +54,7 @@ export function summarizeReasons(
 /** Findings that the reasons or the skipped commands already show. */
 const REDUNDANT_FINDINGS: ReadonlySet<string> = new Set(["NotReady", "Failed", "UnboundClaim", "NotRun"]);
 
-/** The other findings of `mockube check`, each with its fix in a second line. */
+/** Formats the `mockube check` findings that are not shown elsewhere, each with its fix on a second line. */
 export const summarizeFindings = ({ findings = [] }: Explained): string[] =>
   findings.filter(({ code }) => !REDUNDANT_FINDINGS.has(code)).map(({ message, fix }) => `${message}\n${fix}`);
 

@@ -9,7 +9,7 @@ import { groupsOf } from "./workloads.js";
 
 const everywhere = (): boolean => true;
 
-/** Each Service with the Ingresses that lead to it, by the key of the Service. */
+/** Maps each Service's key to a list of that key and the keys of its Ingresses. */
 function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, readonly string[]> {
   const entrances = new Map<string, string[]>();
   for (const { key, routes } of ingressesIn(snapshot, everywhere))
@@ -17,7 +17,7 @@ function ingressesByService(snapshot: ClusterSnapshot): ReadonlyMap<string, read
   return entrances;
 }
 
-/** Groups of related keys: one for each pod, and others for objects without pods. */
+/** Yields groups of related keys, one per pod, plus groups for objects without pods. */
 function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> {
   const entrances = ingressesByService(snapshot);
   const upstream = new Map<string, string[]>();
@@ -55,7 +55,10 @@ function* relatedGroups(snapshot: ClusterSnapshot): Iterable<readonly string[]> 
   }
 }
 
-/** The keys of an object and its related objects, except others of its own kind. Empty if the page does not draw it. */
+/**
+ * Returns the keys of an object and its related objects, except others of its own kind. Empty if the page does not draw
+ * it.
+ */
 export const relatedTo = (snapshot: ClusterSnapshot, key: string): ReadonlySet<string> => relatedFinder(snapshot)(key);
 
 /** Like `relatedTo`, for repeated lookups in one snapshot, which is scanned only once. */

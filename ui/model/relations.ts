@@ -72,7 +72,7 @@ function relationIn(snapshot: ClusterSnapshot, key: string, other: string): Rela
   return relationOf(parseSummaryKey(key).kind, parseSummaryKey(other).kind);
 }
 
-/** Pods come before their workloads, because a long list is cut. */
+/** The sort order of related objects. Pods precede their workloads, because long lists are truncated. */
 const ORDER = [...ROUTING_KINDS, "Pod", ...OWNERS, "Node", ...STORAGE];
 const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 

@@ -4,7 +4,10 @@ import type { ClusterSnapshot } from "../history/history.js";
 import { type EndpointsSummary, keyOf, type PodSummary, type ServiceSummary } from "../history/summary.js";
 import { addTo } from "./lists.js";
 
-/** `noMatch`: the selector matches no pod. `noEndpoints`: there is no selector, and nobody has added endpoints. */
+/**
+ * A Service's health. `noMatch` means that its selector matches no pod. `noEndpoints` means that it has neither a
+ * selector nor endpoints.
+ */
 type ServiceCondition = "serving" | "notReady" | "noMatch" | "noEndpoints";
 
 interface EndpointModel {
@@ -28,12 +31,12 @@ type SliceAnswer = EndpointsSummary["answers"][number];
 export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type !== "ExternalName";
 
 /**
- * DNS publishes ready endpoints by hostname, or else by their address with dashes. The EndpointSlice already reflects
+ * Returns a ready endpoint's DNS name, based on its hostname or else its dashed IP. The EndpointSlice already reflects
  * the pod's subdomain and `publishNotReadyAddresses`. Source: CoreDNS plugin/kubernetes endpointHostname.
  */
 function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceAnswer): string | undefined {
   if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
-  // nobody uses the address-based names of a Service with a cluster IP
+  // Omit IP-based names unless the Service is headless, because they are rarely used.
   if (!hostname && !isHeadless(service)) return undefined;
   return `${hostname ?? address.replaceAll(/[.:]/g, "-").replace(/-$/, "-0")}.${service.dnsName}`;
 }
@@ -85,10 +88,10 @@ export function servicesOf(
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
-/** The DNS names of pods, by the keys of the pods. */
+/** Returns the DNS names of pods, by the keys of the pods. */
 export function dnsNamesOf(services: readonly ServiceModel[]): ReadonlyMap<string, readonly string[]> {
   const names = new Map<string, string[]>();
-  // a dual-stack pod is in two EndpointSlices
+  // Deduplicate names, because a dual-stack pod appears in two EndpointSlices.
   for (const { answers } of services)
     for (const { key, dnsName } of answers)
       if (key && dnsName && !names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
@@ -98,7 +101,7 @@ export function dnsNamesOf(services: readonly ServiceModel[]): ReadonlyMap<strin
 /** Shortens a DNS name to the form that resolves within its namespace, such as `web-0.nginx`. */
 export const shortDnsName = (name: string): string => name.split(".", 2).join(".");
 
-/** Why DNS does not publish the hostname of a pod that has a subdomain. Undefined if it does. */
+/** Returns the reason why a pod with a subdomain has no DNS record, or undefined if it has one. */
 export function hostnameProblem(
   { name, subdomain, labels }: PodSummary,
   /** The Services of the pod's namespace. */
@@ -122,8 +125,9 @@ export const selectorOf = ({ selector = {} }: ServiceSummary): readonly string[]
   Object.entries(selector).map(([name, value]) => `${name}=${value}`);
 
 /**
- * Compares a pod's labels with the selector of a Service. Near misses are included, because they explain a missing
- * endpoint: pods that match a part of the selector, and all pods with its keys if none matches.
+ * Compares a pod's labels with a Service's selector. Returns an empty list unless the pod matches or nearly matches. A
+ * near miss, which can explain a missing endpoint, matches one label, or merely has one of the keys if the Service
+ * selects no pods.
  */
 export function compareLabels({ service, condition }: ServiceModel, pod: PodSummary): readonly LabelMatch[] {
   if (pod.namespace !== service.namespace) return [];
@@ -139,7 +143,7 @@ export function compareLabels({ service, condition }: ServiceModel, pod: PodSumm
   }));
 }
 
-/** The pod at an address. */
+/** Finds the key of the unfinished pod with an IP address. */
 export function podAt(snapshot: ClusterSnapshot, address: string): string | undefined {
   for (const [key, object] of snapshot) if (object.kind === "Pod" && object.ip === address && !object.ended) return key;
   return undefined;

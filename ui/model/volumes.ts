@@ -1,4 +1,4 @@
-/** Finds what uses claims and volumes, and what became of volumes without a claim. Pure. */
+/** Builds the view models of claims and unbound volumes. */
 import type { ClusterSnapshot } from "../history/history.js";
 import { type ClaimSummary, keyOf, parseSummaryKey, type VolumeSummary } from "../history/summary.js";
 
@@ -25,7 +25,7 @@ export interface VolumesModel {
   readonly loose: readonly UnboundVolume[];
 }
 
-/** Sorts `data-web-10` after `data-web-2`. An Intl.Collator takes about three times as long. */
+/** Sorts names naturally, so that `data-web-10` follows `data-web-2`. Intl.Collator is about three times slower. */
 function inOrder<T>(all: readonly T[], nameOf: (item: T) => string): T[] {
   const named = all.map((item) => ({
     item: item,

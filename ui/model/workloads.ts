@@ -42,7 +42,7 @@ const MAX_SLOTS = 1000;
 const isWorkload = (object: ObjectSummary | undefined): object is WorkloadSummary =>
   object !== undefined && "ready" in object && object.kind !== "Pod" && object.kind !== "Node";
 
-/** The topmost owner that the page shows: the Deployment, not its ReplicaSet. */
+/** Returns the topmost owner that the page shows: the Deployment, not its ReplicaSet. */
 export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): string | undefined {
   let top = owner;
   // Limit the depth, because invalid owner references can form a cycle.
@@ -70,7 +70,7 @@ function slotOf(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
   };
 }
 
-/** A StatefulSet's slots, by ordinal. */
+/** Returns a StatefulSet's slots, by ordinal. */
 function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
   const slots = new Map(pods.map((pod) => [pod.name, slotOf(snapshot, pod)]));
@@ -98,7 +98,7 @@ function keptClaims(
   return claims.filter((claim) => !used.has(claim.name) && own.has(claim.name.replace(/-\d+$/, "")));
 }
 
-/** All workloads in the visible namespaces, sorted by kind, namespace and name. */
+/** Returns all workloads in the visible namespaces, sorted by kind, namespace and name. */
 export function groupsOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly WorkloadModel[] {
   const pods = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
@@ -130,7 +130,10 @@ export function groupsOf(snapshot: ClusterSnapshot, isShown: (namespace: string)
 
 const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "ended";
 
-/** The keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone pods. */
+/**
+ * Returns the keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone
+ * pods.
+ */
 export function waitingIn(groups: readonly WorkloadModel[]): string[] {
   return groups.flatMap(({ key, wanted, ready, slots }) => {
     if (wanted === undefined) return slots.filter((slot) => !isSettled(slot)).map((slot) => slot.key);

@@ -11,7 +11,7 @@ const TYPES: Readonly<Record<string, string>> = { ".html": "text/html", ".js": "
 
 /** Adds a route for each file. Browsers that accept gzip get it compressed, which helps on slow networks. */
 export function addFileRoutes(app: FastifyInstance): void {
-  // the other routes also work from source without a build, and in a user's bundle
+  // The files are missing in unbuilt source and in users' bundles. The other routes must still work there.
   if (!existsSync(FOLDER)) {
     app.get("/", () => Promise.reject(new Error("the web UI's files are missing from this installation")));
     return;

@@ -31,7 +31,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
       if (reader.readableLength > MAX_UNREAD_BYTES) reader.destroy();
       else reader.push(line);
   }
-  // all changes of one turn of the event loop become one line
+  // Batches the changes of one event loop turn into one line.
   function record(change: HistoryChange): void {
     if (pending.push(change) === 1 && history) setImmediate(flush);
   }

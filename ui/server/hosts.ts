@@ -4,7 +4,7 @@ import { isIP } from "node:net";
 import os from "node:os";
 import { isUnspecifiedAddress } from "../../cluster/identity/certificate-names.js";
 
-/** The host name without its port, as browsers write it. */
+/** Returns the host name without its port, as browsers write it. */
 const hostnameOf = (host: string): string =>
   URL.canParse(`http://${host}`) ? new URL(`http://${host}`).hostname.replace(/\.$/, "") : "";
 
@@ -24,8 +24,8 @@ export function isAllowedHost(host: string, header = ""): boolean {
 }
 
 /**
- * Whether a page of another site sent the request. The browser would hide the answer from it, but the request itself
- * could change something.
+ * Whether a request comes from another site. The browser would hide the response from that site, but the request could
+ * still have side effects.
  */
 export const isCrossOrigin = ({ headers: { origin, host } }: IncomingMessage): boolean =>
   origin !== undefined && origin !== `http://${host}`;

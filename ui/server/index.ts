@@ -9,7 +9,7 @@ import { openPages, sitesBy } from "./server.js";
 import type { PageSite } from "./site.js";
 import type { Terminals } from "./terminal.js";
 
-/** The default port of the page; any free port if it is in use. */
+/** The web UI's default port. If it is taken, any free port is used. */
 const DEFAULT_PORT = 6480;
 
 export interface ClusterPage {
@@ -18,8 +18,8 @@ export interface ClusterPage {
 }
 
 /**
- * A token that opens the page of a cluster but cannot be used to log in to the cluster. It stays the same as long as
- * the cluster's credentials, so an open page survives a restart.
+ * Derives the web UI's token, which cannot be used to authenticate to the cluster. It changes only with the cluster's
+ * credentials, so an open page survives a restart.
  */
 export const pageToken = ({ token }: Pick<Cluster, "token">): string =>
   createHmac("sha256", token).update("page").digest("base64url");

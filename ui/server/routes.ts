@@ -20,7 +20,7 @@ class HttpError extends Error {
   }
 }
 
-/** No route has a schema. Without this replacement, Fastify would load its schema compilers anyway. */
+/** A stub schema compiler. No route has a schema, and this stops Fastify from loading its real compilers. */
 const noSchemas = (): never => {
   throw new Error("routes of the web UI cannot have a schema");
 };
@@ -87,14 +87,14 @@ export async function createRequestListener(host: string, siteOf: SiteFinder): P
       },
     });
 
-  // Each token has its own routes, and in a class they change with the lab, so they share one wildcard.
+  // Site routes use one wildcard route, because they differ per token and change with a class's lab.
   app.all<{ Body: Buffer | undefined }>("/*", {
     async onRequest(request) {
       const { routes } = authenticate(request.raw, host, siteOf);
       const name = `${request.method} ${request.url.slice(1)}`;
       if (!Object.hasOwn(routes, name)) throw new HttpError(404, "there is nothing here");
       request.setDecorator("siteRoute", routes[name]);
-      // the routes take bytes of any type, and Fastify would reject a malformed header
+      // Drop Content-Type. The routes accept raw bytes, and Fastify would reject a malformed header.
       delete request.raw.headers["content-type"];
     },
     async handler(request, reply) {

@@ -10,28 +10,28 @@ import { acceptSockets } from "./sockets.js";
 
 export interface PageServer {
   readonly port: number;
-  /** The URL that opens the site. The token is behind the #, which browsers do not send to servers. */
+  /** Returns a site's URL. The token is in the fragment, which browsers do not send to servers. */
   link(token: string): string;
   close(): void;
 }
 
-/** These headers stop other sites from embedding or reading the page, and the page from loading anything of theirs. */
+/**
+ * Security headers that stop other sites from embedding or reading the page, and the page from loading external
+ * content.
+ */
 const HEADERS = {
   "content-security-policy":
-    // the terminal creates inline styles
+    // Inline styles are allowed because the terminal creates them.
     "default-src 'none'; script-src 'self'; style-src 'self' 'unsafe-inline'; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
   "cross-origin-resource-policy": "same-origin",
   "cross-origin-opener-policy": "same-origin",
-  // with no-referrer, a browser may hide the origin from the page's own server, too
+  // Avoid no-referrer, which can make browsers hide the Origin even from our own server.
   "referrer-policy": "same-origin",
   "x-content-type-options": "nosniff",
   "cache-control": "no-store",
 };
 
-/**
- * Finds the site that a token opens. Tokens are compared by their digests, so the time that it takes reveals nothing
- * about them.
- */
+/** Creates a lookup from token to site. Tokens are compared by digest, to prevent timing attacks. */
 export function sitesBy(
   tokens: readonly (readonly [token: string, site: () => PageSite])[],
 ): (token: string) => PageSite | undefined {

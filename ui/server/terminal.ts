@@ -5,8 +5,7 @@ import type { TerminalMessage } from "../terminal/protocol.js";
 export type Terminals = (socket: WebSocket) => void;
 
 /**
- * The maximum number of characters on their way to the page. The shell waits for a slow page, so that Ctrl-C takes
- * effect soon.
+ * The shell pauses when this many characters are unacknowledged, so that Ctrl-C takes effect quickly on a slow page.
  */
 const MAX_UNACKNOWLEDGED = 128 * 1024;
 
@@ -57,7 +56,10 @@ export interface ShellInvocation {
   readonly env: NodeJS.ProcessEnv;
 }
 
-/** Opens a shell for each page that asks for one. Undefined on systems that the library does not support. */
+/**
+ * Returns a handler that opens a local shell for each WebSocket, or undefined if node-pty does not support this
+ * platform.
+ */
 export async function terminalsFor(
   { words: [command = "", ...args], env }: ShellInvocation,
   folder: string,

@@ -1,4 +1,4 @@
-/** The terminal of the page. It is loaded only for a lab, because the library is larger than the rest of the page. */
+/** The web UI's terminal. It is loaded only for labs, because xterm.js is larger than the rest of the UI. */
 import { FitAddon } from "@xterm/addon-fit";
 import { Terminal } from "@xterm/xterm";
 import type { Texts } from "../texts/index.js";
@@ -26,7 +26,7 @@ interface ScreenOptions {
 }
 
 /**
- * Accepts text that is not typed with a key, for example from an emoji menu. In screen reader mode, the library ignores
+ * Accepts text that is not typed with a key, for example from an emoji menu. In screen reader mode, xterm.js ignores
  * such text (CoreBrowserTerminal _inputEvent).
  */
 function acceptInsertedText(terminal: Terminal): void {
@@ -64,7 +64,7 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   terminal.loadAddon(fit);
   terminal.open(element);
   terminal.textarea?.setAttribute("aria-label", texts().terminal);
-  // the tab key goes to the shell, so Shift+Tab leaves the terminal for keyboard users
+  // Tab goes to the shell, so let Shift+Tab move the focus out of the terminal.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === "Tab" && shiftKey));
   acceptInsertedText(terminal);
   // Use DOM events, because onData also fires for the terminal's automatic replies to the shell.
@@ -75,11 +75,14 @@ export function openScreen(element: HTMLElement, { connect, texts, onInput }: Sc
   refit();
 
   let shell: WebSocket | undefined;
-  /** Most shells turn on bracketed paste at their prompt, and turn it off while a command runs. */
+  /**
+   * Whether the shell marks its prompt by enabling bracketed paste. Most shells do, and disable it while a command
+   * runs.
+   */
   let marksPrompt = false;
   /** Whether the last input came from `paste`, and is therefore still at the prompt. */
   let hasPasted = false;
-  /** The input before the shell is connected. */
+  /** Input that is buffered until the shell connects. */
   let queued: TerminalMessage[] = [];
   function send(message: TerminalMessage): void {
     if (shell?.readyState === WebSocket.OPEN) shell.send(JSON.stringify(message));

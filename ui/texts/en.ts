@@ -40,7 +40,7 @@ export const en = {
   revision: (revision: number) => `revision ${revision}`,
   unfold: "Show the names",
   fold: "Show less",
-  /** What is wrong with a workload; short, so that it fits into its box. */
+  /** Workload failure labels, kept short to fit in a workload's box. */
   faults: {
     image: "cannot pull its image",
     imageName: "invalid image name",

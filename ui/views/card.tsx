@@ -24,7 +24,7 @@ interface CardProps {
   readonly texts: Texts;
 }
 
-/** A pod, or a placeholder for a missing one. */
+/** Renders a pod, or a placeholder for a missing one. */
 export function Card({ of: slot, notes, texts }: CardProps) {
   const { key, name, look, pod, claims, nodeTrouble } = slot;
   const { namespace } = parseSummaryKey(key);

@@ -34,7 +34,7 @@ function useView(): readonly [ViewName, (view: ViewName) => void] {
   return [view, show];
 }
 
-/** The content of a view; false if it has nothing to show. */
+/** Renders a view's content, or returns false if it is empty. */
 function contentOf(view: ViewName, state: PageState, whole: ViewModel, filter: ViewFilter): ComponentChild {
   const { texts } = state;
   if (view === "events") {
@@ -63,7 +63,7 @@ function contentOf(view: ViewName, state: PageState, whole: ViewModel, filter: V
   }
 }
 
-/** Large clusters are slow to draw, so the content is reused until something that it shows has changed. */
+/** Memoizes a view's content, because large clusters are slow to render. */
 function useContent(view: ViewName, state: PageState, filter: ViewFilter): ComponentChild {
   const { history, namespace, details, texts, reasonLog, moment } = state;
   const snapshot = snapshotOf(state);
@@ -127,14 +127,14 @@ export function Cluster({ state, actions }: ClusterProps) {
   const content = useContent(view, state, filter);
   const panel = useRef<HTMLDivElement>(null);
   const roving = useRovingFocus(panel);
-  // a new view or result starts at its top
+  // Scroll to the top when the view or filter changes.
   useLayoutEffect(() => {
     panel.current?.parentElement?.scrollTo(0, 0);
   }, [view, filter]);
   const related = useContext(RelatedKeys);
   const clear = (): void => {
     setFilter(NO_FILTER);
-    // the button that had the focus is about to disappear
+    // Move the focus to the tab, because the focused button is about to disappear.
     document.getElementById(`tab-${view}`)?.focus();
   };
   return (

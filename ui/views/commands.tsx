@@ -3,15 +3,15 @@ import { parseSummaryKey } from "../history/summary.js";
 import type { Texts } from "../texts/index.js";
 
 interface CommandsProps {
-  /** The key of an object of the cluster, whose names the API server has checked. */
+  /** The key of an existing object. The API server has validated its name, which goes into commands unquoted. */
   readonly of: string;
   readonly texts: Texts;
   readonly type: Actions["addTerminal"];
 }
 
 /**
- * Puts commands for the object into a new terminal, because an open one may be running anything, such as a shell in a
- * pod. The page itself changes nothing.
+ * Renders buttons that paste kubectl commands for an object, without running them. They open a new terminal, because an
+ * existing one may be busy, for example with a shell in a pod.
  */
 export function Commands({ of, texts, type }: CommandsProps) {
   const { kind, namespace, name } = parseSummaryKey(of);

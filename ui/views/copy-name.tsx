@@ -2,12 +2,12 @@ import { useRef, useState } from "preact/hooks";
 import type { Texts } from "../texts/index.js";
 import { Icon } from "./icon.js";
 
-/** The name of an object, with a button that copies it. */
+/** Renders the name of an object, with a button that copies it. */
 export function CopyName({ name, texts }: { readonly name: string; readonly texts: Texts }) {
   const text = useRef<HTMLSpanElement>(null);
   const [isCopied, setCopied] = useState(false);
-  // navigator.clipboard is missing on pages without TLS, such as those of a class. If this fails, the name stays
-  // selected
+  // Use execCommand, because navigator.clipboard needs TLS, which class pages lack. If copying fails, the name stays
+  // selected.
   const copy = (): void => {
     if (text.current) document.getSelection()?.selectAllChildren(text.current);
     setCopied(document.execCommand("copy"));

@@ -64,7 +64,7 @@ function RelatedObjects({ of, state }: { readonly of: string; readonly state: Pa
   );
 }
 
-/** The ready count of a workload that is not waiting for anything. */
+/** Renders the ready count of a workload that is not waiting for anything. */
 function ReadyCount({ of, texts }: { readonly of: ObjectSummary; readonly texts: Texts }) {
   if (of.kind === "Pod" || of.kind === "CronJob" || !("wanted" in of)) return null;
   return (
@@ -72,7 +72,7 @@ function ReadyCount({ of, texts }: { readonly of: ObjectSummary; readonly texts:
   );
 }
 
-/** The details of the selected object. */
+/** Renders the details of the selected object. */
 export function Details({
   of: { key, gone, why, isSettled, findings, skipped, yaml, containers },
   state,
@@ -82,7 +82,7 @@ export function Details({
   const { kind, namespace, name } = parseSummaryKey(key);
   const object = history.now.get(key);
   const own = latestEvents(state, key).slice(0, MAX_EVENTS);
-  // the explanation and the YAML always show the present
+  // The explanation and YAML are always current, so label them when a past moment is shown.
   const present = moment !== undefined && <small> ({texts.now})</small>;
   return (
     <section class="details" aria-labelledby="details">

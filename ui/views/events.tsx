@@ -10,7 +10,7 @@ import type { ViewFilter } from "./toolbar.js";
 
 const PAGE = 50;
 
-/** Normal Events of nodes are left out, because they would hide those of pods. */
+/** Whether to list an Event. Normal node Events are hidden, because they would crowd out pod Events. */
 const isNoteworthy = ({ about, warning }: EventSummary): boolean => warning === true || !about.startsWith("Node/");
 
 export function latestEvents(state: PageState, about?: string): EventSummary[] {

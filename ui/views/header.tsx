@@ -16,7 +16,7 @@ interface HeaderProps {
   readonly actions: Actions;
 }
 
-/** The name of a language in that language. */
+/** Returns the name of a language in that language. */
 const languageName = (code: string): string => new Intl.DisplayNames(code, { type: "language" }).of(code) ?? code;
 
 function LanguageSelect({ state: { texts, language, lab }, actions }: HeaderProps) {

@@ -7,7 +7,7 @@ const CIRCLE = "M8 2.2a5.8 5.8 0 1 0 0 11.6a5.8 5.8 0 0 0 0-11.6";
 const PATHS: Readonly<Record<string, string>> = {
   Ingress: "M9 2.5h3.5v11H9M2 8h7M6 5l3 3l-3 3",
   Service: "M2.5 8h3.2M5.7 8c3 0 2-4.5 5-4.5h2.8M5.7 8h7.8M5.7 8c3 0 2 4.5 5 4.5h2.8",
-  // separate arrows, because clients connect to each pod directly
+  // The arrows are separate, because clients of a headless Service connect to each pod directly.
   HeadlessService: "M2.5 3.5h10M11 2l1.8 1.5L11 5M2.5 8h10M11 6.5L12.8 8L11 9.5M2.5 12.5h10M11 11l1.8 1.5L11 14",
   Pod: "M8 1.8l5.4 3.1v6.2L8 14.2l-5.4-3.1V4.9zM2.6 4.9L8 8l5.4-3.1M8 8v6.2",
   PersistentVolumeClaim: "M2.5 3.8h11v2.7a1.5 1.5 0 0 0 0 3v2.7h-11V9.5a1.5 1.5 0 0 0 0-3zM6.5 6.5v3",
@@ -27,7 +27,7 @@ const PATHS: Readonly<Record<string, string>> = {
 
 export const serviceIcon = (service: ServiceSummary): string => (isHeadless(service) ? "HeadlessService" : "Service");
 
-/** Renders nothing for a kind without an icon. */
+/** Renders a kind's icon, if it has one. */
 export const Icon = ({ of }: { readonly of: string }) =>
   Object.hasOwn(PATHS, of) ? (
     <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">

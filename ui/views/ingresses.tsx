@@ -40,7 +40,7 @@ const Ingress = ({ of: { key, ingress, routes }, state }: IngressProps) => (
   </li>
 );
 
-/** The hosts and paths of each Ingress, with the Services that they lead to. */
+/** Renders the hosts and paths of each Ingress, with the Services that they lead to. */
 export function Ingresses({ all, state }: { readonly all: readonly IngressModel[]; readonly state: PageState }) {
   const [shown, more] = usePaging(all, PAGE, state.texts);
   if (all.length === 0) return null;

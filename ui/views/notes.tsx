@@ -3,7 +3,7 @@ import type { PodNotes } from "../model/notes.js";
 import { type LabelMatch, shortDnsName } from "../model/services.js";
 import type { Texts } from "../texts/index.js";
 
-/** The domain is left out where it does not fit, because the short name resolves, too. */
+/** Renders a DNS name. The domain is hidden if it does not fit, because the short name also resolves. */
 export function DnsName({ of }: { readonly of: string }) {
   const short = shortDnsName(of);
   return (

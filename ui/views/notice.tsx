@@ -1,6 +1,6 @@
 import { Markdown } from "../lab/markdown.js";
 
-/** A message in place of the page. */
+/** Renders a message in place of the page. */
 export const Notice = ({ text }: { readonly text: string }) => (
   <main class="alone">
     <h1>mockube</h1>

@@ -11,7 +11,7 @@ interface ObjectButtonProps extends ButtonHTMLAttributes<HTMLButtonElement> {
   readonly of: string;
 }
 
-/** A button with the name of an object. One listener for the whole page handles all clicks. */
+/** Renders a button with the name of an object. One listener for the whole page handles all clicks. */
 export function ObjectButton({ of, class: look, ...more }: ObjectButtonProps) {
   const isHighlighted = useContext(RelatedKeys).has(of);
   const isChosen = useContext(SelectedKey) === of;

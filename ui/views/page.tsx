@@ -19,7 +19,8 @@ interface PageProps {
 const NONE: ReadonlySet<string> = new Set();
 
 /**
- * The keys related to the selection. Returns the previous set if it is equal, because a new one re-renders every name.
+ * Returns the keys related to the selection. Returns the previous set if it is equal, because a new one re-renders
+ * every name.
  */
 function useRelatedKeys(state: PageState): ReadonlySet<string> {
   const before = useRef(NONE);

@@ -25,7 +25,7 @@ export function ShowMore({ left, texts, onMore }: ShowMoreProps) {
   );
 }
 
-/** The first items of a list that can be long, and a button that adds the next ones. */
+/** Paginates a list. Returns the visible items and a "Show more" button. */
 export function usePaging<T>(all: readonly T[], size: number, texts: Texts): readonly [readonly T[], ComponentChild] {
   const [limit, setLimit] = useState(size);
   const more = <ShowMore left={all.length - limit} texts={texts} onMore={() => setLimit(limit + size)} />;

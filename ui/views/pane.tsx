@@ -24,7 +24,7 @@ interface PaneProps {
   readonly children: ComponentChildren;
 }
 
-/** A pane with a separator that resizes it. Source: WAI-ARIA Authoring Practices, "Window Splitter". */
+/** Renders a pane with a separator that resizes it. Source: WAI-ARIA Authoring Practices, "Window Splitter". */
 export function Pane({ name, label, children }: PaneProps) {
   const { edge, initial, min, max } = PANES[name];
   const id = `${name}-pane`;

@@ -15,7 +15,7 @@ interface PodFactsProps {
   readonly texts: Texts;
 }
 
-/** A pod's image, state, ports and addresses. */
+/** Renders a pod's image, state, ports and addresses. */
 export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps) {
   const { facts } = texts;
   const look = displayStateOf(pod);

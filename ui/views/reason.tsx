@@ -1,12 +1,12 @@
 interface ReasonProps {
   readonly text: string;
-  /** An outdated text keeps its space until it is replaced, so that the layout does not shift. */
+  /** Whether the reason is outdated. It keeps its space until replaced, so that the layout does not shift. */
   readonly isOld?: boolean;
   /** Whether the wait is caused by a failure. */
   readonly isFault?: boolean;
 }
 
-/** What an object waits for, in the words of `mockube why`. The first line is the cause; the others are smaller. */
+/** Renders a `mockube why` explanation, with the cause on the first line emphasized. */
 export function Reason({ text, isOld, isFault }: ReasonProps) {
   const [first, ...more] = text.split("\n");
   return (

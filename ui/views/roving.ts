@@ -1,4 +1,4 @@
-/** A view is one tab stop. The arrow keys move between its buttons (a roving tabindex). */
+/** Implements a roving tabindex: each view is one tab stop, and the arrow keys move between its buttons. */
 import { createContext, type RefObject } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 
@@ -40,7 +40,7 @@ function targetOf(key: string, from: HTMLElement, items: readonly HTMLElement[])
   if (!direction) return undefined;
   const [dx, dy] = direction;
   const next = items[items.indexOf(from) + dx + dy];
-  // left and right follow the lines in a map, and the reading order elsewhere
+  // In a map, Left and Right move to the nearest button in that direction. Elsewhere they follow the reading order.
   return dx !== 0 && !from.closest(".sheet") ? next : (nearest(from, items, direction) ?? next);
 }
 

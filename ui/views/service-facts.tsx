@@ -49,7 +49,7 @@ interface ServiceFactsProps {
   readonly texts: Texts;
 }
 
-/** How a Service is reached, and which pods its selector matches. */
+/** Renders a Service's addresses and the pods that its selector matches. */
 export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
   const [found] = servicesOf(snapshot, (candidate) => candidate === namespace, name);
   if (!found) return null;

@@ -9,7 +9,7 @@ import { ObjectButton } from "./object-button.js";
 import { usePaging } from "./paging.js";
 
 const PAGE = 60;
-/** The most endpoints to name for a Service. */
+/** The maximum number of endpoints listed per Service. */
 const MAX_ENDPOINTS = 6;
 
 interface EndpointProps {
@@ -17,7 +17,7 @@ interface EndpointProps {
   readonly texts: Texts;
 }
 
-/** An endpoint of a service. An address without a pod has no link. */
+/** Renders an endpoint of a service. An address without a pod has no link. */
 function Endpoint({ of: { key, name, ready, dnsName }, texts }: EndpointProps) {
   const look = ready ? "answer" : "answer silent";
   const text = (

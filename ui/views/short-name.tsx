@@ -6,9 +6,7 @@ const GENERATED_NAME = /^pvc-[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 export const isGenerated = (volume: string): boolean => GENERATED_NAME.test(volume);
 
-/**
- * The size and the class of a volume whose name is generated. Undefined for other objects, which their names describe.
- */
+/** Returns the size and class to show instead of a volume's generated name. Returns undefined for other objects. */
 export function volumeFacts(
   snapshot: ClusterSnapshot,
   key: string,
@@ -19,7 +17,7 @@ export function volumeFacts(
     : undefined;
 }
 
-/** An object's name. A volume with a generated name shows its size instead, except to screen readers. */
+/** Renders an object's name. A volume with a generated name shows its size instead, except to screen readers. */
 export function ShortName({ of, snapshot }: { readonly of: string; readonly snapshot: ClusterSnapshot }) {
   const { name } = parseSummaryKey(of);
   const volume = volumeFacts(snapshot, of);

@@ -11,7 +11,7 @@ import { namespaceFilter, type PageState } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { ObjectButton } from "./object-button.js";
 
-/** Shared, because creating a formatter is slow. */
+/** One shared formatter, because creating a formatter is slow. */
 const CLOCK = new Intl.DateTimeFormat(undefined, { timeStyle: "medium" });
 export const clockTime = (moment: number): string => CLOCK.format(moment);
 
@@ -21,7 +21,8 @@ interface TimeProps {
 }
 
 /**
- * A slider with a step for each change, so that the arrow keys move between changes. The last step is the live view.
+ * Renders a slider with a step for each change, so that the arrow keys move between changes. The last step is the live
+ * view.
  */
 export function TimeLine({ state, actions }: TimeProps) {
   const { texts, history, moment, isLive, isPlaying } = state;
@@ -32,7 +33,7 @@ export function TimeLine({ state, actions }: TimeProps) {
   const failed = failures.get(place);
   const time = moment === undefined ? texts.live : clockTime(moment);
   const choose = (chosen: number): void => actions.goTo(stops[chosen]);
-  // the button disappears, so the slider gets the focus
+  // Returns to the live view. The button then disappears, so move the focus to the slider.
   const goBack = (event: TargetedMouseEvent<HTMLButtonElement>): void => {
     event.currentTarget.closest(".time")?.querySelector("input")?.focus();
     actions.goTo(undefined);
@@ -62,7 +63,7 @@ export function TimeLine({ state, actions }: TimeProps) {
             aria-valuetext={failed ? `${time}, ${texts.failedHere(failed)}` : time}
             onInput={(event) => choose(Number(event.currentTarget.value))}
           />
-          {/* a shortcut for the pointer: the slider itself reaches and announces the same places */}
+          {/* Hidden from screen readers, because the slider offers the same positions. */}
           <div class="marks" aria-hidden="true">
             {marksOf(history.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
               // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: see above
@@ -96,7 +97,7 @@ function textOf({ key, look, status, answers }: ChangeDescription, texts: Texts)
   return (look === "starting" || look === "failing" ? status : undefined) ?? texts.looks[look];
 }
 
-/** While changes are played, the first object that changes is scrolled into view. */
+/** Scrolls the changed object into view during playback. */
 function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
   useEffect(() => {
     if (isPlaying && key)

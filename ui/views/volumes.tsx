@@ -96,7 +96,7 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
   );
 }
 
-/** The claims with their volumes, and below them the volumes that no claim has. */
+/** Renders the claims with their volumes, and below them the volumes that no claim has. */
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { texts } = state;
   const { claims, loose } = model.volumes;

@@ -17,7 +17,7 @@ const FULL = new RegExp(`^(?:(?:${ROLE}|your)?(?:full)?(?:names?|이름|성명|�
 const GIVEN = new RegExp(`^(?:${ROLE}|legal)?(?:(?:first|given|fore)names?|first)$`);
 const MIDDLE = new RegExp(`^(?:${ROLE}|legal)?middlenames?$`);
 const FAMILY = new RegExp(`^(?:${ROLE}|legal)?(?:(?:last|family|sur)names?|last|성|성씨)$`);
-/** Used only if there is nothing better: "Display name", "영문 이름". */
+/** A fallback pattern for headings such as "Display name" or "영문 이름". */
 const ANY_NAME = /(?:^|[^a-z]|user|nick)name$|(?:이름|성명|닉네임)$/i;
 const ENDS_IN_NAME = /(?:^|[^a-z])name$/i;
 /** Headings of other columns, which identify a header row. */
@@ -39,7 +39,10 @@ const separately = (columns: readonly number[]): number[][] => columns.map((colu
 
 export const hasLetters = (cell = ""): boolean => /\p{L}/u.test(cell);
 
-/** "No" is also a common answer, so such a heading must be above numbers or addresses. */
+/**
+ * Whether a row has a non-name heading, such as "No" or "Email". "No" is also a common answer, so numbers or addresses
+ * must follow below it.
+ */
 function hasOtherHeading(rows: readonly ListRow[], index: number): boolean {
   const [row, below] = [rows[index], rows.slice(index + 1, index + 3)];
   return (
@@ -53,7 +56,7 @@ function areDistinct(rows: readonly ListRow[], columns: readonly number[]): bool
   return new Set(names).size === names.length;
 }
 
-/** Columns whose headings can only mean a person's name, or a part of it. */
+/** Finds the columns whose headings unambiguously denote a person's name or a part of it. */
 function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
   const [given, middle, family] = [GIVEN, MIDDLE, FAMILY].map((part) =>
     indexesOf(header, (cell) => part.test(keyOf(cell))).slice(0, 1),
@@ -61,18 +64,21 @@ function personColumns(header: ListRow, rows: readonly ListRow[]): number[][] {
   const exact = indexesOf(header, (cell) => FULL.test(normalizeHeading(cell)));
   const full = exact.length > 0 ? exact : indexesOf(header, (cell) => FULL.test(keyOf(cell)));
   const sides = given.length + family.length;
-  // beside only one part, as in "Name, Surname" and "성, 이름", a plain "Name" is the other part
+  // In "Name, Surname" or "성, 이름", the plain "Name" column holds only the other part of the name.
   const isPart = sides === 1 && full.length === 1 && /^(?:name|이름)$/.test(keyOf(header[full[0]]));
   if (full.length > 0 && !isPart) return separately(full);
   const parts = [...given, ...middle, ...family, ...full].sort((a, b) => a - b);
   if (sides === 0 || (parts.length === 1 && !/name/i.test(header[parts[0]]))) return [];
   if (family.length > 0 && /^성/.test(keyOf(header[family[0]]))) return [[...new Set([...family, ...parts])]];
-  // A learner's folder depends on the name, and earlier releases read "Name" without "Surname".
+  // Earlier releases read "Name" without "Surname". Keep that if the names are distinct, because learners' folders
+  // derive from their names.
   const earlier = parts.filter((column) => ENDS_IN_NAME.test(header[column]));
   return [earlier.length > 0 && areDistinct(rows, earlier) ? earlier : parts];
 }
 
-/** Headings such as "Student" could also be data, so they count only where the row looks like a header. */
+/**
+ * Finds columns with weaker headings, such as "Student". These could also be data, so the row must look like a header.
+ */
 function likelyColumns(rows: readonly ListRow[], index: number): number[][] {
   const [row, isFirst, isHeader] = [rows[index], index === 0, hasOtherHeading(rows, index)];
   const people = indexesOf(row, (cell, column) => PERSON.test(keyOf(cell)) && (isHeader || (isFirst && column === 0)));
@@ -91,7 +97,7 @@ export function findByHeading(rows: readonly ListRow[]): NameColumns | undefined
     .findLast(({ choices }) => choices.length > 0);
 }
 
-/** The header of a list without a known heading for names; -1 if there is none. */
+/** Finds the header row of a list that has no known name heading. Returns its index, or -1. */
 const findOtherHeader = (rows: readonly ListRow[]): number =>
   rows.slice(0, MAX_HEADER_ROW).findIndex((_, index) => hasOtherHeading(rows, index));
 
@@ -109,10 +115,11 @@ export function findByContent(rows: readonly ListRow[]): NameColumns {
     (_, column) => mostly(column, (cell) => hasLetters(cell) && !/[\d@]/.test(cell)) && !isOther(column),
   );
   const distinct = columns.filter((column) => areDistinct(body, [column]));
-  // a repeated name in the first column is a mistake to report, not a reason to read the notes beside it
+  // Keep the first column even if it has duplicates. A repeated name should be reported, rather than make us read a
+  // notes column.
   const candidates = distinct.length === 0 || columns[0] === 0 ? columns : distinct;
   if (candidates.length > 0) return { header, choices: separately(candidates) };
-  // only numbers and addresses: they can serve as names, but row numbers cannot
+  // The list has only numbers and addresses. These can serve as names, unless they are row numbers.
   return { header, choices: separately(body[0]?.[0] === "1" ? indexesOf(widest, Boolean) : [0]) };
 }
 

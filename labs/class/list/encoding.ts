@@ -17,8 +17,8 @@ const XLS = "d0cf11e0";
 const count = (text: string, pattern: RegExp): number => text.match(pattern)?.length ?? 0;
 
 /**
- * Chinese and Japanese code pages decode as CP949 too, but mostly to other characters than Hangul. Node lacks the rare
- * syllables that CP949 adds to EUC-KR, and returns control or replacement characters for them.
+ * Decodes CP949 if the result is mostly Hangul, which rules out Chinese and Japanese code pages. Gives up on control or
+ * replacement characters, which Node returns for the rare syllables that CP949 adds to EUC-KR.
  */
 function asKorean(bytes: Uint8Array): ListText | undefined {
   const text = new TextDecoder("euc-kr").decode(bytes);
@@ -26,7 +26,10 @@ function asKorean(bytes: Uint8Array): ListText | undefined {
   return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessed: "CP949" } : undefined;
 }
 
-/** Accepts only accented letters within Latin words, and the apostrophe of O’Brien. */
+/**
+ * Decodes Windows-1252, if the only non-ASCII characters are accented letters in Latin words or an apostrophe as in
+ * O’Brien.
+ */
 function asWestern(bytes: Uint8Array): ListText | undefined {
   const text = Buffer.from(bytes)
     .toString("latin1")
@@ -35,7 +38,7 @@ function asWestern(bytes: Uint8Array): ListText | undefined {
   return isLatin ? { text, guessed: "Windows-1252" } : undefined;
 }
 
-/** Throws an error that names the cause for a workbook or an unknown encoding. */
+/** Decodes a class list. Throws a descriptive error for a workbook or an unknown encoding. */
 export function decodeList(bytes: Uint8Array, file: string): ListText {
   if (compressionOf(bytes) === "zip" || Buffer.from(bytes.subarray(0, 4)).toString("hex") === XLS)
     throw new UserError(`${file}: this is a workbook or an archive, not a text file. Export the list as CSV`);

@@ -14,7 +14,7 @@ const TOTAL_LABEL =
 const HEAD_COUNT = /^\d+\s?(?:명|students|learners|participants|people)$/i;
 const TOTAL_REST = /^\s?(?:students|learners|participants)?[\s:]*(?:\d+\s?(?:명|students|learners|participants)?)?$/i;
 const FOOTNOTE = /^(?:※|[*#]+\s|(?:notes?|source)\s?:|(?:exported|generated|printed)\b|출력일|작성일)/i;
-/** "Table 1" is the name that Numbers gives a table. */
+/** Matches a title row. "Table 1" is the default table name in Apple Numbers. */
 const TITLE = /명단|명렬|출석부|\b(?:roster|(?:class|student) list)\b|^(?:table|표) 1$/i;
 
 const isTotal = (cell: string): boolean =>
@@ -53,7 +53,9 @@ function describeChoices(rows: readonly ListRow[], { header, choices }: NameColu
   });
 }
 
-/** In a text file without headings or tabs, commas and quotes are part of the names. */
+/**
+ * Splits a list into rows. A text file without headings or tabs has one name per line, including any commas and quotes.
+ */
 function rowsOf(text: string, file: string, isChosen: boolean): readonly ListRow[] {
   if (isChosen || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
   const lines = text.split(/[\r\n]/).flatMap((line) => line.trim() || []);

@@ -7,7 +7,7 @@ export type ListRow = readonly string[];
 /** Excel's way to declare the delimiter, in the first line. */
 const DECLARATION = /^"?sep=(.)"?[,;\t]*(?=\n|$)/i;
 
-/** The delimiter that occurs in most lines. A tie goes to the one that is less likely to be part of a cell. */
+/** Returns the delimiter that occurs in most lines. A tie goes to the one that is less likely to be part of a cell. */
 function detectDelimiter(text: string): string {
   const lines = text.replace(/"[^"]*"/g, "").split("\n");
   const [best] = [";", "\t", ","]

@@ -4,7 +4,7 @@ import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxNamespaces } from "./namespaces.js";
 
 const MIB = 1024 ** 2;
-/** What one command may use; see setrlimit(2). */
+/** Per-command resource limits. See setrlimit(2). */
 const LIMITS = {
   /** Address space. Go programs reserve 1300 MiB at startup, but use little of it. */
   as: 2560 * MIB,
@@ -15,18 +15,22 @@ const LIMITS = {
   nofile: 256,
   core: 0,
 };
-/** The limit for all commands of a learner together. */
+/** The thread limit across all of a learner's commands. */
 const MAX_THREADS = 1000;
 
-/** Since Linux 5.14, each user namespace counts its own threads. Before, all those of the user on the machine count. */
+/**
+ * Whether the kernel counts threads per user namespace, as it does since Linux 5.14. Older kernels count all of the
+ * user's threads.
+ */
 function countsThreads(release: string): boolean {
   const [major = 0, minor = 0] = release.split(".").map(Number.parseFloat);
   return major > 5 || (major === 5 && minor >= 14);
 }
 
 /**
- * Enters the owner's user namespace first, which permits entering the others, and then the learner's, which drops all
- * capabilities. `unshare` stays outside to wait for kubectl, even after Ctrl-C. The working directory is preserved.
+ * Builds the command that runs kubectl in the sandbox, preserving the working directory. It first enters the owner's
+ * user namespace, which permits entering the other namespaces. It then enters the learner's, which drops all
+ * capabilities. `unshare` stays outside to wait for kubectl, even after Ctrl-C.
  */
 export function sandboxCommandLine(
   { setpriv, prlimit, nsenter, unshare }: SandboxTools,
@@ -65,6 +69,6 @@ const ALLOWED_VARIABLE = /^(?:HOME|TERM|TMPDIR|EDITOR|NO_COLOR|KUBE\w*)=|^(?:LAN
 export const variablesOf = (env: Readonly<Record<string, string>>): Record<string, string> => ({
   ...Object.fromEntries(Object.entries(env).filter(([name, value]) => ALLOWED_VARIABLE.test(`${name}=${value}`))),
   PATH: "/bin",
-  // most commands end before they need to collect garbage; this saves a fifth of their work
+  // Delay Go's garbage collection. Most commands exit before they need it, which saves a fifth of their CPU time.
   GOGC: "400",
 });

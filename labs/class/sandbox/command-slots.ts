@@ -8,19 +8,22 @@ const MAX_COMMANDS_PER_LEARNER = 8;
 /** The average memory of a watching kubectl. All commands together may use half of the machine's memory. */
 const BYTES_PER_COMMAND = 64 * 1024 ** 2;
 
-/** After this time, a command that still runs mostly waits: it watches, or is a shell in a pod. */
+/** A command that runs longer than this is assumed to be idle, like a watch or a shell in a pod. */
 const BUSY_MS = 200;
 /** How long a started command counts as competing for the CPU. */
 const COMPETING_MS = 3000;
 
 /** Each nice level divides a process's share of the CPU by this factor; see sched(7). */
 const NICE_FACTOR = 1.25;
-/** Next to a busy program, this level still gets a tenth of a core. Level 19 gets a seventieth, and starves. */
+/**
+ * The highest nice level used. Against a busy process, level 10 still gets a tenth of a core, whereas level 19 gets a
+ * seventieth and starves.
+ */
 const MAX_NICE = 10;
 
 /**
- * The nice level at which this many commands together get the CPU share of one ordinary program. A single command
- * competes equally with the rest of the machine, and a crowd leaves mockube the time to echo what learners type.
+ * Returns the nice level at which this many commands together get the CPU share of one normal process. This leaves
+ * mockube enough CPU to echo keystrokes when many commands run.
  */
 const niceFor = (commands: number): number =>
   Math.min(Math.round(Math.log(commands) / Math.log(NICE_FACTOR)), MAX_NICE);
@@ -47,7 +50,7 @@ export function createCommandSlots(
 ): () => CommandSlots {
   const schedule = createLimiter(2 * availableParallelism());
   let all = 0;
-  /** Commands that wait for their turn or have just started. Those that only watch do not count. */
+  /** The number of queued or recently started commands. Long-running watches do not count. */
   let competing = 0;
   return () => {
     let own = 0;

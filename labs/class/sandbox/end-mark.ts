@@ -1,4 +1,4 @@
-/** Finds the end of a command in what its terminal writes: a mark, the exit code and `;`. */
+/** Detects the end of a command in terminal output, which is signalled by `<mark><exit code>;`. */
 
 export interface MarkedOutput {
   /** What the command has written. */

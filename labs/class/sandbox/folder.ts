@@ -1,7 +1,6 @@
 /**
- * Opens folders of the sandbox from outside, where a learner's links could lead to files of the machine.
- * containers/files/disk.ts does the same for the shell, and relies on kubectl creating no links (kubectl
- * pkg/cmd/cp/cp.go untarAll).
+ * Opens sandbox folders from the host without letting a learner's symlinks escape the sandbox. containers/files/disk.ts
+ * does this for the shell, and relies on kubectl creating no links (kubectl pkg/cmd/cp/cp.go untarAll).
  */
 import { closeSync, constants, openSync, readlinkSync } from "node:fs";
 import path from "node:path";

@@ -1,6 +1,6 @@
 /**
- * Sandboxes for the kubectl of learners: each sees one folder and one API server, and nothing else of the machine. Only
- * Linux can have them.
+ * Linux-only sandboxes for learners' kubectl. Each sandbox exposes one folder and one API server, and nothing else on
+ * the machine.
  */
 import { readFile } from "node:fs/promises";
 import path from "node:path";
@@ -28,7 +28,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
       child.exited,
       child.stdout.resume(),
     ]);
-    // nsenter found the file, but the loader or the interpreter that it names is not there
+    // Exit code 127 means that kubectl's dynamic loader or script interpreter is missing from the sandbox.
     if (code === 127)
       return `${kubectl} depends on other files on this machine: install kubectl from https://kubernetes.io/docs/tasks/tools/`;
     return code === 0 ? undefined : `${kubectl} does not run in a sandbox: ${stderr.trim()}`;
@@ -47,7 +47,7 @@ async function tryOnce(tools: SandboxTools, kubectl: string): Promise<string | u
   }
 }
 
-/** Returns a function that makes the sandbox of a learner, or a sentence that says why this machine cannot have one. */
+/** Returns a sandbox factory, or a message that explains why this machine does not support sandboxes. */
 export async function sandboxFor(
   kubectl: string,
 ): Promise<((options: Omit<SandboxOptions, "kubectl">) => Promise<Sandbox>) | string> {

@@ -1,13 +1,13 @@
 /**
- * The namespaces of one learner. Two idle processes keep them alive; when they end, the kernel ends all commands there
- * and removes all mounts.
+ * A learner's Linux namespaces, which two idle processes keep alive. When those processes exit, the kernel kills all
+ * commands inside and removes all mounts.
  */
 import { startNamespaceHolder } from "../../../testing/namespaces/holder.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
 import type { SandboxOptions } from "./types.js";
 
 export interface SandboxNamespaces {
-  /** The PID of a process with all capabilities in the namespaces. Commands never get these. */
+  /** The PID of a process with all capabilities in the namespaces. Learners' commands never get these capabilities. */
   readonly owner: number;
   /** The PID of a process that has no capabilities in the namespaces. */
   readonly learner: number;
@@ -16,14 +16,14 @@ export interface SandboxNamespaces {
 }
 
 /**
- * Runs as root of a new user namespace, which has no rights over anything else. $1 is kubectl, $2 the learner's folder,
- * $3 its path in the sandbox.
- * - /sys is a folder on each machine in which none of the mounted files can be.
- * - The processes wait for the end of a pipe from mockube, so they also end when mockube is killed.
- * - After pivot_root there is no umount to start, so it comes from a copy of the mounts. Then no file of the machine is
- *   left but kubectl and the folder.
- * - The last check makes sure of that. /proc is in each Linux, and not in the sandbox.
- * - `mount` would change a path that goes through /proc/PID/cwd, hence --no-canonicalize.
+ * The script that builds the sandbox. It runs as root of a new, otherwise unprivileged user namespace. $1 is kubectl,
+ * $2 the learner's folder, and $3 that folder's path in the sandbox.
+ * - The new root is mounted over /sys, which always exists and cannot contain the files to be mounted.
+ * - The idle processes wait for EOF on a pipe from mockube, so they exit even if mockube is killed.
+ * - `umount` is unavailable after pivot_root, so it runs from a copy of the mounts. Afterwards, only kubectl and the
+ *   learner's folder remain visible.
+ * - The last check confirms this by verifying that /proc is gone.
+ * - --no-canonicalize stops `mount` from rewriting paths that go through /proc/PID/cwd.
  */
 const SETUP = `
 umask 022
@@ -59,7 +59,7 @@ echo $owner $learner
 read -r _
 `;
 
-/** Rejects with the tools' error output if the namespaces cannot be created. */
+/** Creates a learner's namespaces. Rejects with the tools' error output on failure. */
 export async function openNamespaces(
   { unshare }: SandboxTools,
   { kubectl, home }: Pick<SandboxOptions, "kubectl" | "home">,

@@ -5,14 +5,14 @@ import { constants } from "node:os";
 import { childrenOf, controlsOf, lowerPriority, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
-/** Rejects with a system error, such as E2BIG, if the process cannot be spawned. */
+/** Spawns a sandboxed command. Rejects with a system error, such as E2BIG, on failure. */
 export async function startPiped(
   { words: [program = "", ...args], folder, env }: SandboxStart,
   nice: number,
 ): Promise<SandboxedProcess> {
   const child = spawn(program, args, { cwd: folder, env, stdio: "pipe", detached: true });
   const { pid = 0, stdin, stdout, stderr } = child;
-  // a command need not read all of its input
+  // Ignore write errors, because a command may exit without reading all of its input.
   stdin.on("error", () => {});
   const ended = new Promise<number>((resolve) => {
     child.on("exit", (code, signal) => resolve(signal ? 128 + constants.signals[signal] : (code ?? 0)));

@@ -1,4 +1,4 @@
-/** The sandbox of one learner. It is created for the first command. */
+/** A learner's sandbox, which is created when the first command runs. */
 import { closeSync } from "node:fs";
 import type { Server, Socket } from "node:net";
 import { release } from "node:os";
@@ -18,7 +18,7 @@ import {
   type SandboxOptions,
 } from "./types.js";
 
-/** The longest time for one command: `kubectl get --watch`, or a shell in a pod. */
+/** The time limit for long-running commands, such as `kubectl get --watch` or a shell in a pod. */
 const COMMAND_TIMEOUT_MS = 60 * 60 * 1000;
 
 interface OpenedSandbox {
@@ -27,7 +27,7 @@ interface OpenedSandbox {
   readonly servers: readonly Server[];
 }
 
-/** kubectl may drop a connection at any time, which must not end mockube. */
+/** Disables Nagle's algorithm and ignores socket errors, because kubectl may drop a connection at any time. */
 const prepare = (connection: Socket): Socket => connection.setNoDelay().on("error", () => {});
 
 async function open(tools: SandboxTools, { ports, ...options }: SandboxOptions): Promise<OpenedSandbox> {

@@ -34,8 +34,8 @@ const autogroupOf = (pid: number | "self"): string =>
   readFileSync(`/proc/${pid}/autogroup`, "utf8").split(" ")[0] ?? "";
 
 /**
- * Runs a command `nice` levels below mockube. Linux shares the CPU among sessions before it looks at the priority of a
- * process (autogroups, sched(7)), so both are set. The command must have its session already.
+ * Lowers a command's priority to `nice` levels below mockube's. Linux divides the CPU among sessions first (autogroups,
+ * sched(7)), so this sets both the process's and the session's priority. The command must already have its own session.
  */
 export function lowerPriority(pid: number, nice: number): void {
   if (nice === 0) return;

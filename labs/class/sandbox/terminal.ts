@@ -1,4 +1,4 @@
-/** kubectl on a terminal of its own. */
+/** Runs kubectl on its own pseudoterminal. */
 import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import type { WindowSize } from "../../../containers/container.js";
@@ -6,16 +6,17 @@ import { createEndFinder } from "./end-mark.js";
 import { childrenOf, controlsOf, type SandboxStart, signalAll } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
-/** The maximum number of bytes that wait for a slow reader, so that Ctrl-C takes effect soon. */
+/** The output buffer limit for a slow reader. It is small, so that Ctrl-C takes effect quickly. */
 const MAX_UNREAD_BYTES = 128 * 1024;
 
 /**
- * Keeps the terminal open after the command until mockube has read all: Node drops the rest when a terminal closes
- * (libuv src/unix/stream.c uv__stream_io). $0 is the mark, $1 the folder. The traps let Ctrl-C end only the command.
+ * A wrapper that keeps the terminal open after the command exits, because Node drops unread output when a terminal
+ * closes (libuv src/unix/stream.c uv__stream_io). $0 is the end mark and $1 the working directory. The traps make
+ * Ctrl-C stop only the command.
  */
 const SCRIPT = `trap : INT QUIT TERM; cd "$1" || exit; shift; "$@"; printf '%s;' "$0$?"; kill -STOP $$`;
 
-/** Rejects on platforms that node-pty does not support. */
+/** Starts a command on a pseudoterminal. Rejects on platforms that node-pty does not support. */
 export async function startOnTerminal(
   { words, folder, env }: SandboxStart,
   size: WindowSize,
@@ -60,7 +61,7 @@ export async function startOnTerminal(
   return {
     stdout,
     write(bytes) {
-      // the library takes bytes, too, though its types do not say so
+      // node-pty accepts bytes, although its types allow only strings.
       if (bytes) pty.write(bytes as unknown as string);
       else signal("SIGKILL");
       // Resume, because the input may be Ctrl-C.

@@ -6,8 +6,8 @@ export interface SandboxedCommand {
   /** The arguments of kubectl. */
   readonly args: readonly string[];
   /**
-   * A path in the sandbox, which is the same in the learner's shell. Where the sandbox has no such folder, kubectl runs
-   * in `/`.
+   * The working directory, which has the same path in the sandbox and the learner's shell. Falls back to `/` if it does
+   * not exist.
    */
   readonly folder: string;
   /** Environment variables such as HOME and KUBECONFIG. The sandbox drops variables that kubectl does not use. */
@@ -34,13 +34,13 @@ export interface SandboxedProcess {
 
 type SandboxSignal = "SIGINT" | "SIGTERM" | "SIGKILL";
 
-/** kubectl was not started. The message is a sentence for the learner. */
+/** Thrown when kubectl cannot be started. The message is shown to the learner. */
 export class SandboxBusy extends Error {
   override readonly name = "SandboxBusy";
 }
 
 export interface Sandbox {
-  /** Throws SandboxBusy if too many commands are running, or the arguments are too long. */
+  /** Runs kubectl. Throws SandboxBusy if too many commands are running or the arguments are too long. */
   run(command: SandboxedCommand): Promise<SandboxedProcess>;
   /**
    * Connects to a port on which a command in the sandbox listens, for `kubectl port-forward`. Rejects with a system

@@ -1,6 +1,6 @@
 /**
- * `kubectl diff` starts a program `diff`, which the sandbox does not have. So the shell itself compares the live
- * objects with the result of a dry run.
+ * Implements `kubectl diff` in the simulated shell, by comparing live objects with a dry run. The real command needs a
+ * `diff` program, which the sandbox lacks.
  */
 import type { Process } from "../../../containers/program.js";
 import { readsInput } from "./input.js";
@@ -8,7 +8,7 @@ import { readsInput } from "./input.js";
 /** Flags that `kubectl apply` accepts but `kubectl get` does not. */
 const APPLY_ONLY_FLAG = /^--(?:server-side|force-conflicts|field-manager|concurrency|prune)\b/;
 
-/** $1: whether it reads standard input; $2: how many of the arguments are for `get`; those of `apply` follow. */
+/** The diff script. $1 is true if it should read stdin. The next $2 arguments go to `get`, and the rest to `apply`. */
 const SCRIPT = `
 folder=~/.kube/tmp/diff-$$
 mkdir -p $folder
@@ -22,7 +22,7 @@ kubectl apply --dry-run=server -o yaml "\${@:count+1}" > $folder/MERGED || exit 
 cd $folder
 diff -u -N LIVE MERGED`;
 
-/** The exit code is that of kubectl: 1 when there are differences, more after an error. */
+/** Runs the diff. As in kubectl, the exit code is 1 for differences and greater than 1 for errors. */
 export function runDiff(process: Process, args: readonly string[]): Promise<number> {
   const toGet = args.filter((arg) => !APPLY_ONLY_FLAG.test(arg));
   return process.until(

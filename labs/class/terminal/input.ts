@@ -16,7 +16,9 @@ export const needsTerminal = (args: readonly string[]): boolean =>
 
 const FILES = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
 
-/** The files that the arguments name: `-f web.yaml`, `--from-file=key=web.yaml`, `cp notes web:/`. */
+/**
+ * Lists the local files that arguments refer to, as in `-f web.yaml`, `--from-file=key=web.yaml` or `cp notes web:/`.
+ */
 export function filesIn([command, ...args]: readonly string[]): readonly string[] {
   const copied = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
   const named = ownArgs(args).flatMap((arg, i, all) => {

@@ -1,4 +1,4 @@
-/** `kubectl` in a learner's shell: a program that runs the real one in the learner's sandbox. */
+/** The `kubectl` command of a learner's simulated shell, which runs the real kubectl in the sandbox. */
 import type { Readable } from "node:stream";
 import type { Descriptor } from "../../../containers/kernel/descriptor.js";
 import type { Process, Program, ProgramOutput } from "../../../containers/program.js";
@@ -9,7 +9,7 @@ import { filesIn, needsTerminal, readsInput } from "./input.js";
 
 /** The part of a learner's machine that kubectl needs. */
 export interface KubectlHost {
-  /** The learner's home folder: the only one that kubectl sees, too. */
+  /** The learner's home folder, which is the only folder shared with kubectl. */
   readonly home: string;
   readonly editors: EditorBridge;
   sandbox(): Promise<Sandbox>;
@@ -17,7 +17,9 @@ export interface KubectlHost {
 
 const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
-/** Pipes a descriptor into kubectl. The returned function stops this, and leaves the rest to the next reader. */
+/**
+ * Pipes a descriptor into kubectl. Returns a function that stops piping and leaves unread input for the next reader.
+ */
 function feed({ source }: Descriptor, child: SandboxedProcess): () => void {
   let isDone = false;
   let cancel = (): void => {};
@@ -49,7 +51,7 @@ async function copy(process: Process, from: Readable | undefined, to: ProgramOut
   }
 }
 
-/** Connects kubectl with the streams of the process, and waits for its end. */
+/** Connects kubectl to the simulated process's streams and signals, and waits for it to exit. */
 async function attach(process: Process, child: SandboxedProcess, hasTerminal: boolean): Promise<number> {
   const input = process.descriptors.get(0);
   const { terminal } = input ?? {};

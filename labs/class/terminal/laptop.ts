@@ -1,6 +1,5 @@
 /**
- * The machine of one learner: a container with the home folder, in which each terminal is a shell, and a sandbox for
- * kubectl.
+ * A learner's simulated machine. It consists of a container that runs the terminals' shells, and a sandbox for kubectl.
  */
 import { connect } from "node:net";
 import type { Duplex } from "node:stream";
@@ -24,7 +23,7 @@ export interface LaptopOwner {
   readonly cluster: Pick<Cluster, "url" | "port" | "ca" | "token" | "why">;
   /** The folder with the files of the lab. */
   readonly files: string;
-  /** The language in which the learner reads the page. */
+  /** Returns the language in which the learner reads the page. */
   language(): string;
 }
 
@@ -32,15 +31,15 @@ export interface Laptop extends KubectlHost {
   readonly owner: LaptopOwner;
   /** Connects to a port of `localhost`. Undefined if no program listens there. */
   connect(port: number): Promise<Duplex | undefined>;
-  /** The container, which starts with the first terminal. */
+  /** Returns the container, which starts with the first terminal. */
   container(): Promise<RunningContainer>;
-  /** Writes `~/.kube/config` again if it is missing or empty. Otherwise it keeps the learner's contexts. */
+  /** Recreates `~/.kube/config` if it is missing or empty. An existing file is kept, with the learner's contexts. */
   restoreKubeconfig(): Promise<void>;
   close(): Promise<void>;
 }
 
 interface LaptopParts {
-  /** Where its home folder is on this machine. */
+  /** The host path of the learner's home folder. */
   readonly folder: string;
   readonly address: string;
   readonly containers: Containers;
@@ -48,7 +47,7 @@ interface LaptopParts {
 }
 
 const MAX_HOME_BYTES = 100 * 1024 * 1024;
-/** A port that no learner forwards. */
+/** The editor bridge's port, chosen to be unlikely to clash with a learner's port-forward. */
 const EDITOR_PORT = 61_000;
 /** Discards the output of the container's idle main process. */
 const DISCARD: Sink = {
@@ -58,7 +57,7 @@ const DISCARD: Sink = {
   },
 };
 
-/** What each shell runs first. A learner's own lines go into `~/.bashrc`. */
+/** Builds the system-wide bashrc. Learners customize their shell in `~/.bashrc`. */
 const bashrc = (name: string): string => `PS1='${name}:\\w$ '
 export EDITOR=nano
 alias k=kubectl ls='ls --color=auto' grep='grep --color=auto'
@@ -134,7 +133,7 @@ export function createLaptop(owner: LaptopOwner, { folder, address, containers, 
     },
     async restoreKubeconfig() {
       container ??= start();
-      // in the container, because on this machine the learner's links could lead out of the home folder
+      // Write the file from inside the container. On the host, the learner's symlinks could escape the home folder.
       const { code, stderr } = await runScript(await container, restoreScript(`${home}/.kube`, kubeconfig));
       if (code !== 0)
         throw new UserError(`the step was reset, but ~/.kube/config could not be restored: ${stderr.trim()}`);

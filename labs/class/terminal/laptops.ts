@@ -42,7 +42,7 @@ function nxdomain(question: Uint8Array): Uint8Array {
 export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops {
   const laptops = new Map<string, Laptop>();
   const laptopOf = ({ machine }: Process): Laptop => laptops.get(machine.network.address) as Laptop;
-  // one runtime for all learners, so that their programs take turns
+  // All learners share one runtime, so that their programs are scheduled fairly.
   const containers = createContainers({
     time: systemClock,
     memory: DEFAULT_PROGRAM_MEMORY,

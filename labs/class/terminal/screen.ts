@@ -1,4 +1,4 @@
-/** A shell in a learner's container, for a page. */
+/** Connects a browser terminal to a shell in a learner's container. */
 import { PassThrough, Writable } from "node:stream";
 import { StringDecoder } from "node:string_decoder";
 import type { ContainerCommand, RunningContainer, WindowSize } from "../../../containers/container.js";
@@ -6,7 +6,10 @@ import type { TerminalShell } from "../../../ui/server/terminal.js";
 
 /** Used if the browser sends input before its size. */
 const DEFAULT_SIZE = { columns: 80, rows: 24 };
-/** How many characters are sent together at most. Many programs write a few at a time. */
+/**
+ * The maximum number of characters per message. Output is batched because many programs write only a few characters at
+ * a time.
+ */
 const MAX_BATCH_LENGTH = 16 * 1024;
 
 /**
@@ -53,7 +56,7 @@ function createOutput() {
   };
 }
 
-/** The shell starts when the browser reports its size, so that the prompt is drawn only once. */
+/** Creates a shell that starts once the browser reports its size, so that the prompt is drawn only once. */
 export function openShell(container: RunningContainer, command: readonly string[]): TerminalShell {
   const stdin = new PassThrough();
   const { stream: stdout, ...output } = createOutput();

@@ -20,8 +20,8 @@ function collector() {
 }
 
 /**
- * Runs a script in a learner's container until its first command that fails, as `run` of labs/engine/commands.ts does
- * on this machine.
+ * Runs a script in a learner's container, stopping at the first failed command. labs/engine/commands.ts has the
+ * equivalent for the host.
  */
 export async function runScript(container: RunningContainer, script: string): Promise<ScriptResult> {
   const [stdout, stderr] = [collector(), collector()];

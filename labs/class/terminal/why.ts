@@ -1,4 +1,4 @@
-/** `mockube` in a learner's shell. Labs tell learners to ask `mockube why`. */
+/** The `mockube` command of a learner's simulated shell. It provides `mockube why`, which labs refer to. */
 import { decodeKubeconfig } from "../../../client/kubeconfig/fields.js";
 import { parseTargetArguments } from "../../../cluster/calls/target-arguments.js";
 import type { Process, Program } from "../../../containers/program.js";
@@ -14,7 +14,7 @@ function usage([, command, action]: readonly string[], words: Texts): string {
   return button ? words.useButton(words[button]) : words.onlyWhy;
 }
 
-/** The namespace of the learner's current context. */
+/** Returns the namespace of the learner's current context. */
 async function namespaceOf({ env, files }: Process): Promise<string> {
   const file = env.get("KUBECONFIG") || `${env.get("HOME")}/.kube/config`;
   const { contexts, "current-context": current } = decodeKubeconfig(

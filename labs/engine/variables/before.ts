@@ -1,6 +1,6 @@
 /**
- * The variable `before`: the UIDs of a check's objects when its step began. They are kept in the cluster, like the
- * progress, so they survive a restart and a reset restores them.
+ * Provides the `before` variable, which holds the UIDs of a check's objects at the start of its step. The UIDs are
+ * stored in the cluster, so they survive restarts and resets.
  */
 import { createHash } from "node:crypto";
 import type { ApiObject } from "../../../api/kinds/object.js";
@@ -9,11 +9,14 @@ import { type ClusterApi, requireSuccess } from "../../../client/remote/cluster-
 const NAME = "mockube-lab-uids";
 const CONFIG_MAP_PATH = `/api/v1/namespaces/kube-system/configmaps/${NAME}`;
 
-/** A lab may be edited while it is in progress, so a record belongs to a `get`, not to the position of a check. */
+/**
+ * Builds a record's key from the `get` arguments rather than the check's position, because a lab may be edited while in
+ * progress.
+ */
 const keyOf = (step: number, get: string): string =>
   `${step}-${createHash("sha256").update(get).digest("hex").slice(0, 12)}`;
 
-/** Records the result of each `get`, which is undefined if it found nothing. */
+/** Saves the UIDs in each `get` result. An undefined result means that nothing was found. */
 export async function saveUids(api: ClusterApi, step: number, results: ReadonlyMap<string, unknown>): Promise<void> {
   const data: Record<string, string> = {};
   for (const [get, result] of results) {
@@ -21,7 +24,7 @@ export async function saveUids(api: ClusterApi, step: number, results: ReadonlyM
     data[keyOf(step, get)] = objects.map(({ metadata }) => metadata.uid).join(" ");
   }
   const object = { apiVersion: "v1", kind: "ConfigMap", metadata: { name: NAME }, data };
-  // a manager for each step, because the tasks of an exam are all in progress at once
+  // Use one field manager per step, so that one exam task's apply does not remove another's records.
   const route = `${CONFIG_MAP_PATH}?fieldManager=mockube-lab-${step}&force=true`;
   await requireSuccess(api.ask("PATCH", route, object, "application/apply-patch+yaml"));
 }

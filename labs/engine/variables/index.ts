@@ -67,13 +67,13 @@ const traffic = (direction: "ingress" | "egress") => async (object: ApiObject, a
 
 const DAY_MS = 86_400_000;
 
-/** The time, as `03:30`, of a schedule that fires exactly once on every day; otherwise "". */
+/** Returns the time, such as `03:30`, if a schedule fires exactly once every day. Otherwise returns "". */
 export function dailyTime(text: string): string {
   const schedule = parseSchedule(text);
   const start = Date.UTC(2024, 0, 1);
   const first = schedule.next(start - 1000) ?? Number.POSITIVE_INFINITY;
   if (first >= start + DAY_MS) return "";
-  // four years include a leap day
+  // Check four years, so that a leap day is included.
   for (let at = first; at < start + 4 * 366 * DAY_MS; at += DAY_MS) if (schedule.next(at) !== at + DAY_MS) return "";
   return new Date(first).toISOString().slice(11, 16);
 }

@@ -8,17 +8,20 @@ import type { PolicyRule, RoleBinding, Subject } from "../../../api/kinds/schema
 export interface GrantedPermissions {
   /** A user name, `system:serviceaccount:NAMESPACE:NAME` or `group:NAME`. */
   readonly subject: string;
-  /** `*` for a ClusterRoleBinding. */
+  /** The binding's namespace, or `*` for a ClusterRoleBinding. */
   readonly namespace: string;
   /** The role's kind and name, such as `ClusterRole/edit`. */
   readonly role: string;
-  /** Such as `get pods`, `create pods/exec`, `list deployments.apps`, `get secrets NAME` and `get /healthz`. */
+  /**
+   * The allowed actions, such as `get pods`, `create pods/exec`, `list deployments.apps`, `get secrets NAME` and `get
+   * /healthz`.
+   */
   readonly actions: readonly string[];
 }
 
 /**
- * A rule expands to the product of its lists, and in a class this runs on the teacher's machine. A role or a policy
- * beyond these limits counts as allowing everything.
+ * Limits the expansion of rules into actions, which multiplies their lists and may run on the teacher's machine. A role
+ * or policy that exceeds the limits counts as allowing everything.
  */
 const MAX_ACTIONS = 2000;
 const MAX_GRANTS = 500;
@@ -72,7 +75,7 @@ export function addedPermissions(objects: readonly RbacObject[]): GrantedPermiss
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
   const defaults = new Map(grantsIn(bootstrapPolicy()).map((grant) => [key(grant), new Set(grant.actions)]));
   return grantsIn(objects).flatMap((grant) => {
-    // a cluster from another Kubernetes version has other roles for its components
+    // Ignore control plane components, whose default roles vary between Kubernetes versions.
     if (grant.role.includes("/system:") && COMPONENT.test(grant.subject)) return [];
     const known = defaults.get(key(grant));
     const actions = known ? grant.actions.filter((action) => !known.has(action)) : grant.actions;

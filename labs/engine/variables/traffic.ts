@@ -1,6 +1,6 @@
 /**
- * The traffic that NetworkPolicies allow to or from some pods. Trying only the pods that exist would miss a rule that
- * is too broad, so this also tries pods that could be created. Pure.
+ * Samples the traffic that NetworkPolicies allow to or from a set of pods. The sample includes hypothetical pods,
+ * because existing pods alone might not reveal an overly broad rule.
  */
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { NetworkPolicyPeer } from "../../../api/kinds/schema/api/networking.v1.js";
@@ -25,18 +25,18 @@ interface TrafficCluster {
 }
 
 const OTHER = "other";
-/** Both are reserved for documentation, so no pod has them. */
+/** Sample addresses from a range reserved for documentation, so that no real pod has them. */
 const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
-/** DNS, HTTP, and one that stands for all ports that no rule names. */
+/** The ports to try: DNS, HTTP, and a high port that stands for any port not named in a rule. */
 const PORTS = [53, 80, 64_999];
-/** The samples of each kind are multiplied, and in a class this runs on the teacher's machine. */
+/** Limits each dimension of the sample, because all combinations are tried, possibly on the teacher's machine. */
 const MAX_SAMPLES = 20;
 const MAX_OWN_PODS = 5;
 
 const sample = <T>(values: readonly T[]): T[] =>
   [...new Map(values.map((value) => [JSON.stringify(value), value])).values()].slice(0, MAX_SAMPLES);
 
-/** The smallest sets of labels that a peer's pod selector matches. */
+/** Returns the smallest sets of labels that a peer's pod selector matches. */
 function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[] {
   let sets = [{ ...podSelector?.matchLabels }];
   for (const { key, operator, values = [OTHER] } of podSelector?.matchExpressions ?? [])
@@ -82,7 +82,7 @@ export function allowedTraffic(
   const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
 
   const ends = own.filter(hasAddress).slice(0, MAX_OWN_PODS).map(peerOf);
-  // the other end's policies do not count, because it could be created without any
+  // Ignore the peer's own policies, because a new peer might have none.
   const [type, flip] = direction === "ingress" ? ["Ingress", true] : ["Egress", false];
   const relevant = policies
     .filter(({ spec }) => spec?.policyTypes?.includes(type))

@@ -1,4 +1,4 @@
-/** Which pods belong to a workload or a Service, and whether they are what it asks for. Pure. */
+/** Pure helpers that find the pods of a workload or Service, and check whether they are up to date. */
 import { matchesLabelSelector } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
 import type { Service } from "../../../api/kinds/schema/api/core.v1.js";
@@ -19,7 +19,7 @@ const isReady = ({ metadata, status }: Pod): boolean =>
     ({ manager, subresource }) => subresource === "status" && manager?.startsWith("kubectl"),
   );
 
-/** The pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
+/** Returns the pods that an object controls, directly or through ReplicaSets, without those that are terminating. */
 export function controlledPods(uid: string | undefined, pods: readonly Pod[], sets: readonly ApiObject[]): Pod[] {
   const owners = new Set([uid, ...sets.filter((set) => controllerOf(set) === uid).map(({ metadata }) => metadata.uid)]);
   return pods.filter((pod) => isAlive(pod) && owners.has(controllerOf(pod)));
@@ -33,7 +33,10 @@ function isSelected({ spec }: Service, labels: Readonly<Record<string, string>> 
 export const selectedPods = (service: Service, pods: readonly Pod[]): Pod[] =>
   pods.filter((pod) => isAlive(pod) && isSelected(service, pod.metadata.labels));
 
-/** Whether all replicas, and at least one, are ready and match the current template. `pods`: those it controls. */
+/**
+ * Whether a workload has at least one replica, and all are ready and match its template. `pods` are the pods that it
+ * controls.
+ */
 export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): boolean {
   const { metadata, spec, status } = workload;
   if (!spec?.replicas || !status || metadata.deletionTimestamp || ("paused" in spec && spec.paused)) return false;
@@ -52,8 +55,8 @@ export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): bo
 }
 
 /**
- * The workload behind a Service, as `Deployment/web`, or "". The selector must match its template, so that replacement
- * pods are selected too, and the selected pods must be exactly its replicas, all of them ready.
+ * Returns the workload behind a Service, as `Deployment/web`, or "". The selector must match its template, so that
+ * replacement pods are selected too, and the selected pods must be exactly its replicas, all of them ready.
  */
 export function backendOf(
   service: Service,
@@ -71,7 +74,9 @@ export function backendOf(
   return backend && selected.length > 0 ? `${backend.kind}/${backend.metadata.name}` : "";
 }
 
-/** The ports of a Service, with each named `targetPort` resolved. It is 0 if the pods do not agree on a number. */
+/**
+ * Returns a Service's ports with named target ports resolved. A target port is 0 if the pods disagree on its number.
+ */
 export const routesOf = ({ spec }: Service, pods: readonly Pod[]): object[] =>
   (spec?.ports ?? []).map(({ name = "", port, protocol = "TCP", targetPort = port }) => {
     if (typeof targetPort === "number") return { name, port, protocol, targetPort };

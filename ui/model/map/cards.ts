@@ -14,7 +14,7 @@ export interface MapCard {
   readonly folded?: readonly string[];
 }
 
-/** The height of a Service or an Ingress, which have two lines, with the gap below. */
+/** The height of a two-line Service or Ingress card, including the gap below it. */
 const TALL_CARD_HEIGHT = 3.15;
 /** The height of each extra text line in a card. */
 export const LINE = 1.1;
@@ -48,7 +48,7 @@ interface CardTargets {
 
 /** Centres each card on its targets. Cards without targets go below the others. */
 function placeBeside(all: readonly CardTargets[]): MapCard[] {
-  // many pods in one folded section count once
+  // Deduplicate positions, so that the pods of a collapsed section count once.
   const connected = all.flatMap((card) =>
     card.middles.length > 0 ? { ...card, middle: mean([...new Set(card.middles)]) } : [],
   );

@@ -1,4 +1,4 @@
-/** Places the pods of a map, one below the other, in boxes for their workloads. Lengths are in rem. Pure. */
+/** Lays out a map's pods vertically, in one box per workload. Lengths are in rem. */
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
@@ -29,7 +29,7 @@ const FOLDS_FROM = { small: 8, large: 3, crowded: 1 };
 /** A map is "large" with more pods than this, and "crowded" with more workloads than this. */
 const LARGE_MAP = 24;
 
-/** How a workload shows its pods: with names, with a symbol for each, or only their number in each state. */
+/** How a workload's pods are drawn: as named cards, as symbols, or as counts per state. */
 type PodsForm = "names" | "signs" | "counts";
 
 export interface MapSlot {
@@ -51,7 +51,7 @@ export interface MapSection {
   readonly height: number;
   readonly form: PodsForm;
   readonly slots: readonly MapSlot[];
-  /** For folded pods: their labels, compared with the selector of the selected Service. */
+  /** The comparison of collapsed pods' labels with the selected Service's selector. */
   readonly labels: readonly LabelMatch[];
 }
 
@@ -62,7 +62,7 @@ export interface MapGroup {
   readonly reason: ShownReason | undefined;
   /** The failing pod that blocks the workload. */
   readonly fault: FaultModel | undefined;
-  /** The lines of text for the fault or the reason. */
+  /** The number of text lines reserved for the failure or wait reason. */
   readonly causeLines: number;
   readonly top: number;
   readonly height: number;
@@ -82,7 +82,7 @@ export interface GroupLayoutInput {
   readonly toggled: ReadonlySet<string>;
 }
 
-/** Slots for pods that a StatefulSet no longer has, but whose claims it keeps. */
+/** Creates placeholder slots for removed StatefulSet pods whose claims remain. */
 function keptSlots({ namespace, name, kept }: WorkloadModel): PodSlot[] {
   const slots = new Map<string, PodSlot>();
   for (const claim of kept) {
@@ -98,7 +98,7 @@ const reasonOf = (
   waits: ReadonlyMap<string, ShownReason>,
 ): ShownReason | undefined => (name === "" ? slots.flatMap((slot) => waits.get(slot.key) ?? [])[0] : waits.get(key));
 
-/** The revision of a ReplicaSet, or 0 for other owners. */
+/** Returns the revision of a ReplicaSet, or 0 for other owners. */
 function revisionOf(snapshot: ClusterSnapshot, key: string): number {
   const owner = snapshot.get(key);
   return owner?.kind === "ReplicaSet" ? (owner.revision ?? 0) : 0;
@@ -154,7 +154,7 @@ export const podsIn = (groups: readonly WorkloadModel[]): number =>
   groups.reduce((sum, { slots }) => sum + slots.length, 0);
 export const isLarge = (groups: readonly WorkloadModel[]): boolean => podsIn(groups) > LARGE_MAP;
 
-/** The length of the longest name, status or label of a pod, which the column must have room for. */
+/** Returns the length of the longest name, status or label of a pod, which the column must have room for. */
 export function longestText(groups: readonly MapGroup[]): number {
   let longest = 0;
   for (const { slots, labels } of groups.flatMap(({ sections }) => sections)) {

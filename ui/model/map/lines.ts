@@ -75,7 +75,7 @@ export function linesBetween(
   return [...lines.values()].flatMap((own) => [...own.values()]);
 }
 
-/** Lines from the workloads that policies allow to the workloads that they select. */
+/** Builds lines from each policy's allowed source workloads to the workloads that it selects. */
 export function reachLines(groups: readonly MapGroup[], column: number): readonly MapLine[] {
   const titles = new Map(
     groups.map(({ group, titleMiddle }) => [
@@ -109,15 +109,15 @@ export interface MapStroke {
 const rounded = (value: number): number => Math.round(value * 100) / 100;
 
 /**
- * The SVG paths in the gap after each column. A track is always 100 units wide and is stretched to fit, so that lines
- * meet their cards.
+ * Builds the SVG paths for the track (gap) after each column. A track is 100 units wide and is stretched to fit, so
+ * that lines meet their cards.
  */
 export function strokesOf(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;
     const [begin, end] = [rounded(from.middle), rounded(to.middle)];
-    // a line within a column leaves it on the right, and comes back
+    // A line within one column loops out to the right and back.
     const path =
       from.column === to.column
         ? `M0 ${begin}C70 ${begin} 70 ${end} 0 ${end}`

@@ -147,7 +147,7 @@ function mapOf(namespace: string, input: MapLayoutInput, max: number, isDense: b
 
 export interface AllMaps {
   readonly maps: readonly NamespaceMap[];
-  /** There is so much to show that unconnected parts are placed side by side. */
+  /** Whether the maps are so large that their unconnected parts are placed side by side. */
   readonly isDense: boolean;
   /** How many namespaces are left out. */
   readonly hidden: number;
@@ -160,10 +160,10 @@ const namespacesOf = ({ ingresses, services, groups, volumes }: ViewModel): Read
     ),
   );
 
-/** How many namespaces have something to draw. */
+/** Counts the namespaces that have something to draw. */
 export const countMaps = (model: ViewModel): number => namespacesOf(model).size;
 
-/** A map for each namespace with pods, Services or claims. */
+/** Returns a map for each namespace with pods, Services or claims. */
 export function mapsOf(input: MapLayoutInput): AllMaps {
   const { groups } = input.model;
   const namespaces = namespacesOf(input.model);

@@ -12,7 +12,7 @@ import type { WorkloadModel } from "../workloads.js";
 
 type WorkloadsByService = ReadonlyMap<string, readonly WorkloadModel[]>;
 
-/** The labels of the pods that a workload makes. */
+/** Returns the labels of the pods that a workload makes. */
 function labelsOf(snapshot: ClusterSnapshot, { key, slots }: WorkloadModel): readonly LabelPairs[] {
   const own = snapshot.get(key);
   if (own && "labels" in own && own.labels) return [own.labels];
@@ -46,14 +46,14 @@ function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadMod
   };
 }
 
-/** The workloads behind each Service, by the key of the Service. */
+/** Returns the workloads behind each Service, by the key of the Service. */
 function behindServices({ services }: ViewModel, all: Labelled): WorkloadsByService {
   const find = finderOf(all);
   let byPod: ReadonlyMap<string, WorkloadModel> | undefined;
   return new Map(
     services.map(({ key, service: { selector }, answers }) => {
       if (selector) return [key, find(selector)];
-      // the endpoints of a Service without a selector come from elsewhere
+      // A Service without a selector has manually managed endpoints, so look up their pods instead.
       byPod ??= new Map(all.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
       const pods = byPod;
       return [key, [...new Set(answers.flatMap((pod) => pods.get(pod.key) ?? []))]];
@@ -61,7 +61,7 @@ function behindServices({ services }: ViewModel, all: Labelled): WorkloadsByServ
   );
 }
 
-/** What a policy lets some workloads reach. */
+/** The connections that a policy allows, from source workloads to target workloads. */
 interface PolicyReach {
   readonly from: ReadonlySet<WorkloadModel>;
   readonly to: readonly WorkloadModel[];
@@ -81,8 +81,8 @@ function reachesOf(snapshot: ClusterSnapshot, policies: readonly PolicyModel[], 
 
 export interface MapOrder {
   /**
-   * The first Ingress's backends come first, then the workloads that they may reach. StatefulSets and workloads without
-   * a Service come last.
+   * The workloads in display order. The first Ingress's backends come first, followed by the workloads that they may
+   * reach. StatefulSets and workloads without a Service come last.
    */
   readonly groups: readonly WorkloadModel[];
   readonly behind: WorkloadsByService;

@@ -5,10 +5,10 @@ import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
 import type { MapOrder } from "./order.js";
 
-/** Claims and volumes without a pod share a part. */
+/** The key of the part that collects all claims and volumes without a pod. */
 const UNUSED = "unused storage";
 
-/** Returns a function that gives the same key for all objects that are linked. */
+/** Builds a union-find over the links, and returns a function that finds a key's root. */
 function rootFinder(links: Iterable<readonly [string, string]>): (key: string) => string {
   const parents = new Map<string, string>();
   const rootOf = (key: string): string => {
@@ -55,7 +55,7 @@ export function partsOf(model: ViewModel, behind: MapOrder["behind"]): readonly 
   };
   const groups = byRoot(model.groups);
   const services = byRoot(model.services);
-  // an Ingress is repeated in each part that it routes to, because it would often join all of them
+  // Repeat an Ingress in each part that it routes to. Treating it as a link would often merge all parts into one.
   const ingresses = new Map<string, IngressModel[]>();
   for (const ingress of model.ingresses) {
     const targets = new Set(

@@ -17,7 +17,7 @@ interface CardsProps {
   readonly texts: Texts;
 }
 
-/** A pod can name a claim that does not exist. */
+/** Returns the card text for a claim that a pod references but that does not exist. */
 const missing = (texts: Texts): CardText => ({ detail: texts.notThere, look: "failing" });
 
 function Card({

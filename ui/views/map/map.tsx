@@ -60,7 +60,10 @@ const longestAddress = (sheets: readonly MapSheet[]): number =>
     .flatMap(({ model }) => model.services)
     .reduce((max, { service: { ip, ports } }) => Math.max(max, ip ? `${ip} · ${ports.join(", ")}`.length : 0), 0);
 
-/** `ui/map.css` has a minimum width for each column. A track behind the pods has room for the arrows of policies. */
+/**
+ * Computes a band's CSS column widths from the minimums in `ui/map.css`. The pods column is always followed by a track,
+ * for policy arrows.
+ */
 function widthsOf({ columns, characters, sheets }: MapBand) {
   const names = columns.flatMap((column, i) =>
     i < columns.length - 1 || column === "pods" ? [column, "between"] : column,
@@ -143,7 +146,10 @@ function NamespaceSection({
   );
 }
 
-/** With more objects, finding the related ones on every pointer move is too slow. */
+/**
+ * Hover highlighting is disabled above this many objects, because finding related objects on each pointer move is too
+ * slow.
+ */
 const MAX_OBJECTS_FOR_HOVER = 3000;
 
 interface MapProps {

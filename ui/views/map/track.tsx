@@ -18,7 +18,7 @@ export function Track({ strokes, height }: TrackProps) {
   const related = useContext(RelatedKeys);
   const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => related.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
-  // One arrowhead per target, outside the SVG, which would stretch it.
+  // Draw one arrowhead per target. Arrowheads are outside the SVG, because it is stretched.
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
   for (const stroke of strokes) {
     const { to, isPolicy } = stroke.line;

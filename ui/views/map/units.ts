@@ -1,2 +1,2 @@
-/** The lengths of a map are computed in units, whose size `ui/map.css` scales to the available space. */
+/** Converts map units to a CSS length. `ui/map.css` scales the unit to the available space. */
 export const lengthOf = (units: number): string => `calc(${Math.round(units * 1000) / 1000} * var(--unit))`;
