@@ -41,7 +41,7 @@ Examples:
   $ go test ./...
 `,
     )
-    .action(assets);
+    .action(createAssets);
 }
 
 interface EnvtestAssetsFlags {
@@ -50,7 +50,7 @@ interface EnvtestAssetsFlags {
   readonly latency?: number;
 }
 
-async function assets(dir: string, { kubernetesVersion, latency }: EnvtestAssetsFlags): Promise<void> {
+async function createAssets(dir: string, { kubernetesVersion, latency }: EnvtestAssetsFlags): Promise<void> {
   requirePosixShell("mockube envtest-assets");
   const folder = path.resolve(dir);
   // This relative path works both from this file and from dist/bundle/.

@@ -14,7 +14,7 @@ import { addAuditFlags } from "./audit.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
 import { watchForMissingDefaultClass } from "./default-class-notice.js";
 import { addClusterFlags, anonymousAccessWarning, type ClusterFlags } from "./flags.js";
-import { programsOf } from "./images.js";
+import { createPrograms } from "./images.js";
 import { withPools } from "./node-pools.js";
 import { warn } from "./print.js";
 
@@ -78,7 +78,7 @@ async function exec(
       strict: flags.strict,
       containers: flags.containers,
       placeholderSecrets: flags.placeholderSecrets,
-      programs: programsOf(flags),
+      programs: createPrograms(flags),
       authorization,
       anonymousAuth: flags.anonymousAuth,
       clock,

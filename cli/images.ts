@@ -17,7 +17,7 @@ export interface ImageFlags {
   readonly image?: ImageModules;
 }
 
-function imageFlag(text: string, before: ImageModules = {}): ImageModules {
+function parseImageFlag(text: string, before: ImageModules = {}): ImageModules {
   const [, name, file] = /^([^=]+)=(.+)$/.exec(text) ?? [];
   if (!name) throw new InvalidArgumentError("expected NAME=FILE: --image example.com/shop=shop.js");
   const full = path.resolve(file);
@@ -30,7 +30,7 @@ export const addImageFlag = (command: Command): Command =>
     new Option(
       "--image <name=file>",
       "run this JavaScript module in containers that use the image; can be repeated",
-    ).argParser(imageFlag),
+    ).argParser(parseImageFlag),
   );
 
 /** Maps each running container's module URL to a function that fails the container. */
@@ -45,19 +45,20 @@ const MOCKUBE_FRAME = /[\\/]mockube\.cjs:|[\\/]dist[\\/](?:bundle|cli|cluster)[\
  */
 export function endFailedContainer(error: unknown): boolean {
   const stack = error instanceof Error ? String(error.stack) : "";
-  const isIn = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
+  const isInStack = (url: string): boolean => stack.includes(`${url}:`) || stack.includes(`${fileURLToPath(url)}:`);
   const urls = [...running.keys()];
   const sameContainer = urls.filter((url) => stack.includes(`${url}:`));
   // the module's container has already exited, as when a `pod.signal` listener throws
   if (sameContainer.length === 0 && [...files].some((file) => stack.includes(`${file}?container=`))) return true;
   // all containers of an image share its CommonJS modules
-  const sameModule = sameContainer.length > 0 ? sameContainer : urls.filter((url) => isIn(url.replace(/\?.*/, "")));
+  const sameModule =
+    sameContainer.length > 0 ? sameContainer : urls.filter((url) => isInStack(url.replace(/\?.*/, "")));
   // An error from a module's dependency may name neither the module nor mockube. In that case, fail all running
   // containers.
   const culprits = sameModule.length > 0 || MOCKUBE_FRAME.test(stack) ? sameModule : urls;
   for (const url of culprits) running.get(url)?.(error);
   // an error from a container that has ended is ignored
-  return culprits.length > 0 || [...files].some(isIn);
+  return culprits.length > 0 || [...files].some(isInStack);
 }
 
 const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgram | undefined)?.fetch === "function";
@@ -66,7 +67,7 @@ const isWeb = (value: unknown): value is WebProgram => typeof (value as WebProgr
  * Creates a program that reloads its module for each container. Like a new process, each container gets fresh state and
  * the file's current code.
  */
-function programOf(file: string): PodProgram {
+function createModuleProgram(file: string): PodProgram {
   let containers = 0;
   return async (process, pod) => {
     const url = `${file}?container=${++containers}`;
@@ -88,8 +89,8 @@ function programOf(file: string): PodProgram {
   };
 }
 
-export function programsOf({ image }: ImageFlags): Programs | undefined {
+export function createPrograms({ image }: ImageFlags): Programs | undefined {
   if (!image) return undefined;
   for (const file of Object.values(image)) files.add(file);
-  return Object.fromEntries(Object.entries(image).map(([name, file]) => [name, programOf(file)]));
+  return Object.fromEntries(Object.entries(image).map(([name, file]) => [name, createModuleProgram(file)]));
 }

@@ -78,15 +78,15 @@ function emptiestZone(zones: readonly string[], nodes: readonly Node[]): string 
   return zones.reduce((best, zone) => (count(zone) < count(best) ? zone : best));
 }
 
-function fromFile({ name, zones = ZONES, count: _, ...machine }: NodePool): NodeTemplate {
+function templateFromPool({ name, zones = ZONES, count: _, ...machine }: NodePool): NodeTemplate {
   return { machine: { ...machine, labels: { [POOL]: name, ...machine.labels } }, zones };
 }
 
-async function poolInFile(file: string, pool: string | undefined): Promise<NodeTemplate> {
+async function readPoolTemplate(file: string, pool: string | undefined): Promise<NodeTemplate> {
   const { readNodePools } = await import("../cluster/options/node-pools.js");
   const pools = await readNodePools(file);
   const found = pools.find(({ name }) => name === pool);
-  if (found) return fromFile(found);
+  if (found) return templateFromPool(found);
   const poolNames = pools.map(({ name }) => name).join(", ");
   throw new UserError(
     pool === undefined
@@ -102,7 +102,7 @@ async function addNodes(flags: AddNodeFlags, command: Command): Promise<void> {
     const problems = [...validateCapacity(capacity, "--capacity ")];
     if (problems.length > 0) throw new UserError(problems);
   }
-  const fileTemplate = nodePools === undefined ? undefined : await poolInFile(nodePools, pool);
+  const fileTemplate = nodePools === undefined ? undefined : await readPoolTemplate(nodePools, pool);
   const api = await connect(resolveKubeconfig(command, flags));
   const { items: existing } = (await requireSuccess(api.ask("GET", NODES))) as { items: Node[] };
   const poolNodes = existing.filter(({ metadata }) => metadata.labels?.[POOL] === pool);

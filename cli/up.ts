@@ -26,7 +26,7 @@ import { assertPortFree, type ClusterPage, openPage } from "../ui/server/index.j
 import { addAuditFlags } from "./audit.js";
 import { probePipe, untilBrokenPipe } from "./broken-pipe.js";
 import { addDataFlags, type DataFlags, exportOnExit } from "./data/flags.js";
-import { missingClassesIn } from "./data/storage-classes.js";
+import { findMissingClasses } from "./data/storage-classes.js";
 import { watchForMissingDefaultClass } from "./default-class-notice.js";
 import {
   addClusterFlags,
@@ -42,7 +42,7 @@ import {
   parseNameList,
 } from "./flags.js";
 import { ignoredByExistingCluster, ignoredInMemory } from "./ignored-flags.js";
-import { programsOf } from "./images.js";
+import { createPrograms } from "./images.js";
 import { findLauncher, type Launcher, startDetached } from "./lifecycle/detach.js";
 import type { ClusterStatus, StartReport } from "./lifecycle/types.js";
 import { createLog, LEVELS } from "./log.js";
@@ -265,7 +265,7 @@ async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | u
       etcd: flags.etcdPort === undefined ? undefined : { port: flags.etcdPort },
       fromSnapshot: flags.fromSnapshot,
       publishNodePorts: flags.publishNodeports && warn,
-      publishIngress: ingressOf(flags),
+      publishIngress: ingressOptions(flags),
       dns: { ...dnsSettings(flags), print: (level, line) => printStderr(`[${level.toUpperCase()}] ${line}`) },
       kubernetesVersion: flags.kubernetesVersion,
       environment: flags.environment,
@@ -276,7 +276,7 @@ async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | u
       strict: flags.strict,
       containers: flags.containers,
       placeholderSecrets: flags.placeholderSecrets,
-      programs: programsOf(flags),
+      programs: createPrograms(flags),
       authorization: flags.authorization,
       anonymousAuth: flags.anonymousAuth,
       clock: flags.clock,
@@ -318,13 +318,13 @@ async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | u
       await cluster.stop();
       throw error;
     });
-  status = statusOf(cluster, flags, page, launcher?.log);
+  status = buildStatus(cluster, flags, page, launcher?.log);
   ready.fulfill();
   const report = { status, summary: await summary(cluster, flags, status) };
   if (!launcher) printReport(report, flags, progress, started);
   warn(...notices, ...anonymousAccessWarning(flags));
   warn(...(await ignoredByExistingCluster(command, cluster, flags)));
-  if (flags.from !== undefined) warn(...(await missingClassesIn(cluster)));
+  if (flags.from !== undefined) warn(...(await findMissingClasses(cluster)));
   if (createControllerFilter(controllers ?? true)("persistentvolume"))
     watchForMissingDefaultClass(cluster.informers, "up", warn);
   launcher?.report(report);
@@ -349,7 +349,7 @@ function downCommandLine({ memory, kubeconfig = "", state }: UpFlags): string {
   return state === DEFAULT_STATE ? "mockube down" : `mockube down --state ${quote(state)}`;
 }
 
-function statusOf(cluster: Cluster, flags: UpFlags, page: ClusterPage | undefined, log?: string): ClusterStatus {
+function buildStatus(cluster: Cluster, flags: UpFlags, page: ClusterPage | undefined, log?: string): ClusterStatus {
   const state = flags.memory ? undefined : path.resolve(flags.state);
   return {
     status: "running",
@@ -369,7 +369,10 @@ function statusOf(cluster: Cluster, flags: UpFlags, page: ClusterPage | undefine
   };
 }
 
-function ingressOf({ publishIngress: port, publishIngressTls: tlsPort }: UpFlags): ClusterOptions["publishIngress"] {
+function ingressOptions({
+  publishIngress: port,
+  publishIngressTls: tlsPort,
+}: UpFlags): ClusterOptions["publishIngress"] {
   if (port !== undefined) return { port, tlsPort };
   if (tlsPort !== undefined) throw new UserError("--publish-ingress-tls requires --publish-ingress");
   return undefined;

@@ -37,7 +37,7 @@ export interface InformerChange {
 /** The base class of informers, which manages indexes and handlers. */
 export abstract class IndexedInformer implements Informer {
   protected readonly handlers = new Set<InformerHandler<ApiObject>>();
-  readonly #keysOf = new Map<string, (object: ApiObject) => readonly string[]>();
+  readonly #indexers = new Map<string, (object: ApiObject) => readonly string[]>();
   /** The indexes built so far. Each is built on first use, because most are never queried. */
   readonly #indexes = new Map<string, InformerIndex>();
 
@@ -49,16 +49,16 @@ export abstract class IndexedInformer implements Informer {
   protected abstract entries(): Iterable<readonly [key: string, object: ApiObject]>;
 
   addIndex(name: string, keys: (object: ApiObject) => readonly string[]): void {
-    if (!this.#keysOf.has(name)) this.#keysOf.set(name, keys);
+    if (!this.#indexers.has(name)) this.#indexers.set(name, keys);
   }
 
   byIndex(name: string, key: string): readonly ApiObject[] {
-    const bucket = (this.#indexes.get(name) ?? this.#fill(name)).byKey.get(key);
+    const bucket = (this.#indexes.get(name) ?? this.#buildIndex(name)).byKey.get(key);
     return bucket ? [...bucket.values()] : [];
   }
 
-  #fill(name: string): InformerIndex {
-    const keys = this.#keysOf.get(name);
+  #buildIndex(name: string): InformerIndex {
+    const keys = this.#indexers.get(name);
     if (!keys) throw new Error(`informer of ${this.resource} has no index ${name}`);
     const index = new InformerIndex(keys);
     for (const [key, object] of this.entries()) index.change(key, undefined, object);

@@ -73,18 +73,20 @@ export class OffloadingResourceClient implements ResourceClient {
     const { name = "", resourceVersion } = object.metadata;
     const entry = this.findLargeEntry(namespace, name, options);
     if (!entry || resourceVersion !== String(entry.revision)) return undefined;
-    return this.change(namespace, name, entry, object, { ...options, subresource });
+    return this.writeAsPatch(namespace, name, entry, object, { ...options, subresource });
   }
 
-  async modify(...[namespace, name, change, options = {}]: Parameters<ResourceClient["modify"]>): Promise<ApiObject> {
+  async modify(
+    ...[namespace, name, writeAsPatch, options = {}]: Parameters<ResourceClient["modify"]>
+  ): Promise<ApiObject> {
     for (;;) {
       const entry = this.findLargeEntry(namespace, name, options);
-      if (!entry) return this.inner.modify(namespace, name, change, options);
+      if (!entry) return this.inner.modify(namespace, name, writeAsPatch, options);
       const current = decodeEntry(entry, this.writer.kind());
-      const next = change(current);
+      const next = writeAsPatch(current);
       if (!next || next === current) return current;
       try {
-        return await this.change(namespace, name, entry, next, options);
+        return await this.writeAsPatch(namespace, name, entry, next, options);
       } catch (error) {
         // Retry only if the conflict was caused by a concurrent change.
         if (!isConflict(error) || this.entry(namespace, name)?.revision === entry.revision) throw error;
@@ -132,7 +134,7 @@ export class OffloadingResourceClient implements ResourceClient {
     return entry ? decodeEntry(entry, this.writer.kind()) : response;
   }
 
-  private async change(
+  private async writeAsPatch(
     namespace: string,
     name: string,
     entry: KeyValue,

@@ -3,7 +3,7 @@ import type { LogRequest } from "./log.js";
 /** The actions on the page. */
 export interface Actions {
   /** Shows the details of an object; undefined closes them. */
-  choose(key: string | undefined): void;
+  select(key: string | undefined): void;
   showNamespace(namespace: string): void;
   /** Shows the cluster at a past time, or live if `moment` is undefined. */
   goTo(moment: number | undefined): void;
@@ -12,13 +12,13 @@ export interface Actions {
   setSpeed(speed: number): void;
   /** Streams a container's log. Returns a function that stops the stream. */
   followLog(asked: LogRequest): () => void;
-  ask(name: string, from: string, type: string): void;
+  queryDns(name: string, from: string, type: string): void;
   check(): void;
   hint(): void;
   solution(): void;
   next(): void;
   /** Goes to a task of an exam, counted from 1. */
-  task(number: number): void;
+  goToTask(number: number): void;
   reset(): void;
   finish(): void;
   setLanguage(language: string): void;

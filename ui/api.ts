@@ -3,7 +3,7 @@ import { SOCKET_PROTOCOL } from "./terminal/protocol.js";
 
 export interface PageApi {
   /** Sends a request and returns the response. Throws an Error with the server's message if the request is rejected. */
-  ask<T>(path: string, body?: object): Promise<T>;
+  request<T>(path: string, body?: object): Promise<T>;
   text(path: string, type: string): Promise<string>;
   /** Streams a response line by line, until it ends or the signal is aborted. */
   lines(path: string, signal?: AbortSignal): AsyncIterable<string>;
@@ -34,7 +34,7 @@ export function createPageApi(token: string, base: string): PageApi {
     throw new PageRequestError(message, response.status);
   }
   return {
-    ask: async <T>(path: string, body?: object) =>
+    request: async <T>(path: string, body?: object) =>
       (await get(path, body ? { method: "POST", body: JSON.stringify(body) } : {})).json() as Promise<T>,
     text: async (path, accept) => (await get(path, { headers: { accept } })).text(),
     async *lines(path, signal) {

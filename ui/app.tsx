@@ -8,7 +8,7 @@ import { type HistoryListener, subscribe, whileVisible } from "./follow.js";
 import { ClusterHistory } from "./history/history.js";
 import { createPlayer } from "./history/player.js";
 import { appendReasons, recordedAt } from "./history/wait-reasons.js";
-import { detailsOf } from "./inspect.js";
+import { loadDetails } from "./inspect.js";
 import { createLabActions } from "./lab/actions.js";
 import { FIRST_TAB, terminalTabs } from "./lab/terminals.js";
 import { initialLanguage, presetOf, saveLanguage } from "./language.js";
@@ -50,14 +50,14 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
   /** The language that was set with `--language`. */
   let preset: string | undefined;
   let isRefused = false;
-  let isDrawScheduled = false;
+  let isRenderScheduled = false;
 
   /** Schedules one render for the next animation frame. */
-  function draw(): void {
-    if (isDrawScheduled || signal.aborted) return;
-    isDrawScheduled = true;
+  function scheduleRender(): void {
+    if (isRenderScheduled || signal.aborted) return;
+    isRenderScheduled = true;
     requestAnimationFrame(() => {
-      isDrawScheduled = false;
+      isRenderScheduled = false;
       const focused = document.activeElement as HTMLElement | null;
       render(isRefused ? <Notice text={state.texts.noToken} /> : <Page state={state} actions={actions} />, root);
       // Restore the focus, which an element loses when it is moved.
@@ -71,26 +71,29 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
     if (state.lab && state.lab.course.name !== old.lab?.course.name) {
       // Reset the view when the class moves to another lab, which has different objects and files.
       if (old.lab) state = { ...state, namespace: "", details: undefined };
-      if (hasKit(token)) server.ask<Kit>("/kit").then((kit) => set({ kit }), ignore);
+      if (hasKit(token)) server.request<Kit>("/kit").then((kit) => set({ kit }), ignore);
     }
     const { namespace, details } = state;
     if (token && (namespace !== old.namespace || details?.key !== old.details?.key))
       saveView(token, { namespace, selected: details?.key });
-    draw();
+    scheduleRender();
   }
 
-  const waits = createWaitPoller(server, (reasonLog) => {
+  const pollWaitReasons = createWaitPoller(server, (reasonLog) => {
     const { history } = state;
     set({
-      reasonLog: appendReasons(state.reasonLog, { at: history.changes.at(-1)?.at ?? history.begins, waits: reasonLog }),
+      reasonLog: appendReasons(state.reasonLog, {
+        at: history.changes.at(-1)?.at ?? history.startTime,
+        waits: reasonLog,
+      }),
     });
   });
   const refreshReasons = (): void => {
-    if (state.moment === undefined) waits(state.history.now, namespaceFilter(state), state.texts);
+    if (state.moment === undefined) pollWaitReasons(state.history.now, namespaceFilter(state), state.texts);
   };
   async function inspect(key: string): Promise<void> {
     // If the request fails, keep the previous details.
-    const details = await detailsOf(server, key, state.texts).catch(() => undefined);
+    const details = await loadDetails(server, key, state.texts).catch(() => undefined);
     if (details && state.details?.key === key && JSON.stringify(details) !== JSON.stringify(state.details))
       set({ details });
   }
@@ -118,7 +121,7 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       lab.translate();
       refresh();
     },
-    choose(key) {
+    select(key) {
       if (key === undefined) {
         set({ details: undefined });
         (previousFocus as HTMLElement | null)?.focus();
@@ -139,9 +142,9 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
       set({ moment });
     },
     followLog: (asked) => followLog(server, asked),
-    async ask(name, from, type) {
+    async queryDns(name, from, type) {
       const asked = await server
-        .ask<DnsLookup>(`/mockube/dns/query?${new URLSearchParams({ name, from, type })}`)
+        .request<DnsLookup>(`/mockube/dns/query?${new URLSearchParams({ name, from, type })}`)
         .catch((error: Error) => ({ answers: [], tried: [], rule: error.message }));
       set({ asked: { ...asked, name, from, type } });
     },
@@ -149,29 +152,29 @@ export function startApp(root: HTMLElement, server: PageApi, signal = new AbortC
 
   root.addEventListener("click", (event) => {
     const key = (event.target as Element).closest("[data-choose]")?.getAttribute("data-choose");
-    if (key) actions.choose(key);
+    if (key) actions.select(key);
   });
   document.addEventListener("keydown", (event) => {
     // Escape closes the details, except in the terminal, where programs need that key.
     if (event.key === "Escape" && state.details && !(event.target as Element).closest?.(".terminal"))
-      actions.choose(undefined);
+      actions.select(undefined);
   });
 
   const listener: HistoryListener = {
     begin(history) {
       isRefused = false;
       const { moment } = state;
-      set({ history, isLive: true, moment: moment !== undefined && moment >= history.begins ? moment : undefined });
+      set({ history, isLive: true, moment: moment !== undefined && moment >= history.startTime ? moment : undefined });
       refresh();
     },
     changed() {
-      draw();
+      scheduleRender();
       refresh();
     },
     lost: () => set({ isLive: false }),
     refused() {
       isRefused = true;
-      draw();
+      scheduleRender();
     },
   };
   whileVisible((visible) => void subscribe(server, visible, listener), signal);

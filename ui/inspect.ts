@@ -10,13 +10,13 @@ import type { Texts } from "./texts/index.js";
 const MANAGED_FIELDS = /^ {2}managedFields:\n(?: {2}[- ].*\n)+/m;
 
 /** Resolves to the response, or to undefined if the server rejects the request. */
-const unlessRejected = <T>(answer: Promise<T>): Promise<T | undefined> =>
-  answer.catch((error) => {
+const unlessRejected = <T>(response: Promise<T>): Promise<T | undefined> =>
+  response.catch((error) => {
     if (error instanceof PageRequestError) return undefined;
     throw error;
   });
 
-interface PodAnswer {
+interface PodResponse {
   readonly spec: {
     readonly containers: readonly {
       readonly name: string;
@@ -26,20 +26,20 @@ interface PodAnswer {
   };
 }
 
-const containersOf = ({ spec }: PodAnswer): readonly PodContainer[] =>
+const containersOf = ({ spec }: PodResponse): readonly PodContainer[] =>
   spec.containers.map(({ name, image = "", ports = [] }) => ({
     name,
     image,
     ports: ports.map(({ containerPort, protocol = "TCP" }) => `${containerPort}/${protocol}`),
   }));
 
-export async function detailsOf(server: PageApi, key: string, texts: Texts): Promise<Details> {
+export async function loadDetails(server: PageApi, key: string, texts: Texts): Promise<Details> {
   const path = pathOf(key);
   // Always request the explanation, because even an object that does not exist yet can have one.
   const [why, yaml, pod] = await Promise.all([
-    unlessRejected(server.ask<Explained>(whyPath(key, texts.language))),
+    unlessRejected(server.request<Explained>(whyPath(key, texts.language))),
     path && unlessRejected(server.text(path, "application/yaml")),
-    path && key.startsWith("Pod/") ? unlessRejected(server.ask<PodAnswer>(path)) : undefined,
+    path && key.startsWith("Pod/") ? unlessRejected(server.request<PodResponse>(path)) : undefined,
   ]);
   return {
     key,

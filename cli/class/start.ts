@@ -5,12 +5,12 @@ import { describeError, UserError } from "../../client/user-error.js";
 import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { ClusterOptions } from "../../cluster/index.js";
 import { readUserFile } from "../../cluster/options/text-file.js";
-import { addressOf, isLocal, ownAddresses } from "../../labs/class/address.js";
+import { externalAddresses, isLocal, resolveClassAddress } from "../../labs/class/address.js";
 import { type LabClass, openClass } from "../../labs/class/class.js";
 import { type Handouts, table, writeHandouts } from "../../labs/class/handouts.js";
 import { decodeList } from "../../labs/class/list/encoding.js";
 import { readClassList } from "../../labs/class/list/index.js";
-import { numbered } from "../../labs/class/names.js";
+import { numberedNames } from "../../labs/class/names.js";
 import { sandboxFor } from "../../labs/class/sandbox/index.js";
 import type { OpenSandbox } from "../../labs/class/terminal/laptop.js";
 import { requirePosixShell } from "../../testing/process/posix-shell.js";
@@ -34,7 +34,7 @@ export interface ClassFlags {
   readonly pace: NonNullable<ClusterOptions["pace"]>;
 }
 
-async function namesInFile(file: string, columns: readonly string[] | undefined): Promise<readonly string[]> {
+async function readNamesFile(file: string, columns: readonly string[] | undefined): Promise<readonly string[]> {
   const { text, guessed } = decodeList(await readUserFile(file), file);
   const { names, headings } = readClassList(text, file, columns);
   const details = [...(headings.length > 0 ? [`column ${headings.join(" + ")}`] : []), ...(guessed ? [guessed] : [])];
@@ -43,15 +43,15 @@ async function namesInFile(file: string, columns: readonly string[] | undefined)
   return names;
 }
 
-async function namesOf({
+async function resolveNames({
   learners,
   names,
   namesFile,
   namesColumn,
 }: ClassFlags): Promise<readonly string[] | undefined> {
-  if (namesFile !== undefined) return namesInFile(namesFile, namesColumn);
+  if (namesFile !== undefined) return readNamesFile(namesFile, namesColumn);
   if (namesColumn !== undefined) throw new UserError("--names-column requires --names-file");
-  return names ?? (learners === undefined ? undefined : numbered(learners));
+  return names ?? (learners === undefined ? undefined : numberedNames(learners));
 }
 
 export async function startClass(flags: ClassFlags): Promise<void> {
@@ -59,9 +59,9 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   const startedAt = performance.now();
   const signalled = untilSignal();
   const folder = path.resolve(flags.state);
-  const address = addressOf(flags.host);
+  const address = resolveClassAddress(flags.host);
   const { lab, again, port, language, isLanguageSet, pace } = flags;
-  const names = await namesOf(flags);
+  const names = await resolveNames(flags);
   const progress = await spinner();
   const onProgress = (ready: number, total: number): void =>
     progress.step(`Starting: ${ready} of ${total} clusters are ready`);
@@ -73,7 +73,7 @@ export async function startClass(flags: ClassFlags): Promise<void> {
   try {
     const handouts = await writeHandouts(folder, labClass.learners);
     const seconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-    print(...table(labClass.learners), "", ...summary(labClass, handouts, seconds));
+    print(...table(labClass.learners), "", ...formatSummary(labClass, handouts, seconds));
     for (const { name, error } of labClass.failed)
       warn(`the cluster of ${name} did not start: ${describeError(error)}`);
     if (typeof sandbox === "string")
@@ -94,11 +94,11 @@ async function localSandbox(): Promise<OpenSandbox | string> {
 }
 
 const suggestHostFlags = (): string =>
-  ownAddresses()
+  externalAddresses()
     .map((address) => `--host ${address}`)
     .join(" or ") || "--host ADDRESS";
 
-function summary(
+function formatSummary(
   { lab, url, link, learners }: LabClass,
   { links, kubeconfigs }: Handouts,
   seconds: string,

@@ -44,7 +44,7 @@ export function missingClasses({ claims, sets, volumes, classes }: StorageObject
     );
 }
 
-export async function missingClassesIn({ client }: Pick<Cluster, "client">): Promise<readonly string[]> {
+export async function findMissingClasses({ client }: Pick<Cluster, "client">): Promise<readonly string[]> {
   const list = async <T extends ApiObject>(resource: TypedResource<T>): Promise<readonly T[]> =>
     (await client.resource<T>(resource).list("")).items;
   const [claims, sets, volumes, classes] = await Promise.all([

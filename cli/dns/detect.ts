@@ -67,11 +67,11 @@ function networkManagerUsesDnsmasq({ read, list }: MachineFiles): boolean {
 export function dnsmasqFolder({ read }: MachineFiles): string | undefined {
   const [config, service] = [read("/etc/dnsmasq.conf"), read("/etc/default/dnsmasq")];
   if (config === undefined && service === undefined) return "/etc/dnsmasq.d";
-  const found = [
+  const settings = [
     ...(config ?? "").matchAll(/^\s*conf-dir\s*=\s*(\S+)/gm),
     ...(service ?? "").matchAll(/^\s*CONFIG_DIR\s*=\s*"?([^"\s]+)/gm),
   ];
-  const folders = found
+  const folders = settings
     .map(([, value = ""]) => value.split(","))
     .filter(([, ...suffixes]) => includesOurFile(suffixes));
   return folders[0]?.[0]?.replace(/\/+$/, "");

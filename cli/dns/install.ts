@@ -74,7 +74,7 @@ function runAll(machine: ResolverMachine, commands: CommandLines, done: string):
 }
 
 /** Refuses to replace a file that mockube did not write. */
-export function refuseForeign(machine: ResolverMachine, { files }: Pick<ResolverSetup, "files">): void {
+export function assertNoForeignFiles(machine: ResolverMachine, { files }: Pick<ResolverSetup, "files">): void {
   for (const { file, text } of files) {
     const existing = machine.read(file);
     if (existing === undefined || isWrittenByMockube(existing)) continue;
@@ -91,7 +91,7 @@ export function refuseForeign(machine: ResolverMachine, { files }: Pick<Resolver
  */
 export function install(machine: ResolverMachine, setup: ResolverSetup, retryCommand: string): string[] {
   const { files, commands } = setup;
-  refuseForeign(machine, setup);
+  assertNoForeignFiles(machine, setup);
   const missing = files.filter(({ file, text }) => machine.read(file) !== text);
   if (missing.length === 0) return files.map(({ file }) => `${file} is up to date`);
   for (const { file, text } of missing) changeFile("write", file, retryCommand, () => machine.write(file, text));

@@ -7,7 +7,7 @@ import { integerParser } from "../flags.js";
 import { print, printFile, printStderr } from "../print.js";
 import { addTargetFlags, resolveKubeconfig, type TargetFlags } from "../target.js";
 import { detectMethod, detectResolver, dnsmasqFolder } from "./detect.js";
-import { findInstalled, install, machineAt, refuseForeign, remove } from "./install.js";
+import { assertNoForeignFiles, findInstalled, install, machineAt, remove } from "./install.js";
 import {
   installLocations,
   installScript,
@@ -92,7 +92,7 @@ async function doInstall(command: Command, flags: InstallFlags): Promise<void> {
   const chosen = detectMethod(resolver, machine);
   if ("fault" in chosen) throw new UserError(chosen.fault);
   const setup = planSetup(chosen, responder);
-  refuseForeign(machine, setup);
+  assertNoForeignFiles(machine, setup);
   // remove files left by another method or an older mockube
   const newFiles = new Set(setup.files.map(({ file }) => file));
   const old = findInstalled(machine, installLocations(responder.domain, chosen.folder)).filter(

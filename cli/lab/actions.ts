@@ -8,10 +8,10 @@ import {
   goTo,
   isAtEnd,
   labAfter,
+  loadSession,
   nextHint,
   nextStep,
   restartStep,
-  sessionWith,
   solutions,
   solveStep,
 } from "../../labs/engine/course.js";
@@ -45,7 +45,7 @@ export async function listLabs(language: string, asJson = false): Promise<void> 
 /** Connects to the lab that is running in the current kubeconfig's cluster. */
 export async function connectToLab(flags: TargetFlags, command: Command): Promise<LabSession> {
   const files = resolveKubeconfig(command, flags);
-  return sessionWith(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
+  return loadSession(await connect(files), { ...process.env, KUBECONFIG: files.join(":") });
 }
 
 /**

@@ -1,5 +1,5 @@
 import { labAfter } from "../../labs/engine/course.js";
-import { resultOf } from "../../labs/engine/exam.js";
+import { computeExamResult } from "../../labs/engine/exam.js";
 import { inLanguage, type Lab } from "../../labs/engine/format.js";
 import { phrasesFor } from "../../labs/engine/phrases.js";
 import type { Progress } from "../../labs/engine/progress.js";
@@ -14,7 +14,7 @@ export type StartFlags = Omit<LabOptions, "executable">;
 
 /** Returns the current step, the closing text after the last step, or the result of an exam. */
 async function progressText(lab: Lab, progress: Progress): Promise<readonly string[]> {
-  if (progress.score) return resultText(lab, progress, resultOf(lab, progress));
+  if (progress.score) return resultText(lab, progress, computeExamResult(lab, progress));
   return stepText(lab, progress, lab.steps[progress.step] ? undefined : await labAfter(lab));
 }
 

@@ -88,7 +88,7 @@ export function failureText(
 }
 
 /** Lists the labs that cover the failed tasks, without duplicates. */
-function lessonsOf(steps: ExamResult["steps"], { practise }: LabPhrases): readonly string[] {
+function suggestLessons(steps: ExamResult["steps"], { practise }: LabPhrases): readonly string[] {
   const lessons = new Set(steps.flatMap(({ lesson }) => lesson ?? []));
   return lessons.size === 0
     ? []
@@ -106,7 +106,7 @@ export function resultText(lab: Lab, progress: Pick<Progress, "language">, resul
         renderMarkdown(text).map((line) => `       ${dim(line)}`),
       ),
     ]),
-    ...lessonsOf(steps, phrases),
+    ...suggestLessons(steps, phrases),
     "",
     `${passed ? green(phrases.passed) : red(phrases.notPassed)}: ${phrases.points(points, all, took, minutes, pass)}`,
     "",

@@ -47,21 +47,21 @@ Examples:
 
 async function down(flags: DownFlags, command: Command): Promise<void> {
   const state = path.resolve(flags.state);
-  let found = await findCluster(command, flags);
-  if (flags.delete && !flags.yes && found.status.status !== "absent") {
+  let cluster = await findCluster(command, flags);
+  if (flags.delete && !flags.yes && cluster.status.status !== "absent") {
     if (!isInteractive())
       throw new UserError(
         `cannot ask for confirmation without a terminal: add --yes to delete the cluster in ${state}`,
       );
     await confirm(`Delete the cluster in ${state}, with its volumes and snapshots?`, "nothing was deleted");
-    found = await findCluster(command, flags);
+    cluster = await findCluster(command, flags);
   }
   await waitUntil(async () => {
-    if (found.status.status === "starting") found = await findCluster(command, flags);
-    return found.status.status !== "starting";
+    if (cluster.status.status === "starting") cluster = await findCluster(command, flags);
+    return cluster.status.status !== "starting";
   }, TIMEOUT_MS);
-  if (found.status.status === "absent") return print(`there is no cluster in ${state}`);
-  if (found.status.status !== "stopped") await stop(found);
+  if (cluster.status.status === "absent") return print(`there is no cluster in ${state}`);
+  if (cluster.status.status !== "stopped") await stop(cluster);
   else if (!flags.delete) print("mockube is not running");
   if (flags.delete) await remove(state);
 }

@@ -68,7 +68,7 @@ export async function findAt(access: ServerAccess): Promise<FoundCluster> {
 async function findInFolder(state: string): Promise<FoundCluster> {
   if (!existsSync(path.join(state, "store.db"))) return { status: { status: "absent", state } };
   const record = readProcessFile(state);
-  const access = await accessTo(state, record?.url);
+  const access = await loadAccess(state, record?.url);
   const response = access && (await requestStatus(access).catch(() => undefined));
   const reported = response?.code === 200 ? (response.body as ClusterStatus) : undefined;
   // Compare folders, because a copied state folder still has the original cluster's address and credentials.
@@ -86,7 +86,7 @@ export const isFolderInUse = (state: string): boolean => isStoreLocked(path.join
  * Builds connection settings from the recorded URL. Falls back to the user-editable kubeconfig, because older releases
  * record no URL.
  */
-async function accessTo(state: string, url: string | undefined): Promise<ServerAccess | undefined> {
+async function loadAccess(state: string, url: string | undefined): Promise<ServerAccess | undefined> {
   try {
     const admin = await readAdminCredentials(state);
     return admin && { ...admin, url: url ?? (await readKubeconfig(path.join(state, "kubeconfig"))).url, proxy: false };

@@ -6,7 +6,7 @@ import { releaseMemoryWhenIdle } from "../../cluster/gc-tuning.js";
 import type { NodePool } from "../../cluster/index.js";
 import { IMAGE_MODES, PACES, SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import { type ClusterFlags, containersOption, DEFAULT_STATE, integerParser } from "../flags.js";
-import { addImageFlag, type ImageFlags, programsOf } from "../images.js";
+import { addImageFlag, createPrograms, type ImageFlags } from "../images.js";
 import { createLog, LEVELS } from "../log.js";
 import { dim, print, printStderr } from "../print.js";
 import { untilSignal } from "../signals.js";
@@ -101,7 +101,7 @@ Examples:
     )
     .action(nodes);
 
-async function poolsOf({ count = 3, nodePools, namePrefix }: NodesFlags): Promise<readonly NodePool[]> {
+async function resolvePools({ count = 3, nodePools, namePrefix }: NodesFlags): Promise<readonly NodePool[]> {
   if (nodePools === undefined) return [{ name: namePrefix, count }];
   const { readNodePools } = await import("../../cluster/options/node-pools.js");
   return readNodePools(nodePools);
@@ -110,7 +110,7 @@ async function poolsOf({ count = 3, nodePools, namePrefix }: NodesFlags): Promis
 async function nodes(flags: NodesFlags): Promise<void> {
   const started = performance.now();
   const signalled = untilSignal();
-  const pools = await poolsOf(flags);
+  const pools = await resolvePools(flags);
   const target = await connectTo(flags.kubeconfig, flags.context);
   if (flags.remove) return print(`${await removeNodes(target)} simulated nodes removed`);
   await confirmRealNodes(target, flags.yes === true);
@@ -127,7 +127,7 @@ async function nodes(flags: NodesFlags): Promise<void> {
     pace: flags.pace,
     images: flags.images,
     containerMode: flags.containers,
-    programs: programsOf(flags),
+    programs: createPrograms(flags),
     shortestStopMs: SHORTEST_STOP_MS,
     log: await createLog(flags.logLevel),
     onProgress: progress.step,

@@ -57,15 +57,15 @@ export interface ManualClock extends Clock {
 /** Creates a manual clock that starts at `start`, in milliseconds since the epoch. */
 export function manualClock(start: number): ManualClock {
   let now = start;
-  let armed = 0;
+  let nextOrder = 0;
   // A binary heap ordered by (due, order). Cancelled timers are removed lazily, when they reach the top.
   const heap: ManualTimer[] = [];
   const cancelled = new WeakSet<ManualTimer>();
   /** Timers that do not repeat. */
-  const awaited = new Set<ManualTimer>();
+  const oneShotTimers = new Set<ManualTimer>();
   const scheduled = new Set<ManualTimer>();
-  const leave = (timer: ManualTimer): void => {
-    awaited.delete(timer);
+  const untrack = (timer: ManualTimer): void => {
+    oneShotTimers.delete(timer);
     scheduled.delete(timer);
   };
   const firesBefore = (a: ManualTimer, b: ManualTimer): boolean =>
@@ -97,8 +97,8 @@ export function manualClock(start: number): ManualClock {
   return {
     now: () => now,
     setTimeout(run, ms, repeats): Timer {
-      const timer: ManualTimer = { due: now + Math.max(ms, 0), order: armed++, run };
-      if (!repeats) awaited.add(timer);
+      const timer: ManualTimer = { due: now + Math.max(ms, 0), order: nextOrder++, run };
+      if (!repeats) oneShotTimers.add(timer);
       else if (repeats === "scheduled") scheduled.add(timer);
       push(timer);
       return timer;
@@ -106,13 +106,13 @@ export function manualClock(start: number): ManualClock {
     clearTimeout(timer) {
       if (!timer) return;
       cancelled.add(timer as ManualTimer);
-      leave(timer as ManualTimer);
+      untrack(timer as ManualTimer);
     },
     advance(ms) {
       const until = now + Math.max(ms, 0);
       for (let first = peek(); first && first.due <= until; first = peek()) {
         pop();
-        leave(first);
+        untrack(first);
         now = Math.max(now, first.due);
         first.run();
       }
@@ -122,18 +122,18 @@ export function manualClock(start: number): ManualClock {
       now = Math.max(now, to);
       for (let first = peek(); first && first.due <= to; first = peek()) {
         pop();
-        leave(first);
+        untrack(first);
         first.run();
         await rest();
       }
     },
     next: () => peek()?.due,
     get pending() {
-      return awaited.size > 0;
+      return oneShotTimers.size > 0;
     },
     wanted() {
       let first = Number.POSITIVE_INFINITY;
-      for (const timers of [awaited, scheduled]) for (const { due } of timers) if (due < first) first = due;
+      for (const timers of [oneShotTimers, scheduled]) for (const { due } of timers) if (due < first) first = due;
       return first === Number.POSITIVE_INFINITY ? undefined : first;
     },
   };

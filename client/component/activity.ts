@@ -17,7 +17,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
   let releasing = false;
   // Wakes the waiters if the count is still zero one event loop turn later. The delay lets informer handlers and
   // promises start follow-up work.
-  const check = (): void => {
+  const scheduleIdleCheck = (): void => {
     if (checking || waiting.length === 0) return;
     checking = true;
     setImmediate(() => {
@@ -28,7 +28,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       for (const resolve of wake) resolve();
     });
   };
-  const release = (): void => {
+  const releaseDeferred = (): void => {
     if (releasing || deferred.size === 0 || count > deferred.size) return;
     releasing = true;
     // wait one event loop turn, so that pending handlers and promises can start their work
@@ -49,8 +49,8 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
     },
     end() {
       count--;
-      if (count === 0) check();
-      else release();
+      if (count === 0) scheduleIdleCheck();
+      else releaseDeferred();
     },
     defer(run, withinMs) {
       const timer = setTimeout(() => {
@@ -58,7 +58,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       }, withinMs);
       const entry: Deferred = { run, timer };
       deferred.add(entry);
-      release();
+      releaseDeferred();
     },
     get busy() {
       return count > 0;
@@ -67,7 +67,7 @@ export function createActivity(onWait: () => unknown = () => {}): ActivityTracke
       onWait();
       return new Promise((resolve) => {
         waiting.push(resolve);
-        if (count === 0) check();
+        if (count === 0) scheduleIdleCheck();
       });
     },
   };

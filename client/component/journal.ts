@@ -137,13 +137,14 @@ class ComponentNotes implements DecisionNotes {
   }
 
   *about(object: NamedObject): Iterable<ControllerDecision> {
-    const own =
+    const ownDecisions =
       object.kind === this.kind
         ? this.decisions.get(object.namespace ? `${object.namespace}/${object.name}` : object.name)
         : undefined;
-    if (own) yield* own;
+    if (ownDecisions) yield* ownDecisions;
     for (const decisions of this.decisions.values())
-      if (decisions !== own) for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
+      if (decisions !== ownDecisions)
+        for (const decision of decisions) if (isSameObject(decision.about, object)) yield decision;
   }
 }
 

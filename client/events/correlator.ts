@@ -19,8 +19,8 @@ export interface EventCorrelateResult {
 /** An Event's name, with its count if it occurred more than once. */
 type RepeatedEvent = string | { readonly name: string; readonly count: number };
 
-const nameIn = (seen: RepeatedEvent): string => (typeof seen === "string" ? seen : seen.name);
-const countIn = (seen: RepeatedEvent): number => (typeof seen === "string" ? 1 : seen.count);
+const eventName = (seen: RepeatedEvent): string => (typeof seen === "string" ? seen : seen.name);
+const eventCount = (seen: RepeatedEvent): number => (typeof seen === "string" ? 1 : seen.count);
 
 const joinKey = (...parts: (string | undefined)[]): string => parts.map((part) => part ?? "").join("\u0000");
 
@@ -74,10 +74,10 @@ export class EventCorrelator {
     const before = this.seenEvents.get(key);
     let patch: EventCorrelateResult["patch"];
     if (before) {
-      const count = countIn(before.value) + 1;
+      const count = eventCount(before.value) + 1;
       observed = {
         ...observed,
-        metadata: { ...observed.metadata, name: nameIn(before.value) },
+        metadata: { ...observed.metadata, name: eventName(before.value) },
         firstTimestamp: timestamp(before.time),
         count,
       };
@@ -92,7 +92,7 @@ export class EventCorrelator {
   /** Returns an Event's current name, which may have changed after a name conflict. */
   nameOf(key: Digest): string | undefined {
     const seen = this.seenEvents.get(key);
-    return seen && nameIn(seen.value);
+    return seen && eventName(seen.value);
   }
   /** Records that the Event was stored under a different name. */
   rename(key: Digest, name: string): void {

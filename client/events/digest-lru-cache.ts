@@ -23,12 +23,12 @@ interface DigestLruEntry<V> {
 
 const NONE = -1;
 /**
- * Each slot has `LINKS` consecutive entries in `#links`, at these offsets:
- * - `NEXT`: the next slot in the same hash bucket
+ * Each slot has `LINKS_PER_SLOT` consecutive entries in `#links`, at these offsets:
+ * - `NEXT_IN_BUCKET`: the next slot in the same hash bucket
  * - `OLDER`, `NEWER`: the slot's neighbours in the LRU list
- * - `FIRST`: the first slot of the hash bucket that has the same index as this slot
+ * - `BUCKET_HEAD`: the first slot of the hash bucket that has the same index as this slot
  */
-const [NEXT, OLDER, NEWER, FIRST, LINKS] = [0, 1, 2, 3, 4];
+const [NEXT_IN_BUCKET, OLDER, NEWER, BUCKET_HEAD, LINKS_PER_SLOT] = [0, 1, 2, 3, 4];
 
 /** An LRU cache that takes a quarter of a Map's memory, because a cluster can have tens of thousands of entries. */
 export class DigestLruCache<V> {
@@ -45,7 +45,7 @@ export class DigestLruCache<V> {
   constructor(private readonly limit: number) {}
 
   get(key: Digest): DigestLruEntry<V> | undefined {
-    const slot = this.#find(key);
+    const slot = this.#findSlot(key);
     if (slot === NONE) return undefined;
     this.#unlink(slot);
     this.#linkAsNewest(slot);
@@ -53,7 +53,7 @@ export class DigestLruCache<V> {
   }
 
   set(key: Digest, time: number, value: V): void {
-    let slot = this.#find(key);
+    let slot = this.#findSlot(key);
     if (slot !== NONE) this.#unlink(slot);
     else {
       slot = this.#allocateSlot();
@@ -66,20 +66,20 @@ export class DigestLruCache<V> {
   }
 
   /** Returns the index in `#links` of the head of a key's bucket. */
-  #bucket(key: Digest): number {
-    return (key % (this.#links.length / LINKS)) * LINKS + FIRST;
+  #bucketHeadIndex(key: Digest): number {
+    return (key % (this.#links.length / LINKS_PER_SLOT)) * LINKS_PER_SLOT + BUCKET_HEAD;
   }
 
-  #find(key: Digest): number {
+  #findSlot(key: Digest): number {
     if (this.#links.length === 0) return NONE;
-    let slot = this.#links[this.#bucket(key)];
-    while (slot !== NONE && this.#keys[slot] !== key) slot = this.#links[slot * LINKS + NEXT];
+    let slot = this.#links[this.#bucketHeadIndex(key)];
+    while (slot !== NONE && this.#keys[slot] !== key) slot = this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET];
     return slot;
   }
 
   #addToBucket(slot: number): void {
-    const bucket = this.#bucket(this.#keys[slot]);
-    this.#links[slot * LINKS + NEXT] = this.#links[bucket];
+    const bucket = this.#bucketHeadIndex(this.#keys[slot]);
+    this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET] = this.#links[bucket];
     this.#links[bucket] = slot;
   }
 
@@ -87,41 +87,42 @@ export class DigestLruCache<V> {
   #allocateSlot(): number {
     const size = this.#keys.length;
     if (size < this.limit) {
-      if (size * LINKS === this.#links.length) this.#grow();
+      if (size * LINKS_PER_SLOT === this.#links.length) this.#grow();
       return size;
     }
     const slot = this.#oldest;
     this.#unlink(slot);
-    let link = this.#bucket(this.#keys[slot]);
-    while (this.#links[link] !== slot) link = this.#links[link] * LINKS + NEXT;
-    this.#links[link] = this.#links[slot * LINKS + NEXT];
+    let link = this.#bucketHeadIndex(this.#keys[slot]);
+    while (this.#links[link] !== slot) link = this.#links[link] * LINKS_PER_SLOT + NEXT_IN_BUCKET;
+    this.#links[link] = this.#links[slot * LINKS_PER_SLOT + NEXT_IN_BUCKET];
     return slot;
   }
 
   #grow(): void {
     const before = this.#links;
-    this.#links = new Int16Array(Math.max(8 * LINKS, before.length * 2)).fill(NONE);
+    this.#links = new Int16Array(Math.max(8 * LINKS_PER_SLOT, before.length * 2)).fill(NONE);
     for (let slot = 0; slot < this.#keys.length; slot++) {
-      for (const link of [OLDER, NEWER]) this.#links[slot * LINKS + link] = before[slot * LINKS + link];
+      for (const link of [OLDER, NEWER])
+        this.#links[slot * LINKS_PER_SLOT + link] = before[slot * LINKS_PER_SLOT + link];
       this.#addToBucket(slot);
     }
   }
 
   /** Removes a slot from the LRU list. */
   #unlink(slot: number): void {
-    const older = this.#links[slot * LINKS + OLDER];
-    const newer = this.#links[slot * LINKS + NEWER];
+    const older = this.#links[slot * LINKS_PER_SLOT + OLDER];
+    const newer = this.#links[slot * LINKS_PER_SLOT + NEWER];
     if (older === NONE) this.#oldest = newer;
-    else this.#links[older * LINKS + NEWER] = newer;
+    else this.#links[older * LINKS_PER_SLOT + NEWER] = newer;
     if (newer === NONE) this.#newest = older;
-    else this.#links[newer * LINKS + OLDER] = older;
+    else this.#links[newer * LINKS_PER_SLOT + OLDER] = older;
   }
 
   #linkAsNewest(slot: number): void {
-    this.#links[slot * LINKS + OLDER] = this.#newest;
-    this.#links[slot * LINKS + NEWER] = NONE;
+    this.#links[slot * LINKS_PER_SLOT + OLDER] = this.#newest;
+    this.#links[slot * LINKS_PER_SLOT + NEWER] = NONE;
     if (this.#newest === NONE) this.#oldest = slot;
-    else this.#links[this.#newest * LINKS + NEWER] = slot;
+    else this.#links[this.#newest * LINKS_PER_SLOT + NEWER] = slot;
     this.#newest = slot;
   }
 }

@@ -93,7 +93,7 @@ export function createEventSeriesRecorder(
     const { name: object = "" } = regarding.metadata;
     // Events about cluster-scoped objects are in the default namespace.
     const namespace = regarding.metadata.namespace || "default";
-    const eventOf = (name: string, note: string, since: number): Event => ({
+    const buildEvent = (name: string, note: string, since: number): Event => ({
       apiVersion: "v1",
       kind: "Event",
       metadata: { name, namespace },
@@ -122,7 +122,7 @@ export function createEventSeriesRecorder(
           await events.patch(namespace, name, "application/merge-patch+json", { series });
         } catch (error) {
           if (!isNotFound(error)) throw error;
-          await events.create(namespace, { ...eventOf(name, before.note, before.since), series });
+          await events.create(namespace, { ...buildEvent(name, before.note, before.since), series });
         }
       });
       return;
@@ -130,7 +130,7 @@ export function createEventSeriesRecorder(
     const name = ctx.eventNames(object, now);
     const note = truncateNote(text);
     const written = write(() =>
-      createEvent(events, eventOf(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
+      createEvent(events, buildEvent(name, note, now), name, () => ctx.eventNames(object, ctx.clock.now())),
     );
     const remembered: SeriesRecord = { since: now, note, name, last: now, repeated: false };
     remembered.name = written.then((finalName = name) => {

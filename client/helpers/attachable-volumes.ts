@@ -74,8 +74,8 @@ export function getAttachableVolume(
   volume: PersistentVolume,
   driver: (name: string) => CSIDriver | undefined,
 ): AttachableVolume | undefined {
-  const found = translateToCsi(volume);
-  return found && driver(found.driver)?.spec.attachRequired !== false ? found : undefined;
+  const csiVolume = translateToCsi(volume);
+  return csiVolume && driver(csiVolume.driver)?.spec.attachRequired !== false ? csiVolume : undefined;
 }
 
 /**

@@ -113,12 +113,12 @@ export function createDiskFolders(root: string): DiskFolders {
   return {
     find,
     assign(volume) {
-      const [disk, name, found] = [identifyDisk(volume), nameOf(volume), find(volume)];
-      if (found && (!disk || found.path || disk.isProvisionedAs?.(found.folder))) return found;
+      const [disk, name, location] = [identifyDisk(volume), nameOf(volume), find(volume)];
+      if (location && (!disk || location.path || disk.isProvisionedAs?.(location.folder))) return location;
       if (!disk) throw new Error("the volume has neither a name nor a disk");
       // the name can be taken by a retained disk whose volume had the same name
       const isFree = name !== undefined && readRecord(byFolder(name)) === undefined;
-      const folder = found?.folder ?? (isFree ? name : `disk_${hashOf(disk.key)}`);
+      const folder = location?.folder ?? (isFree ? name : `disk_${hashOf(disk.key)}`);
       record(disk, folder);
       return { folder };
     },

@@ -78,8 +78,8 @@ function identifyPath({ metadata, spec }: PersistentVolume, path: string): DiskI
   // Other provisioners, such as minikube's, may reuse a path. Such a disk counts as provisioned only if the volume is
   // named `pvc-<claim UID>`.
   const key = JSON.stringify(["path", clean, ...nodes.sort()]);
-  const own = `pvc-${spec.claimRef?.uid}`;
-  return metadata.name === own ? { key, isProvisionedAs: (name) => name === own } : { key };
+  const provisionedName = `pvc-${spec.claimRef?.uid}`;
+  return metadata.name === provisionedName ? { key, isProvisionedAs: (name) => name === provisionedName } : { key };
 }
 
 /**
@@ -95,9 +95,9 @@ export function identifyDisk(volume: PersistentVolume): DiskIdentity | undefined
   if (fc) return { key: JSON.stringify(["fc", fc.targetWWNs ?? fc.wwids, fc.lun ?? 0]) };
   const onNode = hostPath ?? local;
   if (onNode) return identifyPath(volume, onNode.path ?? "");
-  const found = translateToCsi(volume);
-  if (!found) return undefined;
-  const { driver, handle } = found;
+  const csiVolume = translateToCsi(volume);
+  if (!csiVolume) return undefined;
+  const { driver, handle } = csiVolume;
   const provisioned = NAME_IN_HANDLE.get(driver)?.exec(handle)?.[1];
   if (provisioned) return identifyByName(driver, provisioned);
   return {

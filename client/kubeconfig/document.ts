@@ -47,14 +47,14 @@ export function openKubeconfig(text: string): KubeconfigDocument {
     config: () => readEntries(document),
     put(name, item, field, value) {
       const items = list(name);
-      const at = find(items, item);
-      if (at < 0) items.add(node({ name: item, [field]: value }));
-      else (items.items[at] as YAMLMap).set(field, node(value));
+      const index = find(items, item);
+      if (index < 0) items.add(node({ name: item, [field]: value }));
+      else (items.items[index] as YAMLMap).set(field, node(value));
     },
     remove(name, item) {
       const items = list(name);
-      const at = find(items, item);
-      if (at >= 0) items.delete(at);
+      const index = find(items, item);
+      if (index >= 0) items.delete(index);
     },
     setCurrent: (context) => root.set("current-context", node(context)),
     text() {

@@ -55,11 +55,11 @@ export function chooseEntryNames(
   { state }: KubeconfigOwner,
   isGone: IsClusterGone,
 ): KubeconfigNames {
-  const own =
+  const existingContext =
     state === undefined
       ? undefined
       : config.contexts.find((context) => readOwnerExtension(context)?.state === state && ownedEntryNames(context));
-  if (own) return ownedEntryNames(own) as KubeconfigNames;
+  if (existingContext) return ownedEntryNames(existingContext) as KubeconfigNames;
   for (let n = 1; ; n++) {
     const name = n === 1 ? NAME : `${NAME}-${n}`;
     if (isNameAvailable(config, name, isGone)) return { context: name, cluster: name, user: adminUserName(name) };

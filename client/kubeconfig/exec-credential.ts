@@ -23,9 +23,9 @@ export interface ExecPlugin {
    * Returns the current credentials. Runs the plugin on the first call and whenever they have expired. Rejects with a
    * CredentialError.
    */
-  issued(): Promise<ExecCredential>;
+  getCredential(): Promise<ExecCredential>;
   /** Reports that the server rejected these credentials, so that they are renewed. */
-  refused(old: ExecCredential): Promise<void>;
+  reportRejected(old: ExecCredential): Promise<void>;
 }
 
 /** Thrown when a plugin yields no credentials. The request has not been sent. */
@@ -69,16 +69,16 @@ export function execPlugin(
     });
     return pending;
   };
-  const issued = async (): Promise<ExecCredential> => {
+  const getCredential = async (): Promise<ExecCredential> => {
     const pending = last;
     const cached = await pending;
     if (cached && cached.expires >= now()) return cached;
     // another call may have run the command meanwhile
-    return last === pending ? renew() : issued();
+    return last === pending ? renew() : getCredential();
   };
   return {
-    issued,
-    async refused(old) {
+    getCredential,
+    async reportRejected(old) {
       if (old === (await last)) await renew();
     },
   };

@@ -75,9 +75,9 @@ async function buildServerAccess({ context, cluster, user }: KubeconfigSelection
 
 /** Source: client-go rest/url_utils.go DefaultServerURL. */
 function parseServerUrl(server: string): string {
-  const whole = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
-  const { protocol, host, pathname, username } = URL.canParse(whole) ? new URL(whole) : ({} as Partial<URL>);
-  if (!host || (whole !== server && pathname !== "/"))
+  const fullUrl = /^[a-z][a-z0-9+.-]*:\/\//i.test(server) ? server : `http://${server}`;
+  const { protocol, host, pathname, username } = URL.canParse(fullUrl) ? new URL(fullUrl) : ({} as Partial<URL>);
+  if (!host || (fullUrl !== server && pathname !== "/"))
     throw new KubeconfigError(`host must be a URL or a host:port pair: "${server}"`);
   if (protocol !== "https:" && protocol !== "http:")
     throw new KubeconfigError(`unsupported protocol scheme "${protocol?.slice(0, -1)}" of the server ${server}`);

@@ -21,7 +21,7 @@ import { createRequestSender, type RestClientOptions, realSleep, type SendReques
 export interface ObjectCache {
   /** Returns the object, if an informer of its resource has it. */
   cached(ref: ResourceRef, namespace: string, name: string): ApiObject | undefined;
-  written(ref: ResourceRef, object: ApiObject): void;
+  cacheWriteResult(ref: ResourceRef, object: ApiObject): void;
 }
 
 export interface RemoteClientOptions extends RestClientOptions {
@@ -116,7 +116,8 @@ class RemoteResourceClient implements ResourceClient {
   /** Sends a write and returns the resulting object, or a Scale for the `scale` subresource. */
   private async write(call: RemoteCall): Promise<ApiObject> {
     const stored = await this.request<ApiObject>(call);
-    if (!call.options?.dryRun && call.subresource !== "scale") this.shared.informers?.written(this.ref, stored);
+    if (!call.options?.dryRun && call.subresource !== "scale")
+      this.shared.informers?.cacheWriteResult(this.ref, stored);
     return stored;
   }
 

@@ -61,7 +61,7 @@ export function createRemoteInformers(server: ApiConnection, options: RemoteInfo
       await Promise.all(refs.map(reflected).map((informer) => informer.synced));
     },
     cached: (ref, namespace, name) => informers.get(gvrKey(ref))?.informer.get(namespace, name),
-    written: (ref, object) => informers.get(gvrKey(ref))?.written(object),
+    cacheWriteResult: (ref, object) => informers.get(gvrKey(ref))?.cacheWriteResult(object),
     reconnect() {
       for (const informer of informers.values()) informer.reconnect();
     },

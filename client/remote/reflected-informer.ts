@@ -54,7 +54,7 @@ export class ReflectedInformer {
     this.informer = new RemoteInformer(selection.ref.resource);
     this.#transform = selection.isLean ? stripManagedFieldSets : unchanged;
     if (!primary) {
-      this.#open(selection.namespace ?? "");
+      this.#startReflector(selection.namespace ?? "");
       return;
     }
     primary.#dependents.push(this);
@@ -69,7 +69,7 @@ export class ReflectedInformer {
   }
 
   /** Caches the result of a write, which often arrives before its watch event. */
-  written(object: ApiObject): void {
+  cacheWriteResult(object: ApiObject): void {
     const { namespace = "", name = "", resourceVersion } = object.metadata;
     const reflector = this.#reflectors.get(this.primary || this.selection.namespace ? namespace : "");
     // if the watch has passed this version, the object may have been deleted since
@@ -90,7 +90,7 @@ export class ReflectedInformer {
     this.informer.stop();
   }
 
-  #open(namespace: string): Reflector {
+  #startReflector(namespace: string): Reflector {
     const { userAgent, report, ...options } = this.options;
     const { ref, labelSelector, fieldSelector } = this.selection;
     const reflector = new Reflector({
@@ -113,7 +113,7 @@ export class ReflectedInformer {
     const namespaces = new Set(objects.filter(counts).map(namespaceOf));
     await Promise.all(
       [...namespaces].map((namespace) =>
-        (this.#reflectors.get(namespace) ?? this.#open(namespace)).synced.catch(() => {}),
+        (this.#reflectors.get(namespace) ?? this.#startReflector(namespace)).synced.catch(() => {}),
       ),
     );
   }

@@ -64,8 +64,8 @@ export function createRequestSender(
   const sendWithRetries = async (request: RestRequest): Promise<unknown> => {
     for (let tries = 0; ; tries++) {
       const isLast = tries === MAX_RETRIES;
-      const lane = request.ref.resource === "events" ? eventLimiter : limiter;
-      const response = await lane(() => send(request)).catch((error: NodeJS.ErrnoException) => {
+      const requestLimiter = request.ref.resource === "events" ? eventLimiter : limiter;
+      const response = await requestLimiter(() => send(request)).catch((error: NodeJS.ErrnoException) => {
         // Retry only reads. A write may have been applied before the connection broke, so only the caller knows whether
         // repeating it is safe.
         if (isLast || request.method !== "GET" || !CONNECTION_RESET_CODES.test(error.code ?? "")) throw error;

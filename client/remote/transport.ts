@@ -68,7 +68,7 @@ export function createTransport(
   const contexts = cachingSecureContext(access);
   const getToken = cachingTokenSource(access);
   const getCertificate = cachingCertificateLoader(access);
-  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.issued() ?? getCertificate();
+  const credentials = (): Promise<ExecCredential | undefined> => access.plugin?.getCredential() ?? getCertificate();
 
   const open = async (
     { host: to, port: at, isSecure }: ProxyEndpoint,
@@ -171,11 +171,11 @@ export function createTransport(
       };
       const response = await send(options, body, signal);
       // Renew the credentials for the next request. If renewal fails, that request reports the error.
-      if (response.statusCode === 401 && issued) await access.plugin?.refused(issued).catch(() => {});
+      if (response.statusCode === 401 && issued) await access.plugin?.reportRejected(issued).catch(() => {});
       return response;
     },
     connect: async () => connect(await credentials(), true),
-    headers: async () => headersFor(await access.plugin?.issued()),
+    headers: async () => headersFor(await access.plugin?.getCredential()),
     close: () => agent.destroy(),
   };
 }

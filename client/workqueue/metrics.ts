@@ -17,7 +17,7 @@ interface QueueMetrics {
 export class WorkQueueMetrics {
   private readonly queues = new Map<string, QueueMetrics>();
 
-  of(name: string): QueueMetrics {
+  forQueue(name: string): QueueMetrics {
     const metrics = this.queues.get(name) ?? {
       adds: 0,
       retries: 0,
@@ -34,12 +34,12 @@ export class WorkQueueMetrics {
       name: string,
       type: MetricFamily["type"],
       help: string,
-      of: (count: QueueMetrics) => number | Histogram,
+      forQueue: (count: QueueMetrics) => number | Histogram,
     ): MetricFamily => ({
       name: `workqueue_${name}`,
       type,
       help: `[ALPHA] ${help}`,
-      samples: [...this.queues].map(([queue, count]) => ({ labels: { name: queue }, value: of(count) })),
+      samples: [...this.queues].map(([queue, count]) => ({ labels: { name: queue }, value: forQueue(count) })),
     });
     return formatMetrics([
       family("adds_total", "counter", "Total number of adds handled by workqueue", ({ adds }) => adds),

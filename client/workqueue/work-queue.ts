@@ -44,7 +44,7 @@ export function createWorkQueue(
   const workers = options.workers ?? 1;
   const backoff = exponentialBackoff(undefined, ctx.longestRetryMs);
   const { batchDelayMs } = options;
-  const metrics = (ctx.queues ?? new WorkQueueMetrics()).of(options.name);
+  const metrics = (ctx.queues ?? new WorkQueueMetrics()).forQueue(options.name);
   /**
    * The keys that need a reconcile, with their enqueue times. Each key counts as one unit of `ctx.activity`. With
    * `batchDelayMs`, the entire batch counts as one.

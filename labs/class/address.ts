@@ -12,7 +12,7 @@ export interface ClassAddress {
 }
 
 /** Lists this machine's external IPv4 addresses. */
-export const ownAddresses = (): readonly string[] =>
+export const externalAddresses = (): readonly string[] =>
   Object.values(os.networkInterfaces()).flatMap((all = []) =>
     all.filter(({ internal, family }) => !internal && family === "IPv4").map(({ address }) => address),
   );
@@ -24,7 +24,7 @@ const isLoopback = (host: string): boolean =>
 export const isLocal = ({ host }: ClassAddress): boolean => isLoopback(host);
 
 /** Determines the listen address for a host. Throws UserError for a wildcard address, which browsers cannot open. */
-export function addressOf(host: string, localAddresses = ownAddresses()): ClassAddress {
+export function resolveClassAddress(host: string, localAddresses = externalAddresses()): ClassAddress {
   if (isUnspecifiedAddress(host)) {
     const choice = localAddresses.length > 0 ? `: --host ${localAddresses.join(", or --host ")}` : "";
     throw new UserError(`the links need an address at which learners can reach this machine${choice}`);

@@ -12,12 +12,12 @@ import { builtInLabs, findByReference, findLab, type Lab, labReference } from ".
 import type { ClassAddress } from "./address.js";
 import { boardRoutes } from "./board.js";
 import { createClassroom } from "./classroom.js";
-import { codesOf } from "./codes.js";
+import { deriveJoinCodes } from "./codes.js";
 import { type ClassRound, enroll, type LearnerAccess } from "./enrollment.js";
-import { type LearnerName, learnersOf } from "./names.js";
-import { portsFor } from "./ports.js";
+import { assignLearnerIds, type LearnerName } from "./names.js";
+import { assignPorts } from "./ports.js";
 import { type Roster, readRoster, writeRoster } from "./roster.js";
-import { finderOf } from "./sites.js";
+import { createSiteFinder } from "./sites.js";
 import type { OpenSandbox } from "./terminal/laptop.js";
 import { createLaptops } from "./terminal/laptops.js";
 
@@ -96,9 +96,9 @@ export async function openClass({
   const names = wanted ?? roster?.names ?? [];
   if (names.length === 0)
     throw new UserError("specify the learners by number, as in --learners 30, or by name, as in --names ana,ben");
-  const all = learnersOf(names);
+  const all = assignLearnerIds(names);
   const lab = await chooseLab(wantedLab, roster, again);
-  const ports = await portsFor(all, port, roster, address.listen);
+  const ports = await assignPorts(all, port, roster, address.listen);
 
   const homes = path.join(folder, "homes");
   const [schedule, preparing] = [createLimiter(MAX_CONCURRENT_CHECKS), createLimiter(MAX_CONCURRENT_SETUPS)];
@@ -126,7 +126,7 @@ export async function openClass({
   const learners = started.map(({ learner }) => learner);
   const failed = enrolled.flatMap(({ name, error }) => (error ? { name, error } : []));
   const token = roster?.token ?? boardToken(randomBytes(24).toString("base64url"));
-  const others = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
+  const absentLearnerPorts = roster?.ports.filter(({ id }) => !learners.some((learner) => learner.id === id)) ?? [];
   const commit = (lab: Lab, round: number): Promise<void> =>
     writeRoster(folder, {
       token,
@@ -134,7 +134,7 @@ export async function openClass({
       lab: labReference(lab),
       round,
       names,
-      ports: [...others, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
+      ports: [...absentLearnerPorts, ...started.map(({ learner: { id }, port }) => ({ id, port }))],
     });
   const classroom = createClassroom({ learners, first, roundFor, commit });
   const stop = (): Promise<void> => {
@@ -144,13 +144,13 @@ export async function openClass({
   try {
     if (learners.length === 0) throw failed[0]?.error;
     // Listen only once the clusters are ready, because pages from the previous run reconnect immediately.
-    const codes = codesOf(started.map((entry) => entry.token));
+    const codes = deriveJoinCodes(started.map((entry) => entry.token));
     const routes = boardRoutes({ token, classroom, learners, enrolled, codes, url });
     const tokens = new Map(codes.map((code, i) => [code, started[i].token]));
     pages = await openPages(
       address.listen,
       ports.pages,
-      finderOf({ token, board: { routes }, learners: started, codes: tokens }),
+      createSiteFinder({ token, board: { routes }, learners: started, codes: tokens }),
     );
     await commit(lab, first.number);
     return {

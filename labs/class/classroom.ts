@@ -50,7 +50,7 @@ export function createClassroom({ learners, first, roundFor, commit }: Classroom
     startLab: (lab, after) =>
       whileStarting(async () => {
         if (after !== round.number) throw new UserError("another lab was started in the meantime");
-        await forEachLearner((learner) => learner.conclude());
+        await forEachLearner((learner) => learner.saveResults());
         // The commit point: nothing is deleted before it, and a restart after it continues with the new lab.
         await commit(lab, after + 1);
         const { laptops } = round;

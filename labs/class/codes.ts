@@ -6,7 +6,7 @@ const ALPHABET = "acdefhjkmnprtwxy34679";
 const LENGTH = 6;
 
 /** Derives a stable, unique join code from each token. */
-export function codesOf(tokens: readonly string[]): readonly string[] {
+export function deriveJoinCodes(tokens: readonly string[]): readonly string[] {
   const taken = new Set<string>();
   return tokens.map((token) => {
     for (let round = 0; ; round++) {
@@ -24,7 +24,7 @@ export function codesOf(tokens: readonly string[]): readonly string[] {
 }
 
 /** Normalizes a code that a learner has typed. */
-export function readCode(text: string): string {
+export function normalizeCode(text: string): string {
   const characters = text.toLowerCase().replace(/[^a-z0-9]/g, "");
   return `${characters.slice(0, 3)}-${characters.slice(3)}`;
 }

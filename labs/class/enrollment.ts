@@ -25,7 +25,7 @@ export interface Enrollment extends LearnerName {
   /** Starts the cluster. It is emptied first if it is from an earlier round, or with `again`. Never rejects. */
   join(round: ClassRound, again?: boolean): Promise<void>;
   /** Ends a running exam, and saves the results. Throws if they cannot be written. */
-  conclude(): Promise<void>;
+  saveResults(): Promise<void>;
   /** Waits for the learner's pending requests, then stops the cluster. Pages wait for the next `join`. */
   leave(): Promise<void>;
   /** Returns the learner's page. A teacher's access counts neither as a visit nor as help used. */
@@ -103,7 +103,7 @@ export async function enroll(seat: EnrollmentSeat, currentRound: number): Promis
       transition = undefined;
       endTransition();
     },
-    async conclude() {
+    async saveResults() {
       // a cluster that the learner has broken must not hold up the class
       if (notebook.now.hasCome) await running?.finishExam().catch(() => {});
       if (running) await notebook.save();

@@ -7,14 +7,14 @@ import { type Cluster, type ClusterOptions, startCluster } from "../../cluster/i
 import { SHORTEST_STOP_MS } from "../../cluster/options/index.js";
 import type { Kit } from "../../ui/class/state.js";
 import { learnerToken } from "../../ui/class/tokens.js";
-import { pageToken, siteOfCluster } from "../../ui/server/index.js";
+import { createClusterSite, pageToken } from "../../ui/server/index.js";
 import type { PageSite } from "../../ui/server/site.js";
 import { finishExam, restartStep } from "../engine/course.js";
-import { type Progress, stepIn } from "../engine/progress.js";
+import { type Progress, parseStep } from "../engine/progress.js";
 import { labRoutes } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import type { ClassAddress } from "./address.js";
-import { clampCount, filesOf, type Lesson, openLesson } from "./lesson.js";
+import { clampCount, type Lesson, openLesson, readLabFiles } from "./lesson.js";
 import type { LearnerName } from "./names.js";
 import { type Notebook, recordCheck, recordExam, recordStep } from "./notes.js";
 import { recordingExam, recordingHelp, recordingLanguage } from "./recording.js";
@@ -106,8 +106,8 @@ async function withLab(
     void notebook.change((notes, now) =>
       recordStep(notes, { step: clampCount(step, lesson.lab.steps.length), begun: clampCount(begun) }, now),
     );
-  const onConfigMap = (object: Parameters<typeof stepIn>[0]): void => {
-    const found = stepIn(object);
+  const onConfigMap = (object: Parameters<typeof parseStep>[0]): void => {
+    const found = parseStep(object);
     if (found) noteStep(found);
   };
   const unsubscribe = cluster.informers.informer(CONFIG_MAPS).handle({ add: onConfigMap, update: onConfigMap });
@@ -121,7 +121,7 @@ async function withLab(
     await laptop?.restoreKubeconfig();
     return restarted;
   };
-  const pages = siteOfCluster(cluster, {
+  const pages = createClusterSite(cluster, {
     ...labRoutes({
       session,
       reset,
@@ -132,7 +132,7 @@ async function withLab(
     "GET kit": async (): Promise<Kit> => ({
       learner: learner.name,
       kubeconfig,
-      files: await filesOf(lesson.lab),
+      files: await readLabFiles(lesson.lab),
       language: lesson.language,
       terminal: laptop !== undefined,
     }),

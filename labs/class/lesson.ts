@@ -12,8 +12,8 @@ import {
   firstStep,
   hasStepSnapshot,
   keepProgress,
+  loadProgress,
   type Progress,
-  progressOf,
   snapshotStep,
 } from "../engine/progress.js";
 import { beginStep, type LabSession } from "../engine/steps.js";
@@ -53,8 +53,8 @@ export async function openLesson(
     ...(runAtHome ? { runAtHome } : {}),
     progress: firstStep(lab, files, language),
   };
-  const known = await progressOf(api).catch(() => undefined);
-  if (!known) {
+  const savedProgress = await loadProgress(api).catch(() => undefined);
+  if (!savedProgress) {
     await rm(files, { recursive: true, force: true });
     await copyLabFiles(lab, files);
     await beginStep({ ...fresh, desk: { ...fresh.desk, schedule: preparing } }, 0);
@@ -62,7 +62,7 @@ export async function openLesson(
   const progressSaved = keepProgress(cluster, api);
   return async () => {
     await progressSaved();
-    const { step, prepared, begun, hints, started, finished, score } = await progressOf(api);
+    const { step, prepared, begun, hints, started, finished, score } = await loadProgress(api);
     const progress: Progress = {
       ...fresh.progress,
       step: clampCount(step, lab.steps.length),
@@ -78,7 +78,7 @@ export async function openLesson(
 }
 
 /** Returns the files that learners find in their folder, as text. */
-export async function filesOf({ folder }: Lab): Promise<Kit["files"]> {
+export async function readLabFiles({ folder }: Lab): Promise<Kit["files"]> {
   const files = path.join(folder, "files");
   const names = await readdir(files, { recursive: true }).catch(() => []);
   const read = names.sort().map(async (name) => {

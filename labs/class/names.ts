@@ -9,10 +9,10 @@ export interface LearnerName {
 
 const MAX_NAME_LENGTH = 60;
 
-export const numbered = (count: number): readonly string[] =>
+export const numberedNames = (count: number): readonly string[] =>
   Array.from({ length: count }, (_, i) => `learner-${i + 1}`);
 
-const idOf = (name: string): string =>
+const slugify = (name: string): string =>
   name
     .normalize("NFC")
     .toLowerCase()
@@ -20,19 +20,19 @@ const idOf = (name: string): string =>
     .replace(/^-|-$/g, "");
 
 /** Derives an ID for each name. Throws UserError if a name is invalid or two names have the same ID. */
-export function learnersOf(names: readonly string[]): readonly LearnerName[] {
-  const known = new Map<string, string>();
+export function assignLearnerIds(names: readonly string[]): readonly LearnerName[] {
+  const namesById = new Map<string, string>();
   return names.map((name) => {
-    const id = idOf(name);
+    const id = slugify(name);
     if (id === "") throw new UserError(`${JSON.stringify(name)} is not a valid name: it needs a letter or a digit`);
     if ([...name].length > MAX_NAME_LENGTH)
       throw new UserError(`${JSON.stringify(name)} is too long for a name: the limit is ${MAX_NAME_LENGTH} characters`);
-    const other = known.get(id);
+    const other = namesById.get(id);
     if (other !== undefined)
       throw new UserError(
         `${JSON.stringify(other)} and ${JSON.stringify(name)} are too similar: each learner needs a distinct name`,
       );
-    known.set(id, name);
+    namesById.set(id, name);
     return { name, id };
   });
 }

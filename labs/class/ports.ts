@@ -23,18 +23,18 @@ const isFree = (host: string, port: number): Promise<boolean> =>
  * Assigns ports. Returning learners keep their ports, and new ports are close together so that a firewall can open them
  * as one range.
  */
-export async function portsFor(
+export async function assignPorts(
   learners: readonly LearnerName[],
   wanted: number | undefined,
-  known: Roster | undefined,
+  roster: Roster | undefined,
   host: string,
 ): Promise<ClassPorts> {
-  const pages = wanted ?? known?.port ?? DEFAULT_PORT;
+  const pages = wanted ?? roster?.port ?? DEFAULT_PORT;
   if (pages !== 0 && !(await isFree(host, pages)))
     throw new UserError(
       `port ${pages} is in use: this class may already be running. Otherwise choose another with --port (0 picks a free port)`,
     );
-  const taken = new Map(known?.ports.map(({ id, port }) => [id, port]));
+  const taken = new Map(roster?.ports.map(({ id, port }) => [id, port]));
   const used = new Set(taken.values());
   const clusters: number[] = [];
   let next = pages + 1;

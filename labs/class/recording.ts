@@ -1,7 +1,7 @@
 /** Routes of a learner's page that also record what the learner does, before they respond. */
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { ExamSummary } from "../../ui/lab/state.js";
-import { languageIn } from "../engine/routes.js";
+import { requestedLanguage } from "../engine/routes.js";
 import type { LabSession } from "../engine/steps.js";
 import { type Notebook, recordExam, recordHelp } from "./notes.js";
 
@@ -18,7 +18,7 @@ export const recordingExam = (routes: ControlRoutes, notebook: Notebook): Contro
 export const recordingLanguage = (routes: ControlRoutes, record: (language: string) => void): ControlRoutes => ({
   ...routes,
   "GET lab"(query, body) {
-    const language = languageIn(query);
+    const language = requestedLanguage(query);
     if (language) record(language);
     return routes["GET lab"](query, body);
   },

@@ -20,7 +20,7 @@ const NOT_TEXT = [
  * Puts an apostrophe before text that a spreadsheet would not keep as it is. The library's `escape_formulas` looks only
  * at the first character, and only for formulas. NFKC turns full-width signs and digits into ASCII.
  */
-const asText = (text: string): string =>
+const escapeCell = (text: string): string =>
   NOT_TEXT.some((pattern) => pattern.test(text.normalize("NFKC"))) ? `'${text}` : text;
 
 function cellsOf(record: LabRecord, { csv }: BoardTexts): readonly (string | number | undefined)[] {
@@ -44,5 +44,5 @@ export const resultsCsv = (
       texts.csv.headings,
       ...learners.flatMap(({ name, records }) => records.map((record) => [name, ...cellsOf(record, texts)])),
     ],
-    { bom: true, record_delimiter: "windows", quoted_string: true, cast: { string: asText } },
+    { bom: true, record_delimiter: "windows", quoted_string: true, cast: { string: escapeCell } },
   );

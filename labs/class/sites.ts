@@ -5,9 +5,9 @@
 import { requiredParameter } from "../../server/http/control.js";
 import type { JoinResponse } from "../../ui/class/state.js";
 import { visitToken } from "../../ui/class/tokens.js";
-import { sitesBy } from "../../ui/server/server.js";
+import { createSiteLookup } from "../../ui/server/server.js";
 import type { PageSite, SiteFinder } from "../../ui/server/site.js";
-import { readCode } from "./codes.js";
+import { normalizeCode } from "./codes.js";
 import type { Enrollment } from "./enrollment.js";
 import { createCodeGuard } from "./guard.js";
 
@@ -20,9 +20,9 @@ interface ClassSites {
   readonly codes: ReadonlyMap<string, string>;
 }
 
-export function finderOf({ token, board, learners, codes }: ClassSites): SiteFinder {
+export function createSiteFinder({ token, board, learners, codes }: ClassSites): SiteFinder {
   const guard = createCodeGuard();
-  const find = sitesBy([
+  const find = createSiteLookup([
     [token, () => board],
     ...learners.flatMap(({ learner, token: own }) => [
       [own, () => learner.site(false)] as const,
@@ -35,7 +35,7 @@ export function finderOf({ token, board, learners, codes }: ClassSites): SiteFin
       "POST door": (query): JoinResponse => {
         const waitMs = guard.waitFor(address);
         if (waitMs > 0) return { waitMs };
-        const found = codes.get(readCode(requiredParameter(query, "code")));
+        const found = codes.get(normalizeCode(requiredParameter(query, "code")));
         if (found === undefined) guard.recordFailure(address);
         return found === undefined ? {} : { token: found };
       },

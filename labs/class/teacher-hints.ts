@@ -2,14 +2,14 @@
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import { textsAt } from "../engine/format.js";
-import { languageIn } from "../engine/routes.js";
+import { requestedLanguage } from "../engine/routes.js";
 import { type LabSession, localized } from "../engine/steps.js";
 
 export function withTeacherHints(routes: ControlRoutes, session: () => Promise<LabSession>): ControlRoutes {
   let opened = { begun: 0, count: 0 };
   /** Returns the step's hints, and how many of them the learner or the teacher has opened. */
   async function hintsFor(query: URLSearchParams) {
-    const current = { ...(await session()), language: languageIn(query) };
+    const current = { ...(await session()), language: requestedLanguage(query) };
     const { lab, progress } = current;
     const isLocked = lab.exam !== undefined && progress.finished === 0;
     return {

@@ -130,14 +130,14 @@ async function failuresNow({ checks }: StepDefinition, context: LabCheckContext)
 }
 
 /** Returns the cluster's revision, which grows with every write. */
-const revisionOf = async ({ api }: LabCheckContext): Promise<string> =>
+const fetchRevision = async ({ api }: LabCheckContext): Promise<string> =>
   (await api.ask("GET", "/api/v1/namespaces?limit=1")).body.metadata?.resourceVersion;
 
 /**
  * Polls the checks with backoff for up to `timeoutMs`, and returns those that still fail. Stops early if the cluster
  * has not changed for `quietMs`.
  */
-export async function failuresOf(
+export async function pollChecks(
   step: StepDefinition,
   context: LabCheckContext,
   timeoutMs: number,
@@ -149,7 +149,7 @@ export async function failuresOf(
   for (let pause = MIN_POLL_MS; performance.now() < deadline; pause = Math.min(1.5 * pause, MAX_POLL_MS)) {
     if (await withLimit(desk, () => isDone(step, context))) return [];
     if (quietMs !== undefined) {
-      const revision = await revisionOf(context);
+      const revision = await fetchRevision(context);
       if (revision !== last.revision) last = { revision, since: performance.now() };
       else if (performance.now() - last.since >= quietMs) break;
     }

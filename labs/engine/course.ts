@@ -4,10 +4,10 @@ import { UserError } from "../../client/user-error.js";
 import type { CheckFailure } from "./check.js";
 import { run } from "./commands.js";
 import { isDone, markDone } from "./done.js";
-import { type ExamResult, resultOf } from "./exam.js";
+import { computeExamResult, type ExamResult } from "./exam.js";
 import { builtInLabs, findByReference, type Lab, textsAt } from "./format.js";
 import { phrasesFor } from "./phrases.js";
-import { progressOf, restoreStep, saveProgress } from "./progress.js";
+import { loadProgress, restoreStep, saveProgress } from "./progress.js";
 import { beginStep, type LabSession, localized, prepareStep, scoreNow, stepAt, waitForStep } from "./steps.js";
 
 /** How long a check waits for the cluster to do what the learner asked for. */
@@ -16,38 +16,38 @@ const CHECK_TIMEOUT_MS = 5000;
 const QUIET_MS = 2000;
 
 /** Loads the session of the lab that is running in a cluster. `env` must point kubectl at that cluster. */
-export async function sessionWith(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
-  const progress = await progressOf(api);
+export async function loadSession(api: ClusterApi, env: NodeJS.ProcessEnv): Promise<LabSession> {
+  const progress = await loadProgress(api);
   return { api, progress, lab: await findByReference(progress.lab), desk: { folder: progress.desk, env } };
 }
 
 /** Throws while an exam is in progress, because exams offer no help. */
-function refuseInExam(session: LabSession): void {
+function assertNotInExam(session: LabSession): void {
   if (session.lab.exam && session.progress.finished === 0) throw new UserError(phrasesFor(localized(session)).inExam);
 }
 
 /** Checks the current step, and returns the checks that fail. */
 export async function checkStep(session: LabSession): Promise<readonly CheckFailure[]> {
-  refuseInExam(session);
+  assertNotInExam(session);
   if (!stepAt(session)) throw new UserError(phrasesFor(localized(session)).allDone);
   return waitForStep(session, CHECK_TIMEOUT_MS, QUIET_MS);
 }
 
 /** Reveals the next hint, or repeats the last one. */
 export async function nextHint(session: LabSession): Promise<{ readonly text: string; readonly isLast: boolean }> {
-  refuseInExam(session);
+  assertNotInExam(session);
   const { api, lab, progress } = session;
   const hints = textsAt(lab, localized(session))?.hints ?? [];
-  const at = Math.min(progress.hints, hints.length - 1);
-  const text = hints[at];
+  const index = Math.min(progress.hints, hints.length - 1);
+  const text = hints[index];
   if (text === undefined) throw new UserError(phrasesFor(localized(session)).noHint);
-  await saveProgress(api, { ...progress, hints: at + 1 });
-  return { text, isLast: at === hints.length - 1 };
+  await saveProgress(api, { ...progress, hints: index + 1 });
+  return { text, isLast: index === hints.length - 1 };
 }
 
 /** Returns the current step's solution. After an exam, returns the solutions of all tasks. */
 export function solutions(session: LabSession): readonly { readonly title: string; readonly commands: string }[] {
-  refuseInExam(session);
+  assertNotInExam(session);
   const { lab, progress } = session;
   const steps = lab.steps.map(({ solution }, step) => ({
     title: textsAt(lab, { ...localized(session), step })?.title ?? "",
@@ -96,21 +96,21 @@ export async function goTo(session: LabSession, number: number): Promise<LabSess
 /** Finds the next unfinished lab in course order, wrapping around. */
 export async function labAfter({ name }: Lab): Promise<Lab | undefined> {
   const labs = await builtInLabs();
-  const at = labs.findIndex((lab) => lab.name === name);
-  return [...labs.slice(at + 1), ...labs.slice(0, Math.max(at, 0))].find((lab) => !isDone(lab));
+  const index = labs.findIndex((lab) => lab.name === name);
+  return [...labs.slice(index + 1), ...labs.slice(0, Math.max(index, 0))].find((lab) => !isDone(lab));
 }
 
 /** Ends and scores an exam. If it has already ended, returns the saved result. */
 export async function finishExam(session: LabSession): Promise<ExamResult> {
   const { api, lab } = session;
   if (!lab.exam) throw new UserError(phrasesFor(localized(session)).noExam);
-  if (session.progress.score) return resultOf(lab, localized(session));
+  if (session.progress.score) return computeExamResult(lab, localized(session));
   const progress = {
     ...session.progress,
     finished: session.progress.finished || Date.now(),
     score: await scoreNow(session),
   };
-  const result = resultOf(lab, localized({ ...session, progress }));
+  const result = computeExamResult(lab, localized({ ...session, progress }));
   await saveProgress(api, progress);
   if (result.passed) await markDone(progress);
   return result;
@@ -124,7 +124,7 @@ export async function restartStep(session: LabSession): Promise<LabSession> {
   // Keep the current values of these fields, which may have changed since the snapshot.
   const { lab, desk, language, finished, score } = session.progress;
   const progress = {
-    ...(await progressOf(api)),
+    ...(await loadProgress(api)),
     lab,
     desk,
     language,

@@ -16,7 +16,7 @@ export const minutesLeft = ({ minutes }: Lab, { started }: Progress): number =>
   Math.max(0, minutes - Math.floor((Date.now() - started) / MINUTE_MS));
 
 /** Returns the result of a finished exam, in the learner's language. */
-export function resultOf(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
+export function computeExamResult(lab: Lab, { language, started, finished, score = [] }: Progress): ExamResult {
   const texts = inLanguage(lab, language).steps;
   const steps = lab.steps.map(({ points: of = 1, checks, lesson }, i) => {
     const failed = score[i];

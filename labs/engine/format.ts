@@ -150,7 +150,7 @@ function parseDefinition(text: string): { readonly fields?: LabFields; readonly 
 }
 
 /** Reports the steps and sections that a translation lacks. */
-function* missingIn({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
+function* findMissingTexts({ steps }: Pick<Lab, "steps">, texts: LabTexts): Generator<string> {
   if (texts.steps.length !== steps.length) yield `has ${texts.steps.length} steps, but lab.yaml has ${steps.length}`;
   for (const [i, { checks }] of steps.entries())
     for (const { name } of checks)
@@ -174,7 +174,7 @@ export async function readLab(folder: string): Promise<Lab> {
   if (texts.size === 0) mistakes.push("en.md is missing");
   if (mistakes.length === 0)
     for (const [language, translation] of texts)
-      for (const missing of missingIn(lab, translation)) mistakes.push(`${language}.md: ${missing}`);
+      for (const missing of findMissingTexts(lab, translation)) mistakes.push(`${language}.md: ${missing}`);
   if (mistakes.length > 0)
     throw new UserError([`${folder} is not a valid lab:`, ...mistakes.map((mistake) => `  ${mistake}`)]);
   const { level, minutes, order, exam, steps } = lab;

@@ -54,7 +54,7 @@ const SNAPSHOT = "lab-step";
 /** Caps the step number. Learners can edit the ConfigMap, so its values must not cause huge allocations. */
 const MAX_STEPS = 1000;
 
-export async function progressOf(api: ClusterApi): Promise<Progress> {
+export async function loadProgress(api: ClusterApi): Promise<Progress> {
   const { code, body } = await api.ask("GET", `${COLLECTION_PATH}/${NAME}`);
   if (code === 404)
     throw new UserError(
@@ -83,7 +83,7 @@ function parseProgress(data: Readonly<Record<string, string>>): Progress {
 }
 
 /** Returns the step in the progress ConfigMap, or undefined for any other object. */
-export const stepIn = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
+export const parseStep = ({ metadata, data }: ConfigMap): Pick<Progress, "step" | "begun"> | undefined =>
   metadata.namespace === "kube-system" && metadata.name === NAME
     ? { step: Number(data?.step), begun: Number(data?.begun) }
     : undefined;
@@ -111,7 +111,7 @@ export function keepProgress({ informers }: Pick<Cluster, "informers">, api: Clu
   informers.informer(CONFIG_MAPS).handle({
     delete(object) {
       // if this fails, the next read of the progress reports that it is missing
-      if (stepIn(object)) saved = saveProgress(api, parseProgress(object.data ?? {})).catch(() => {});
+      if (parseStep(object)) saved = saveProgress(api, parseProgress(object.data ?? {})).catch(() => {});
     },
   });
   return () => saved;

@@ -25,7 +25,10 @@ interface LabRouteOptions {
   readonly reset?: (session: LabSession) => Promise<LabSession>;
 }
 
-async function courseOf(session: LabSession, { terminal, after, isLanguageSet }: LabRouteOptions): Promise<LabCourse> {
+async function describeCourse(
+  session: LabSession,
+  { terminal, after, isLanguageSet }: LabRouteOptions,
+): Promise<LabCourse> {
   const { lab } = session;
   const progress = localized(session);
   const { title, intro, steps } = inLanguage(lab, progress.language);
@@ -100,7 +103,7 @@ const solutionText = (session: LabSession): string =>
     .map(({ title, commands }) => (session.lab.exam ? `# ${title}\n${commands}` : commands))
     .join("\n\n");
 
-export const languageIn = (query: URLSearchParams): string | undefined =>
+export const requestedLanguage = (query: URLSearchParams): string | undefined =>
   /^[a-z]{2}$/.exec(query.get("language") ?? "")?.[0];
 
 /** Creates the lab's routes. Responses use the `language` query parameter, which defaults to the lab's language. */
@@ -109,11 +112,11 @@ export function labRoutes(options: LabRouteOptions): ControlRoutes {
   const lastCheck = createLastCheck();
   const session = async (query: URLSearchParams): Promise<LabSession> => ({
     ...(await options.session()),
-    language: languageIn(query),
+    language: requestedLanguage(query),
   });
   async function course(current: LabSession): Promise<LabCourse> {
     const checked = await lastCheck.resultFor(current);
-    return { ...(await courseOf(current, options)), ...(checked ? { checked } : {}) };
+    return { ...(await describeCourse(current, options)), ...(checked ? { checked } : {}) };
   }
   return {
     "GET lab": async (query) => course(await session(query)),

@@ -11,10 +11,10 @@ import { makeFolder } from "../../cluster/state/make-folder.js";
 import { quote } from "../../testing/process/shell-quote.js";
 import { assertPortFree, type ClusterPage, openPage } from "../../ui/server/index.js";
 import { type ShellInvocation, terminalsFor } from "../../ui/server/terminal.js";
-import { labAfter, sessionWith } from "./course.js";
+import { labAfter, loadSession } from "./course.js";
 import { stateFolder } from "./done.js";
 import { copyLabFiles, findLab, type Lab } from "./format.js";
-import { firstStep, keepProgress, type Progress, progressOf, saveProgress } from "./progress.js";
+import { firstStep, keepProgress, loadProgress, type Progress, saveProgress } from "./progress.js";
 import { labRoutes } from "./routes.js";
 import { shellFor } from "./shell.js";
 import { beginStep, type LabSession } from "./steps.js";
@@ -104,7 +104,7 @@ export async function openLab(
     const api = await connect(kubeconfig, true);
     const fresh: LabSession = { api, lab, desk: { folder: desk, env }, progress: firstStep(lab, desk, language) };
     // Progress may be missing if the first start was interrupted.
-    const saved = isNew ? undefined : await progressOf(api).catch(() => undefined);
+    const saved = isNew ? undefined : await loadProgress(api).catch(() => undefined);
     const progress = saved
       ? { ...saved, lab: fresh.progress.lab, desk, language: isLanguageChosen ? language : saved.language }
       : (await beginStep(fresh, 0)).progress;
@@ -116,7 +116,7 @@ export async function openLab(
     page = await openPage(cluster, {
       port: pagePort,
       more: labRoutes({
-        session: () => progressSaved().then(() => sessionWith(api, env)),
+        session: () => progressSaved().then(() => loadSession(api, env)),
         // A resumed lab may have saved a language that was chosen in an earlier run.
         isLanguageSet: isLanguageChosen || progress.language !== language,
         terminal: terminals !== undefined,

@@ -1,6 +1,6 @@
 /** Prepares, starts and checks the steps of a lab, independently of the user interface. */
 import { UserError } from "../../client/user-error.js";
-import { type CheckFailure, failuresOf, type LabCheckContext, recordStart } from "./check.js";
+import { type CheckFailure, type LabCheckContext, pollChecks, recordStart } from "./check.js";
 import { run, withLimit } from "./commands.js";
 import type { Lab, StepDefinition } from "./format.js";
 import { parseGetArgs } from "./get.js";
@@ -63,7 +63,7 @@ export async function waitForStep(
   quietMs?: number,
 ): Promise<readonly CheckFailure[]> {
   const step = stepAt(session);
-  return step ? failuresOf(step, session, timeoutMs, quietMs) : [];
+  return step ? pollChecks(step, session, timeoutMs, quietMs) : [];
 }
 
 /** Scores an exam against the cluster's current state. */
@@ -73,7 +73,7 @@ export async function scoreNow(session: LabSession): Promise<ExamScore> {
   for (const [i, step] of lab.steps.entries())
     score.push(
       progress.prepared.includes(i)
-        ? (await failuresOf(step, atStep(session, i), 0)).map(({ check }) => step.checks.indexOf(check))
+        ? (await pollChecks(step, atStep(session, i), 0)).map(({ check }) => step.checks.indexOf(check))
         : undefined,
     );
   return score;

@@ -22,7 +22,7 @@ interface Section {
 }
 
 /** Splits Markdown at its headings, apart from lines in code blocks. */
-function sectionsOf(text: string): Section[] {
+function splitSections(text: string): Section[] {
   const sections: { depth: number; title: string; lines: string[] }[] = [];
   let isCode = false;
   for (const line of text.split(/\r?\n/)) {
@@ -41,7 +41,7 @@ function sectionsOf(text: string): Section[] {
 export function parseLabTexts(text: string): LabTexts {
   const steps: { title: string; text: string; hints: string[]; why?: string; missing: Map<string, string> }[] = [];
   let [title, intro] = ["", ""];
-  for (const section of sectionsOf(text)) {
+  for (const section of splitSections(text)) {
     const step = steps.at(-1);
     if (section.depth === 1) [title, intro] = [section.title, section.text];
     else if (section.depth === 2)

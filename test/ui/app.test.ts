@@ -5,7 +5,7 @@ import { type PageApi, PageRequestError } from "../../ui/api.js";
 import { startApp } from "../../ui/app.js";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
-import { detailsOf } from "../../ui/inspect.js";
+import { loadDetails } from "../../ui/inspect.js";
 import { Markdown } from "../../ui/lab/markdown.js";
 import type { LabCourse } from "../../ui/lab/state.js";
 import type { PageState } from "../../ui/state.js";
@@ -46,7 +46,7 @@ class FakeServer implements PageApi {
   #tell: ((line: string) => void) | undefined;
   constructor(readonly snapshot: readonly ObjectSummary[]) {}
 
-  ask<T>(path: string): Promise<T> {
+  request<T>(path: string): Promise<T> {
     this.asked.push(path);
     const answer = [...this.answers].find(([start]) => path.startsWith(start))?.[1];
     return answer ? Promise.resolve(answer as T) : Promise.reject(new PageRequestError("there is nothing here", 404));
@@ -304,10 +304,10 @@ it("shows a pod's findings, and its commands that were not really run", async ()
   ];
   const explained = { reasons: [], findings, text: "web-0 waits for nothing", skipped: ["pg_dump was not really run"] };
   const server = {
-    ask: async (path: string) => (path.startsWith("/mockube/why") ? explained : { spec: { containers: [] } }),
+    request: async (path: string) => (path.startsWith("/mockube/why") ? explained : { spec: { containers: [] } }),
     text: async () => "",
   };
-  const of = await detailsOf(server as never, key, en);
+  const of = await loadDetails(server as never, key, en);
   const state = {
     texts: en,
     history: new ClusterHistory({ at: 0, scene: [], changes: [] }),
@@ -369,7 +369,7 @@ describe("a lab on the page", () => {
     onTestFinished(() => void vi.unstubAllGlobals());
     const server = open(front);
     await shown("Do it.");
-    const ask = vi.spyOn(server, "ask").mockRejectedValue(new TypeError("Failed to fetch"));
+    const ask = vi.spyOn(server, "request").mockRejectedValue(new TypeError("Failed to fetch"));
     const resets = () => ask.mock.calls.filter(([path]) => path.startsWith("/lab/reset"));
     const reset = [...page.querySelectorAll("button")].find((button) => button.textContent === "Restart this step");
     reset?.click();

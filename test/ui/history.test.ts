@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
-import { momentsOf } from "../../ui/history/moments.js";
+import { findChangeTimes } from "../../ui/history/moments.js";
 import type { NodeObjectSummary } from "../../ui/history/summary.js";
 
 const node = (name: string, ready = true): NodeObjectSummary => ({ kind: "Node", namespace: "", name, ready });
@@ -31,15 +31,15 @@ describe("the recorded timeline", () => {
   it("survives a JSON round trip", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     history.add([change(10, "a", node("a")), change(20, "b", node("b")), change(30, "a")]);
-    const copy = new ClusterHistory(JSON.parse(JSON.stringify(history.start())));
+    const copy = new ClusterHistory(JSON.parse(JSON.stringify(history.serialize())));
     for (const moment of [5, 10, 20, 30]) expect(names(copy.at(moment))).toBe(names(history.at(moment)));
   });
   it("drops the oldest changes without corrupting later states", () => {
     const history = new ClusterHistory({ at: 0, scene: [], changes: [] });
     for (let i = 1; i <= 20_000; i++) history.add([change(i, `n${i % 7}`, node(`n${i % 7}`, i % 2 === 0))]);
     expect(history.changes.length).toBeLessThanOrEqual(8000);
-    expect(history.begins).toBe(history.changes[0]?.at === undefined ? 0 : history.changes[0].at - 1);
-    expect(history.at(history.begins).size).toBe(7);
+    expect(history.startTime).toBe(history.changes[0]?.at === undefined ? 0 : history.changes[0].at - 1);
+    expect(history.at(history.startTime).size).toBe(7);
     expect(history.at(19_999).get(`Node//n${19_999 % 7}`)).toMatchObject({ ready: false });
   });
   it("steps through changes, skipping Events and hidden namespaces", () => {
@@ -51,6 +51,6 @@ describe("the recorded timeline", () => {
       { at: 500, key: "Pod/kube-system/dns" },
       { at: 900, key: "Pod/default/web" },
     ];
-    expect(momentsOf(changes, (namespace) => namespace !== "kube-system")).toEqual([150, 900]);
+    expect(findChangeTimes(changes, (namespace) => namespace !== "kube-system")).toEqual([150, 900]);
   });
 });

@@ -7,10 +7,10 @@ import {
   summaryKey,
 } from "../../ui/history/summary.js";
 import type { ShownReason } from "../../ui/history/wait-reasons.js";
-import { mapsOf } from "../../ui/model/map/map.js";
-import { policiesIn } from "../../ui/model/policies.js";
+import { layOutMaps } from "../../ui/model/map/map.js";
+import { buildPolicyModels } from "../../ui/model/policies.js";
 import { relatedTo } from "../../ui/model/related.js";
-import { viewModelOf } from "../../ui/model/view-model.js";
+import { buildViewModel } from "../../ui/model/view-model.js";
 
 const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;
@@ -46,7 +46,7 @@ const ofSet = (i: number): PodSummary =>
   pod(`db-${i}`, { owner: summaryKey(SET), claims: [`data-db-${i}`], node: `node-${i}` });
 const NOTHING = { waits: new Map<string, ShownReason>(), toggled: new Set<string>() };
 const sheetsOf = (all: readonly ObjectSummary[], toggled = NOTHING.toggled) => {
-  const { maps } = mapsOf({ model: viewModelOf(snapshotOf(...all), everywhere), ...NOTHING, toggled });
+  const { maps } = layOutMaps({ model: buildViewModel(snapshotOf(...all), everywhere), ...NOTHING, toggled });
   return maps.flatMap(({ bands }) => bands.flatMap(({ sheets }) => sheets));
 };
 const mapOf = (...all: ObjectSummary[]) => {
@@ -62,8 +62,8 @@ const linesOf = ({ tracks }: DrawnMap): string[] =>
       tracks
         .flat()
         .map(
-          ({ line: { from, to, isSilent } }) =>
-            `${from.id.split("/").at(-1)} ${to.id.split("/").at(-1)}${isSilent ? " silent" : ""}`,
+          ({ line: { from, to, isUnready } }) =>
+            `${from.id.split("/").at(-1)} ${to.id.split("/").at(-1)}${isUnready ? " silent" : ""}`,
         ),
     ),
   ].sort();
@@ -263,7 +263,7 @@ describe("the map of a namespace", () => {
       (_, i): ObjectSummary => ({ ...named(`app-${i}`), kind: "Deployment", ready: 0 }),
     );
     const drawn = [1, 2, 3].map((pages) => {
-      const [map] = mapsOf({ model: viewModelOf(snapshotOf(...all), everywhere), ...NOTHING, pages }).maps;
+      const [map] = layOutMaps({ model: buildViewModel(snapshotOf(...all), everywhere), ...NOTHING, pages }).maps;
       return [map?.bands[0]?.sheets.length, map?.hidden];
     });
     expect(drawn).toEqual([
@@ -274,7 +274,7 @@ describe("the map of a namespace", () => {
   });
   it("shows at most 20 namespaces, and counts the rest", () => {
     const pods = Array.from({ length: 30 }, (_, i) => ({ ...pod("web"), namespace: `team-${i}` }));
-    const { maps, hidden } = mapsOf({ model: viewModelOf(snapshotOf(...pods), everywhere), ...NOTHING });
+    const { maps, hidden } = layOutMaps({ model: buildViewModel(snapshotOf(...pods), everywhere), ...NOTHING });
     expect([maps.length, hidden]).toEqual([20, 10]);
   });
   it("stays small with 5,000 pods", () => {
@@ -306,7 +306,7 @@ describe("a NetworkPolicy on the map", () => {
     },
   );
   const found = (policy: PolicySummary) => {
-    const [model] = policiesIn(new Map([...snapshot, [summaryKey(policy), policy]]), everywhere);
+    const [model] = buildPolicyModels(new Map([...snapshot, [summaryKey(policy), policy]]), everywhere);
     return {
       pods: [...(model?.pods ?? [])].map((key) => key.split("/")[2]),
       sources: model?.sources,

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { type ObjectSummary, type PodSummary, summaryKey, type WorkloadSummary } from "../../ui/history/summary.js";
-import { nodesOf } from "../../ui/model/nodes.js";
+import { buildNodeModels } from "../../ui/model/nodes.js";
 import { displayStateOf } from "../../ui/model/pods.js";
 import { type ReasonSummary, summarizeReasons } from "../../ui/model/reasons.js";
-import { podAt, servicesOf } from "../../ui/model/services.js";
-import { groupsOf, waitingIn } from "../../ui/model/workloads.js";
+import { buildServiceModels, podAt } from "../../ui/model/services.js";
+import { buildWorkloadModels, findWaitingKeys } from "../../ui/model/workloads.js";
 import { en } from "../../ui/texts/en.js";
 
 const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
@@ -39,7 +39,7 @@ const claim = (name: string): ObjectSummary => ({
 });
 /** `web: web-0 ready, web-1 missing`. */
 const drawn = (...all: ObjectSummary[]): string[] =>
-  groupsOf(snapshotOf(...all), everywhere).map(
+  buildWorkloadModels(snapshotOf(...all), everywhere).map(
     ({ name, slots }) => `${name}: ${slots.map((slot) => `${slot.name} ${slot.look}`).join(", ")}`,
   );
 
@@ -59,7 +59,7 @@ describe("the Workloads view", () => {
   it("has a slot for each StatefulSet ordinal, and lists retained claims", () => {
     const web = workload("StatefulSet", "web", { wanted: 12, ready: 1, first: 0, claims: ["www"] });
     const own = { owner: summaryKey(web) };
-    const [group] = groupsOf(
+    const [group] = buildWorkloadModels(
       snapshotOf(
         pod("web-10", own),
         pod("web-0", { ...own, claims: ["www-web-0"] }),
@@ -79,7 +79,7 @@ describe("the Workloads view", () => {
     ]);
     // the claim of a missing pod is shown in its slot
     expect(group?.slots[2]?.claims.map(({ name }) => name)).toEqual(["www-web-2"]);
-    expect(group?.kept.map(({ name }) => name)).toEqual(["www-web-12"]);
+    expect(group?.retainedClaims.map(({ name }) => name)).toEqual(["www-web-12"]);
   });
   it("groups pods by their top-level owner", () => {
     const shop = workload("Deployment", "shop", { wanted: 2 });
@@ -115,11 +115,9 @@ describe("the node and Service overview", () => {
       name: "n1",
       ready: true,
     });
-    expect(nodesOf(snapshot, everywhere).map(({ name, pods }) => `${name}: ${pods.map((pod) => pod.name)}`)).toEqual([
-      "n1: ",
-      "n2: b",
-      ": c",
-    ]);
+    expect(
+      buildNodeModels(snapshot, everywhere).map(({ name, pods }) => `${name}: ${pods.map((pod) => pod.name)}`),
+    ).toEqual(["n1: ", "n2: b", ": c"]);
   });
   it("lists a Service's endpoints, and finds a pod by IP", () => {
     const service: ObjectSummary = {
@@ -140,10 +138,9 @@ describe("the node and Service overview", () => {
       ],
     };
     const snapshot = snapshotOf(service, slice, pod("a", { ip: "10.1.0.1" }));
-    expect(servicesOf(snapshot, everywhere)[0]?.answers.map(({ name, ready }) => `${name} ${ready}`)).toEqual([
-      "a true",
-      "b false",
-    ]);
+    expect(buildServiceModels(snapshot, everywhere)[0]?.endpoints.map(({ name, ready }) => `${name} ${ready}`)).toEqual(
+      ["a true", "b false"],
+    );
     expect(podAt(snapshot, "10.1.0.1")).toBe("Pod/default/a");
   });
 });
@@ -163,14 +160,17 @@ describe("the display of pending workloads", () => {
       pod("alone", { ready: false, status: "Pending" }),
       pod("fine"),
     );
-    expect(waitingIn(groupsOf(snapshot, everywhere))).toEqual([
+    expect(findWaitingKeys(buildWorkloadModels(snapshot, everywhere))).toEqual([
       "Deployment/default/b",
       "Deployment/default/c",
       "Pod/default/alone",
     ]);
   });
   it("draws at most 1,000 pod slots", () => {
-    const [group] = groupsOf(snapshotOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })), everywhere);
+    const [group] = buildWorkloadModels(
+      snapshotOf(workload("StatefulSet", "web", { wanted: 2_000_000_000 })),
+      everywhere,
+    );
     expect(group?.slots).toHaveLength(1000);
   });
   it("shows the root cause first, then the rule that blocks other pods", () => {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { keyOf, type ObjectSummary, type PodSummary, parseSummaryKey, summaryKey } from "../../ui/history/summary.js";
-import { ingressesIn } from "../../ui/model/ingresses.js";
+import { buildIngressModels } from "../../ui/model/ingresses.js";
 import { relatedTo } from "../../ui/model/related.js";
-import { relationsOf } from "../../ui/model/relations.js";
-import { volumesIn } from "../../ui/model/volumes.js";
+import { groupByRelation } from "../../ui/model/relations.js";
+import { buildVolumesModel } from "../../ui/model/volumes.js";
 
 const snapshotOf = (...all: ObjectSummary[]) => new Map(all.map((object) => [summaryKey(object), object]));
 const everywhere = () => true;
@@ -61,7 +61,7 @@ describe("the Volumes view", () => {
       pod("web-2", "a", ["www-web-2", "used"]),
     );
     expect(
-      volumesIn(snapshot, everywhere).claims.map(({ claim, condition, pods }) =>
+      buildVolumesModel(snapshot, everywhere).claims.map(({ claim, condition, pods }) =>
         [claim.name, condition, ...pods].join(" "),
       ),
     ).toEqual([
@@ -84,7 +84,7 @@ describe("the Volumes view", () => {
       volume("reserved", "Available", "www-web-2"),
     );
     const loose = (isShown: (namespace: string) => boolean) =>
-      volumesIn(snapshot, isShown).loose.map(({ volume, condition }) => `${volume.name} ${condition}`);
+      buildVolumesModel(snapshot, isShown).unbound.map(({ volume, condition }) => `${volume.name} ${condition}`);
     expect(loose(everywhere).sort()).toEqual(["broken failed", "free free", "old kept", "reserved reserved"]);
     // a volume has no namespace, but its claim had one
     expect(loose((namespace) => namespace === "" || namespace === "shop")).toEqual(["free free"]);
@@ -102,7 +102,7 @@ describe("the Ingress view", () => {
         { from: "*" },
       ],
     };
-    const [model] = ingressesIn(snapshotOf(shop, service("web")), everywhere);
+    const [model] = buildIngressModels(snapshotOf(shop, service("web")), everywhere);
     expect(
       model?.routes.map(({ from, name, isMissing }) => `${from} ${name}${isMissing ? " is missing" : ""}`),
     ).toEqual(["shop.example/ web:80", "shop.example/cart cart:http is missing", "* "]);
@@ -188,7 +188,7 @@ describe("the search for related objects", () => {
     const others = [...relatedTo(limited, key)].filter((relatedKey) => relatedKey !== key).sort();
     const nameOf = (relatedKey: string): string => parseSummaryKey(relatedKey).name;
     expect(
-      relationsOf(limited, key, others)
+      groupByRelation(limited, key, others)
         .map(([relation, keys]) => [relation, ...keys.map(nameOf).sort()].join(" "))
         .join("; "),
     ).toBe(told);

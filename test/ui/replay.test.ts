@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { ClusterHistory, type HistoryChange } from "../../ui/history/history.js";
-import { failuresOf, MAX_MARKS, marksOf } from "../../ui/history/marks.js";
-import { lastSeries, stopsOf } from "../../ui/history/moments.js";
+import { buildMarks, findFailures, MAX_MARKS } from "../../ui/history/marks.js";
+import { lastSeries, timelineStops } from "../../ui/history/moments.js";
 import { createPlayer } from "../../ui/history/player.js";
 import { type ObjectSummary, type PodSummary, summaryKey } from "../../ui/history/summary.js";
 import { appendReasons, reasonsAt, recordedAt } from "../../ui/history/wait-reasons.js";
@@ -173,13 +173,13 @@ describe("the time slider", () => {
       ],
     });
     const isShown = (namespace: string) => namespace !== "other";
-    const stops = stopsOf(history, isShown);
-    const marks = marksOf(stops.length, failuresOf(history, stops, isShown));
+    const stops = timelineStops(history, isShown);
+    const marks = buildMarks(stops.length, findFailures(history, stops, isShown));
     expect(marks.map(({ failed = "" }) => failed)).toEqual(["", "web", "", "", "web", "node-0"]);
   });
   it("limits the number of marks, and keeps the exact position of a failure", () => {
-    const marks = marksOf(8000, new Map([[4321, "web"]]));
+    const marks = buildMarks(8000, new Map([[4321, "web"]]));
     expect(marks).toHaveLength(MAX_MARKS);
-    expect(marks.filter(({ failed }) => failed)).toEqual([{ place: 4321, failed: "web" }]);
+    expect(marks.filter(({ failed }) => failed)).toEqual([{ position: 4321, failed: "web" }]);
   });
 });

@@ -19,7 +19,7 @@ it.each([
     next,
     below: [],
   };
-  const server = { ask: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
+  const server = { request: async () => ({ reasons: [cause], text: "" }) } as unknown as PageApi;
   const told: WaitReasons[] = [];
   const look = createWaitPoller(server, (waits) => void told.push(waits));
   for (let i = 0; i < 3; i++) {

@@ -49,11 +49,11 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
       const name = rawName.replaceAll("_", "-");
       if (!Object.hasOwn(FLAGS, name)) throw new ArgumentError(`unknown flag: --${rawName}`);
       // a boolean flag does not take the next word as its value
-      const found = value ?? (isBooleanFlag(name) ? "true" : rest.shift());
-      if (found === undefined) throw new ArgumentError(`flag needs an argument: --${rawName}`);
-      setFlag(name, found);
+      const flagValue = value ?? (isBooleanFlag(name) ? "true" : rest.shift());
+      if (flagValue === undefined) throw new ArgumentError(`flag needs an argument: --${rawName}`);
+      setFlag(name, flagValue);
     } else if (/^-./.test(arg)) {
-      readShort(arg.slice(1), rest, setFlag);
+      parseShortFlags(arg.slice(1), rest, setFlag);
     } else positionals.push(arg);
   }
   if (positionals.some(Boolean))
@@ -66,7 +66,7 @@ export function readArguments(args: readonly string[]): EnvtestFlags {
 const isBooleanFlag = (name: string): boolean => FLAGS[name] === "true" || FLAGS[name] === "false";
 
 /** Parses short flags. kube-apiserver has only -v and -h. */
-function readShort(
+function parseShortFlags(
   letters: string,
   rest: string[],
   setFlag: (name: string, value: string, shown?: string) => void,

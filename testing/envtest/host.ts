@@ -14,7 +14,7 @@ import { describeIgnoredSettings } from "./ignored-settings.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestStart, readMessages, sendMessage } from "./messages.js";
-import { auditFlagsOf, toClusterOptions } from "./options.js";
+import { toAuditFlags, toClusterOptions } from "./options.js";
 import { whenOrphaned } from "./parent.js";
 import { parsePortRange } from "./port-range.js";
 import { findServingCertFolders, onDefaultNamespaceRead } from "./serving-certs.js";
@@ -27,10 +27,10 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const folders = new Set([etcd.dataDir]);
   const connections = new Set<Socket>();
   let previousRun: Promise<void> = Promise.resolve();
-  let seen = Number.POSITIVE_INFINITY;
+  let namespaceReadAt = Number.POSITIVE_INFINITY;
   onDefaultNamespaceRead(() => {
-    seen = Date.now();
-    for (const connection of connections) sendMessage(connection, { seen });
+    namespaceReadAt = Date.now();
+    for (const connection of connections) sendMessage(connection, { seen: namespaceReadAt });
   });
   etcd.onApiServer((connection) => {
     connections.add(connection);
@@ -52,7 +52,7 @@ export function hostApiServers(etcd: Etcd, warn: (line: string) => void): void {
   const stop = (): void => void end().then(() => process.exit(0));
   process.on("SIGTERM", stop).on("SIGINT", stop);
   const cleanUp = async (): Promise<void> => {
-    const certificates = await findServingCertFolders(seen, Date.now(), folders);
+    const certificates = await findServingCertFolders(namespaceReadAt, Date.now(), folders);
     await end();
     await removeLeftovers([...folders, ...certificates]);
     process.exit(0);
@@ -89,7 +89,7 @@ async function run(
     sendMessage(connection, { folders: [...folders] });
     const enabledControllers = controllers ? controllers.split(",").flatMap((name) => name.trim() || []) : false;
     const verbosity = Number(getFlagValue(flags, "v") ?? 0);
-    const auditFlags = auditFlagsOf(flags, cwd);
+    const auditFlags = toAuditFlags(flags, cwd);
     const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
     audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
     const warnings = describeIgnoredSettings(flags, releaseOf(kubernetesVersion).version);

@@ -42,7 +42,7 @@ export async function toClusterOptions(
   return {
     host: getFlagValue(flags, "bind-address") ?? "127.0.0.1",
     port,
-    certificate: certificateOf(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
+    certificate: loadCertificate(file("tls-cert-file"), file("tls-private-key-file"), file("cert-dir")),
     serviceClusterIPRange: chooseServiceRange(
       (getFlagValue(flags, "service-cluster-ip-range") || "10.0.0.0/24").split(","),
     ),
@@ -65,7 +65,7 @@ export async function toClusterOptions(
 }
 
 /** Extracts the audit log flags. As in kube-apiserver, there is no audit log without a policy. */
-export function auditFlagsOf(flags: EnvtestFlags, cwd: string): AuditFlags | undefined {
+export function toAuditFlags(flags: EnvtestFlags, cwd: string): AuditFlags | undefined {
   const [log, policy] = [getFlagValue(flags, "audit-log-path"), getFlagValue(flags, "audit-policy-file")];
   if (!log || !policy) return undefined;
   const value = (name: string): string => getFlagValue(flags, name) ?? FLAGS[name];
@@ -112,7 +112,7 @@ function chooseServiceRange(cidrs: readonly string[]): string {
  * Loads the serving certificate from the given files, or else from `--cert-dir`. Source: apiserver
  * pkg/server/options/serving.go MaybeDefaultWithSelfSignedCerts.
  */
-function certificateOf(cert?: string, key?: string, dir?: string): ClusterOptions["certificate"] {
+function loadCertificate(cert?: string, key?: string, dir?: string): ClusterOptions["certificate"] {
   if (cert && key) return { cert: readFileSync(cert, "utf8"), key: readFileSync(key, "utf8") };
   if (!dir) return undefined;
   try {

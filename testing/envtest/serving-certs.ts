@@ -33,26 +33,28 @@ const START_MS = 60_000;
 
 /** Whether no other envtest was starting at the same time, judging by other control planes' temporary folders. */
 async function hasNoConcurrentEnvtest(
-  seen: number,
+  namespaceReadAt: number,
   knownFolders: ReadonlySet<string>,
   temporary: string,
   names: readonly string[],
 ): Promise<boolean> {
-  const others = names.filter((name) => CONTROL_PLANE_FOLDER.test(name)).map((name) => path.join(temporary, name));
+  const controlPlaneFolders = names
+    .filter((name) => CONTROL_PLANE_FOLDER.test(name))
+    .map((name) => path.join(temporary, name));
   const creationTimes = await Promise.all(
-    others
+    controlPlaneFolders
       .filter((folder) => !knownFolders.has(folder))
       .map(async (folder) => (await stat(folder).catch(() => undefined))?.birthtimeMs ?? 0),
   );
-  return creationTimes.every((at) => at < seen - START_MS);
+  return creationTimes.every((at) => at < namespaceReadAt - START_MS);
 }
 
 /**
- * Finds the webhook certificate folder of an exited envtest that read the default namespace at time `seen`. Returns
+ * Finds the webhook certificate folder of an exited envtest that read the default namespace at time `namespaceReadAt`. Returns
  * nothing if the folder could belong to another envtest.
  */
 export async function findServingCertFolders(
-  seen: number,
+  namespaceReadAt: number,
   now: number,
   knownFolders: Iterable<string>,
   temporary = os.tmpdir(),
@@ -62,7 +64,11 @@ export async function findServingCertFolders(
   const times = await Promise.all(
     folders.map(async (folder) => (await stat(folder).catch(() => undefined))?.mtimeMs ?? 0),
   );
-  const found = folders.filter((_, at) => times[at] >= seen - LAG_MS && times[at] <= seen + WINDOW_MS);
-  const isUnambiguous = found.length === 1 && now - seen >= TYPICAL_DELAY_MS;
-  return isUnambiguous || (await hasNoConcurrentEnvtest(seen, new Set(knownFolders), temporary, names)) ? found : [];
+  const candidates = folders.filter(
+    (_, at) => times[at] >= namespaceReadAt - LAG_MS && times[at] <= namespaceReadAt + WINDOW_MS,
+  );
+  const isUnambiguous = candidates.length === 1 && now - namespaceReadAt >= TYPICAL_DELAY_MS;
+  return isUnambiguous || (await hasNoConcurrentEnvtest(namespaceReadAt, new Set(knownFolders), temporary, names))
+    ? candidates
+    : [];
 }

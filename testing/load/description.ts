@@ -59,7 +59,7 @@ export async function parseLoadDescription(
   value: unknown,
   origin: { readonly folder: string; readonly name: string },
 ): Promise<LoadDescription> {
-  const spec = fieldsOf(value, "the description", [
+  const spec = parseFields(value, "the description", [
     "name",
     "seed",
     "namespaces",
@@ -78,62 +78,67 @@ export async function parseLoadDescription(
       "load");
   if (typeof name !== "string" || !/^[a-z0-9]([-a-z0-9]{0,48}[a-z0-9])?$/.test(name))
     throw new Error("name: must be at most 50 lowercase letters, digits and dashes");
-  const objects = listOf(spec.objects, "objects");
+  const objects = parseList(spec.objects, "objects");
   if (objects.length === 0) throw new Error("objects: name at least one template");
   return {
     name,
-    seed: numberOf(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
-    namespaces: numberOf(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
-    rounds: spec.rounds === "forever" ? Number.POSITIVE_INFINITY : numberOf(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
-    rate: rateOf(spec),
+    seed: parseNumber(spec.seed ?? 1, "seed", [0, 0xffff_ffff]),
+    namespaces: parseNumber(spec.namespaces ?? 1, "namespaces", [1, 10_000]),
+    rounds:
+      spec.rounds === "forever" ? Number.POSITIVE_INFINITY : parseNumber(spec.rounds ?? 1, "rounds", [1, MAX_COUNT]),
+    rate: parseRate(spec),
     objects: await Promise.all(
-      objects.map((entry, i) => objectsOf(entry, `objects[${i}]`, { name, folder: origin.folder })),
+      objects.map((entry, i) => parseObjects(entry, `objects[${i}]`, { name, folder: origin.folder })),
     ),
   };
 }
 
-function rateOf({ rate, burst, stages }: LoadFields): LoadRate {
-  const ramps = listOf(stages ?? [], "stages").map((stage, i): LoadRamp => {
+function parseRate({ rate, burst, stages }: LoadFields): LoadRate {
+  const ramps = parseList(stages ?? [], "stages").map((stage, i): LoadRamp => {
     const fieldPath = `stages[${i}]`;
-    const { duration, target } = fieldsOf(stage, fieldPath, ["duration", "target"]);
+    const { duration, target } = parseFields(stage, fieldPath, ["duration", "target"]);
     const seconds = typeof duration === "string" ? parseDuration(duration) / 1000 : Number.NaN;
     if (!(seconds > 0)) throw new Error(`${fieldPath}.duration: must be a duration such as 30s or 5m`);
-    return { seconds, target: numberOf(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
+    return { seconds, target: parseNumber(target, `${fieldPath}.target`, [0, MAX_COUNT]) };
   });
   // As in k6, ramps start at a rate of 0 by default.
-  const first = rate ?? (ramps.length > 0 ? 0 : 10);
-  if (typeof first !== "number" || !(first >= 0 && first <= MAX_COUNT) || (first === 0 && ramps.length === 0))
+  const initialRate = rate ?? (ramps.length > 0 ? 0 : 10);
+  if (
+    typeof initialRate !== "number" ||
+    !(initialRate >= 0 && initialRate <= MAX_COUNT) ||
+    (initialRate === 0 && ramps.length === 0)
+  )
     throw new Error("rate: must be a number of requests per second");
-  return { rate: first, burst: numberOf(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
+  return { rate: initialRate, burst: parseNumber(burst ?? 1, "burst", [1, MAX_COUNT]), stages: ramps };
 }
 
-async function objectsOf(
+async function parseObjects(
   value: unknown,
   fieldPath: string,
   { name, folder }: { readonly name: string; readonly folder: string },
 ): Promise<LoadObjects> {
-  const spec = fieldsOf(value, fieldPath, ["count", "scale", "update", "delete", "patch", "template"]);
-  const template = fieldsOf(
+  const spec = parseFields(value, fieldPath, ["count", "scale", "update", "delete", "patch", "template"]);
+  const template = parseFields(
     typeof spec.template === "string" ? await readYamlFile(path.resolve(folder, spec.template)) : spec.template,
     `${fieldPath}.template`,
   );
   const { apiVersion, kind } = template;
   if (typeof apiVersion !== "string" || typeof kind !== "string")
     throw new Error(`${fieldPath}.template: needs an apiVersion and a kind`);
-  const rawMetadata = fieldsOf(template.metadata ?? {}, `${fieldPath}.template.metadata`);
+  const rawMetadata = parseFields(template.metadata ?? {}, `${fieldPath}.template.metadata`);
   const { metadata: kept, ...fields } =
     rawMetadata.uid === undefined ? { ...template, metadata: rawMetadata } : withoutServerFields(template as ApiObject);
   const { namespace: _, ownerReferences: __, ...metadata } = kept as LoadFields;
   const base = String(metadata.name ?? kind.toLowerCase());
-  const remove = shareOf(spec.delete, `${fieldPath}.delete`);
+  const remove = parseShare(spec.delete, `${fieldPath}.delete`);
   if (remove > 1) throw new Error(`${fieldPath}.delete: an object can be deleted only once: use 100% or less`);
-  const labels = { ...fieldsOf(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`), [LOAD_LABEL]: name };
+  const labels = { ...parseFields(metadata.labels ?? {}, `${fieldPath}.template.metadata.labels`), [LOAD_LABEL]: name };
   return {
     apiVersion,
     kind,
-    count: numberOf(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
-    scale: shareOf(spec.scale, `${fieldPath}.scale`),
-    update: shareOf(spec.update, `${fieldPath}.update`),
+    count: parseNumber(spec.count ?? 1, `${fieldPath}.count`, [1, MAX_COUNT]),
+    scale: parseShare(spec.scale, `${fieldPath}.scale`),
+    update: parseShare(spec.update, `${fieldPath}.update`),
     delete: remove,
     template: compile(
       {
@@ -166,28 +171,28 @@ function compile(value: unknown, fieldPath: string): Filler {
   }
 }
 
-/** Checks that a value is an object. If `known` is given, other fields are rejected. */
-function fieldsOf(value: unknown, fieldPath: string, known?: readonly string[]): LoadFields {
+/** Checks that a value is an object. If `allowedFields` is given, other fields are rejected. */
+function parseFields(value: unknown, fieldPath: string, allowedFields?: readonly string[]): LoadFields {
   if (typeof value !== "object" || value === null || Array.isArray(value))
-    throw new Error(`${fieldPath}: needs fields, such as ${known?.at(-1) ?? "kind"}`);
-  const unknownField = known && Object.keys(value).find((key) => !known.includes(key));
+    throw new Error(`${fieldPath}: needs fields, such as ${allowedFields?.at(-1) ?? "kind"}`);
+  const unknownField = allowedFields && Object.keys(value).find((key) => !allowedFields.includes(key));
   if (unknownField !== undefined)
-    throw new Error(`${fieldPath}: unknown field ${unknownField}; valid fields: ${known?.join(", ")}`);
+    throw new Error(`${fieldPath}: unknown field ${unknownField}; valid fields: ${allowedFields?.join(", ")}`);
   return value as LoadFields;
 }
 
-function listOf(value: unknown, fieldPath: string): readonly unknown[] {
+function parseList(value: unknown, fieldPath: string): readonly unknown[] {
   if (!Array.isArray(value)) throw new Error(`${fieldPath}: must be a list`);
   return value;
 }
 
-function numberOf(value: unknown, fieldPath: string, [min, max]: readonly [number, number]): number {
+function parseNumber(value: unknown, fieldPath: string, [min, max]: readonly [number, number]): number {
   if (typeof value !== "number" || !Number.isInteger(value) || value < min || value > max)
     throw new Error(`${fieldPath}: must be a whole number from ${min} to ${max}`);
   return value;
 }
 
-function shareOf(value: unknown, fieldPath: string): number {
+function parseShare(value: unknown, fieldPath: string): number {
   if (value === undefined) return 0;
   const [, percent] = (typeof value === "string" && /^(\d{1,5}(?:\.\d+)?)%$/.exec(value)) || [];
   if (percent === undefined) throw new Error(`${fieldPath}: must be a percentage of the objects, such as 30%`);

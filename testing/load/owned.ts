@@ -27,7 +27,7 @@ export async function listOwnedObjects(
   name: string,
   resources: readonly ResourceDescription[],
 ): Promise<OwnedObject[]> {
-  const found: OwnedObject[] = [];
+  const objects: OwnedObject[] = [];
   for (const resource of [
     NAMESPACES,
     ...resources.filter(({ namespaced, name }) => !namespaced && name !== NAMESPACES.name),
@@ -38,9 +38,9 @@ export async function listOwnedObjects(
     );
     if (code !== 200) throw new UserError(body.message);
     for (const { metadata } of body.items ?? [])
-      found.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
+      objects.push({ path: `${collectionPath(resource)}/${encodeURIComponent(metadata.name)}`, uid: metadata.uid });
   }
-  return found;
+  return objects;
 }
 
 /** Deletes the objects and waits until they are gone. Objects that were recreated under the same name are kept. */

@@ -77,7 +77,7 @@ export function* planLoad(description: LoadDescription, batchSize = BATCH_SIZE):
         const { value: at } = sendTimes.next();
         if (at === undefined) return;
         if (verb === "create") slot.index = ++lastIndex[description.objects.indexOf(slot.objects)];
-        const body = bodyOf(verb, slot, random);
+        const body = buildBody(verb, slot, random);
         slot.exists = verb !== "delete";
         yield {
           at,
@@ -134,7 +134,7 @@ export function distributeSelections(share: number, { from, to }: Range, random:
   });
 }
 
-function bodyOf(verb: LoadVerb, slot: Slot, random: Random): unknown {
+function buildBody(verb: LoadVerb, slot: Slot, random: Random): unknown {
   const { objects, index } = slot;
   if (verb === "create") {
     const object = objects.template(index, random) as { metadata: { name: string }; spec?: { replicas?: unknown } };

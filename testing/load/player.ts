@@ -34,7 +34,7 @@ export async function play(
   // the last in-flight request for each object
   const lastByObject = new Map<string, Promise<void>>();
   // objects that this run could not create
-  const refused = new Set<string>();
+  const failedCreates = new Set<string>();
   let count = 0;
   for await (const request of requests) {
     if (++count % REQUESTS_PER_TURN === 0) await nextTurn();
@@ -50,7 +50,7 @@ export async function play(
     const { object, namespace } = request;
     const before = lastByObject.get(object) ?? lastByObject.get(`/api/v1/namespaces/${namespace}`);
     const sent: Promise<void> = (
-      before ? before.then(() => send(request, options, refused)) : send(request, options, refused)
+      before ? before.then(() => send(request, options, failedCreates)) : send(request, options, failedCreates)
     ).finally(() => {
       inFlight.delete(sent);
       onSlotFree();
@@ -65,12 +65,12 @@ export async function play(
 async function send(
   request: LoadRequest,
   { server, report, created }: LoadPlayerOptions,
-  refused: Set<string>,
+  failedCreates: Set<string>,
 ): Promise<void> {
   const { method, path, type, body, creates, object } = request;
-  if (request.follows && refused.has(object)) {
+  if (request.follows && failedCreates.has(object)) {
     // A deletion is an object's last request, so the entry can be dropped.
-    if (method === "DELETE") refused.delete(object);
+    if (method === "DELETE") failedCreates.delete(object);
     return;
   }
   const isFollowed = creates && request.follows !== undefined;
@@ -85,18 +85,18 @@ async function send(
     const durationMs = performance.now() - startedAt;
     const text = Buffer.concat(chunks).toString();
     report.recordResponse(request, durationMs, code >= 300 ? parseFailure(code, text) : undefined);
-    for (const warning of warningsIn(response.headers.warning)) report.recordWarning(request, warning);
-    if (code >= 300 && isFollowed) refused.add(object);
+    for (const warning of parseWarnings(response.headers.warning)) report.recordWarning(request, warning);
+    if (code >= 300 && isFollowed) failedCreates.add(object);
     if (code === 201 && creates) created?.(request, text);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    if (isFollowed) refused.add(object);
+    if (isFollowed) failedCreates.add(object);
     report.recordResponse(request, performance.now() - startedAt, [code ?? "no answer", message]);
   }
 }
 
 /** Extracts the UTF-8 messages from comma-joined `Warning` headers, such as `299 - "one", 299 - "two"`. */
-const warningsIn = (header = ""): string[] =>
+const parseWarnings = (header = ""): string[] =>
   [...header.matchAll(/299 \S+ "((?:[^"\\]|\\.)*)"/g)].map(([, text]) =>
     Buffer.from(text.replace(/\\(.)/g, "$1"), "latin1").toString(),
   );

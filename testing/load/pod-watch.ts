@@ -54,9 +54,9 @@ export async function watchPods(
       if (version === undefined && isOpen) await sleep(RETRY_MS, undefined, { ref: false });
     }
   };
-  const first = await currentVersion();
-  if (first === undefined) return undefined;
-  void watch(first);
+  const initialVersion = await currentVersion();
+  if (initialVersion === undefined) return undefined;
+  void watch(initialVersion);
   return {
     times,
     async settled(signal) {

@@ -37,7 +37,7 @@ export async function* replay(
   counts: ReplayCounts,
   signal: AbortSignal,
 ): AsyncGenerator<LoadRequest, void> {
-  let first: number | undefined;
+  let firstEventTime: number | undefined;
   let lineNumber = 0;
   let hasText = false;
   let hasEvents = false;
@@ -57,8 +57,8 @@ export async function* replay(
     if (!event) throw new UserError(`${file}, line ${lineNumber}: not a JSON audit event`);
     if (!isPlayable(event)) continue;
     const time = Date.parse(event.requestReceivedTimestamp ?? "");
-    first ??= time;
-    const request = toRequest(event, Math.max(0, time - first) / speed);
+    firstEventTime ??= time;
+    const request = toRequest(event, Math.max(0, time - firstEventTime) / speed);
     counts[request ? "playable" : "incomplete"]++;
     if (request) yield request;
   }

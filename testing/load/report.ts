@@ -19,7 +19,7 @@ interface LoadFailure {
 const MAX_WARNINGS = 20;
 
 export class LoadReport {
-  private readonly all = new Map<string, ResponseCounts>();
+  private readonly countsByOperation = new Map<string, ResponseCounts>();
   private readonly failures = new Map<string, LoadFailure>();
   private readonly warnings = new Set<string>();
   requests = 0;
@@ -43,8 +43,8 @@ export class LoadReport {
     failure?: readonly [reason: string, message: string],
   ): void {
     const key = `${verb} ${resource}`;
-    const counts = this.all.get(key) ?? { verb, resource, latencies: new Latencies(), errors: 0 };
-    this.all.set(key, counts);
+    const counts = this.countsByOperation.get(key) ?? { verb, resource, latencies: new Latencies(), errors: 0 };
+    this.countsByOperation.set(key, counts);
     counts.latencies.add(ms);
     this.requests++;
     if (!failure) return;
@@ -65,7 +65,7 @@ export class LoadReport {
     });
     return {
       seconds: Number(seconds.toFixed(2)),
-      requests: [...this.all.values()].map(({ verb, resource, latencies, errors }) => ({
+      requests: [...this.countsByOperation.values()].map(({ verb, resource, latencies, errors }) => ({
         verb,
         resource,
         ...times(latencies),

@@ -29,7 +29,7 @@ export interface LoadRequest {
 export const MERGE_PATCH = "application/merge-patch+json";
 export const STRATEGIC_PATCH = "application/strategic-merge-patch+json";
 
-export function requestOf(
+export function toLoadRequest(
   { at, verb, objects, name, body }: LoadStep,
   resource: ResourceDescription,
   namespace: string,

@@ -7,7 +7,7 @@ import type { LoadDescription } from "./description.js";
 import { createNamespace, listOwnedObjects, NAMESPACES, type OwnedObject, removeOwned } from "./owned.js";
 import { planLoad } from "./plan.js";
 import { type ReplayCounts, replay } from "./replay.js";
-import { type LoadRequest, requestOf } from "./request.js";
+import { type LoadRequest, toLoadRequest } from "./request.js";
 
 export interface LoadSource {
   readonly requests: Iterable<LoadRequest> | AsyncIterable<LoadRequest>;
@@ -60,7 +60,7 @@ export async function describedSource(
   }
   function* requests(): Generator<LoadRequest, void> {
     for (const step of planLoad(description))
-      yield requestOf(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
+      yield toLoadRequest(step, resources.get(step.objects) as ResourceDescription, namespaces[step.namespace - 1]);
   }
   return { requests: requests(), namespaces: new Set(namespaces), owned, notes: () => [] };
 }

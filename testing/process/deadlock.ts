@@ -21,12 +21,12 @@ export interface BackgroundCommands {
   readonly isSpawning: boolean;
 }
 
-const CHECK_MS = 250;
+const CHECK_INTERVAL_MS = 250;
 /**
  * The number of checks without a heartbeat that indicates a deadlock. This is two seconds, well within the default
  * timeouts of Vitest and Jest.
  */
-const MISSED_CHECKS = 8;
+const MAX_MISSED_CHECKS = 8;
 
 /** Runs `read` and ignores errors, because a process's /proc files vanish when it exits. */
 function tryReadProc<T>(read: () => T): T | undefined {
@@ -102,21 +102,21 @@ export function watchForDeadlocks(thread: string, tests: MessagePort): void {
       return;
     }
     const { port, heartbeats, terminated } = message;
-    let seen = 0;
-    let missed = 0;
+    let lastBeats = 0;
+    let missedChecks = 0;
     const timer = setInterval(() => {
       const beats = Atomics.load(heartbeats, 0);
       if (beats < 0) return clearInterval(timer);
       // Count a missed heartbeat only if the thread is asleep. A thread that is busy or waiting for a CPU is not
       // deadlocked.
-      missed = beats === seen && isSleeping(thread) ? missed + 1 : 0;
-      seen = beats;
-      if (missed < MISSED_CHECKS) return;
+      missedChecks = beats === lastBeats && isSleeping(thread) ? missedChecks + 1 : 0;
+      lastBeats = beats;
+      if (missedChecks < MAX_MISSED_CHECKS) return;
       const command = findSynchronousCommand(thread, background);
       if (command === undefined || !isConnected(processTree(command, awaitedChildrenOf), port)) return;
       Atomics.add(terminated, 0, 1);
       for (const pid of processTree(command, childrenOf)) tryReadProc(() => process.kill(pid, "SIGTERM"));
-      missed = 0;
-    }, CHECK_MS);
+      missedChecks = 0;
+    }, CHECK_INTERVAL_MS);
   });
 }

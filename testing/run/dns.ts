@@ -27,7 +27,7 @@ export function createResolver(
 ): RunResolver {
   const externalAddresses = new Set<string>();
 
-  async function addressesOf(name: string): Promise<string[]> {
+  async function lookUpAddresses(name: string): Promise<string[]> {
     if (name === MACHINE_NAME) return [MACHINE_ADDRESS];
     const found = await lookup(name, { all: true, family: 4 }).catch(() => []);
     for (const { address } of found) externalAddresses.add(address);
@@ -44,7 +44,7 @@ export function createResolver(
       const isForAddress = query?.question.type === TYPE.A || query?.question.type === TYPE.AAAA;
       if (!query || !isForAddress || !isUnknown || search.some((domain) => name.endsWith(`.${domain}`)))
         return clusterResponse;
-      const addresses = (await addressesOf(name)).flatMap((address) => parseAddress(address) ?? []);
+      const addresses = (await lookUpAddresses(name)).flatMap((address) => parseAddress(address) ?? []);
       if (addresses.length === 0) return clusterResponse;
       const answers =
         query.question.type === TYPE.A

@@ -59,7 +59,7 @@ function isCoverable({ path: file, source }: PlacedVolume): boolean {
 }
 
 /** Lists a folder. An unreadable folder, such as /root, counts as empty. */
-function entriesOf(folder: string): Dirent[] {
+function listEntries(folder: string): Dirent[] {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch (error) {
@@ -71,7 +71,7 @@ function entriesOf(folder: string): Dirent[] {
 /** Mirrors a host folder into the new root, except for the `missing` paths and their ancestors. */
 function mirrorHostFolder(root: string, folder: string, missing: readonly string[]): FolderBinding[] {
   mkdirSync(path.join(root, folder), { recursive: true });
-  return entriesOf(folder).flatMap((entry): FolderBinding[] => {
+  return listEntries(folder).flatMap((entry): FolderBinding[] => {
     const file = path.join(folder, entry.name);
     const target = path.join(root, file);
     if (missing.includes(file)) return [];
@@ -108,7 +108,7 @@ function prepareRoot(root: string, requested: readonly PlacedVolume[]): FolderBi
   return [...mirrored, ...volumes.map((volume): FolderBinding => [volume.source, path.join(root, volume.path)])];
 }
 
-const escaped = (file: string): string =>
+const escapeFstabPath = (file: string): string =>
   file.replace(/[\s\\]/g, (char) => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`);
 
 /**
@@ -124,7 +124,7 @@ export function openMounts(
   const [root, list] = [path.join(folder, "mounted"), path.join(folder, "fstab")];
   // Use nofail, because a host file may be deleted before it is mounted.
   const lines = prepareRoot(root, volumes).map(
-    ([source, target]) => `${escaped(source)} ${escaped(target)} none rbind,nofail 0 0\n`,
+    ([source, target]) => `${escapeFstabPath(source)} ${escapeFstabPath(target)} none rbind,nofail 0 0\n`,
   );
   writeFileSync(list, lines.join(""));
   return startNamespaceHolder([

@@ -47,7 +47,7 @@ function createPathResolver(folder: string, names: HostNames): (name: string) =>
 }
 
 /** Resolves a subPath on the host. Its name may be escaped, because the program reaches it through a link or mount. */
-const subPathIn = (volume: string, subPath: string): string =>
+const resolveSubPath = (volume: string, subPath: string): string =>
   hostNamesFor(volume).path(volume, path.posix.resolve("/", subPath));
 
 export const entryExists = (file: string): boolean => lstatSync(file, { throwIfNoEntry: false }) !== undefined;
@@ -104,11 +104,11 @@ export function placeVolumes(folder: string, mounts: readonly RunMount[]): Place
   mkdirSync(path.join(folder, "volumes"));
   return mounts.flatMap((mount, index) => {
     if (mount.kind === "image") return [];
-    const own = volumeFolder(folder, index);
-    if (mount.kind === "file") writeFileSync(own, mount.content);
-    if (mount.kind === "files") writeVolume(own, mount.files);
-    const volumeRoot = mount.kind === "folder" && existsSync(mount.folder) ? mount.folder : own;
-    const source = mount.subPath ? subPathIn(volumeRoot, mount.subPath) : volumeRoot;
+    const localPath = volumeFolder(folder, index);
+    if (mount.kind === "file") writeFileSync(localPath, mount.content);
+    if (mount.kind === "files") writeVolume(localPath, mount.files);
+    const volumeRoot = mount.kind === "folder" && existsSync(mount.folder) ? mount.folder : localPath;
+    const source = mount.subPath ? resolveSubPath(volumeRoot, mount.subPath) : volumeRoot;
     if (!existsSync(source)) mkdirSync(source, { recursive: true });
     return [{ path: path.posix.resolve("/", mount.path), source }];
   });

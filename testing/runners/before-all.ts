@@ -64,9 +64,9 @@ async function runHook(cluster: Cluster | ThreadCluster, hook: () => unknown): P
   return outcome.value;
 }
 
-/** Tracks the clusters of each `beforeAll` hook. `first` provides the unmodified base clusters. */
+/** Tracks the clusters of each `beforeAll` hook. `baseClusters` provides the unmodified base clusters. */
 export function createHookLayers(
-  first: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> },
+  baseClusters: { readonly [name in FixtureName]: BaseClusterCache<object, FixtureClusters[name]> },
 ) {
   const layers = new WeakMap<Suite, HookLayer[]>();
   /** Returns the clusters with all of a suite's hooks applied, or only the hooks that precede `before`. */
@@ -77,7 +77,7 @@ export function createHookLayers(
   ): BaseClusterCache<object, Cluster | ThreadCluster> => {
     const all = [...enclosingSuites(suite)].flatMap((enclosing) => layers.get(enclosing) ?? []);
     const earlier = before ? all.slice(0, all.indexOf(before)) : all;
-    return earlier.findLast((layer) => layer.name === name)?.clusters ?? first[name];
+    return earlier.findLast((layer) => layer.name === name)?.clusters ?? baseClusters[name];
   };
   return {
     clusterFor: <N extends FixtureName>(name: N, options: object, suite: Suite): Promise<FixtureClusters[N]> =>
@@ -90,11 +90,11 @@ export function createHookLayers(
       return {
         /** `options` is undefined if they are computed per test, in which case the first test waits for its cluster. */
         async before(suite: Suite, options: object | undefined): Promise<void> {
-          const own: HookLayer = {
+          const hookLayer: HookLayer = {
             name,
             clusters: createBaseClusterCache(async (clusterOptions: object) => {
-              const fork = await (await latestClusters(name, suite, own).getOrStart(clusterOptions)).fork();
-              const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, own);
+              const fork = await (await latestClusters(name, suite, hookLayer).getOrStart(clusterOptions)).fork();
+              const restoreKubeconfig = pushKubeconfig(fork.kubeconfigFile, hookLayer);
               try {
                 const teardown = await runHook(fork, () => write(hookArgument(name, fork)));
                 if (typeof teardown === "function") teardowns.push(() => runHook(fork, () => teardown()));
@@ -106,9 +106,9 @@ export function createHookLayers(
               return fork;
             }),
           };
-          layer = own;
-          layers.set(suite, [...(layers.get(suite) ?? []), own]);
-          if (options) await own.clusters.getOrStart(options);
+          layer = hookLayer;
+          layers.set(suite, [...(layers.get(suite) ?? []), hookLayer]);
+          if (options) await hookLayer.clusters.getOrStart(options);
         },
         async after(): Promise<void> {
           for (const teardown of teardowns.splice(0)) await teardown();

@@ -31,8 +31,8 @@ const SAMPLE_MS = 100;
  * a `clock` property, and node:test's fake is a bound function.
  */
 function hasFakeTimers(): boolean {
-  const own: object & { readonly name?: string } = Reflect.get(globalThis, "setTimeout") ?? {};
-  return "clock" in own || own.name === "bound #createTimer";
+  const globalSetTimeout: object & { readonly name?: string } = Reflect.get(globalThis, "setTimeout") ?? {};
+  return "clock" in globalSetTimeout || globalSetTimeout.name === "bound #createTimer";
 }
 
 /** Creates a test's failure reporter. `threadAdvice` explains how to use a worker thread cluster with this runner. */

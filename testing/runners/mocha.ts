@@ -15,12 +15,12 @@ type MochaHook = (run: (this: MochaContext) => Promise<void>) => void;
 const START_TIMEOUT_MS = 30_000;
 
 /** Registers a hook under its BDD or TDD name. Mocha provides hooks as globals, so no import is needed. */
-function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
-  const found = names
+function registerHook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
+  const register = names
     .map((name) => (globalThis as unknown as Record<string, MochaHook | undefined>)[name])
     .find((candidate) => typeof candidate === "function");
-  if (!found) throw new Error(`mockube/mocha is for tests that Mocha runs: there is no ${names[0]}() here`);
-  found(run);
+  if (!register) throw new Error(`mockube/mocha is for tests that Mocha runs: there is no ${names[0]}() here`);
+  register(run);
 }
 
 /**
@@ -35,17 +35,17 @@ function hook(names: readonly string[], run: Parameters<MochaHook>[0]): void {
  */
 export const clusterPerTest: ClusterPerTest = createClusterPerTest<MochaContext>({
   before: (run) =>
-    hook(["before", "suiteSetup"], function () {
+    registerHook(["before", "suiteSetup"], function () {
       this.timeout(START_TIMEOUT_MS);
       return run();
     }),
-  after: (run) => hook(["after", "suiteTeardown"], () => run()),
+  after: (run) => registerHook(["after", "suiteTeardown"], () => run()),
   beforeEach: (run) =>
-    hook(["beforeEach", "setup"], function () {
+    registerHook(["beforeEach", "setup"], function () {
       return run(this);
     }),
   afterEach: (run) =>
-    hook(["afterEach", "teardown"], function () {
+    registerHook(["afterEach", "teardown"], function () {
       return run(this);
     }),
   async explain({ currentTest: test }, reporter) {

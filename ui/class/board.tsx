@@ -24,7 +24,7 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   /** Reloads the board. Returns false if the token is invalid. */
   async function refresh(): Promise<boolean> {
     try {
-      const board = await server.ask<Board>("/board");
+      const board = await server.request<Board>("/board");
       set({ board, texts: textsFor(board.language), problem: failure });
     } catch (error) {
       if (error instanceof PageRequestError && error.code === 401) {
@@ -45,17 +45,18 @@ export function startBoard(root: HTMLElement, server: PageApi, signal = new Abor
   const actions: BoardActions = {
     reset({ id, name }) {
       if (confirm(state.texts.sure(name)))
-        void act(server.ask(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
+        void act(server.request(`/board/reset?${new URLSearchParams({ learner: id })}`, {}));
     },
     start({ id, title }) {
       const board = state.board as Board;
       const working = board.learners.filter((learner) => learner.hasCome && !isFinished(learner, board)).length;
       if (!confirm(state.texts.sureToStart(title, working, board.isExam))) return;
       set({ board: { ...board, isStarting: true } });
-      void act(server.ask(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
+      void act(server.request(`/board/start?${new URLSearchParams({ lab: id, round: String(board.round) })}`, {}));
     },
-    retry: () => void act(server.ask("/board/retry", {})),
-    download: () => void act(server.ask<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
+    retry: () => void act(server.request("/board/retry", {})),
+    download: () =>
+      void act(server.request<ResultsFile>("/board/results").then(({ csv }) => saveFile("results.csv", csv))),
   };
   async function poll(): Promise<void> {
     while (!signal.aborted && (document.hidden || (await refresh())))

@@ -36,7 +36,7 @@ const JoinForm = ({ texts, problem, joinWithCode }: JoinFormProps) => (
 
 /** Whether learners can enter here without a link. */
 export const hasJoinPage = (server: PageApi): Promise<boolean> =>
-  server.ask("/door").then(
+  server.request("/door").then(
     () => true,
     () => false,
   );
@@ -49,7 +49,7 @@ export function showJoinPage(root: HTMLElement, server: PageApi, open: (token: s
     render(<JoinForm texts={texts} problem={problem} joinWithCode={(code) => void joinWithCode(code)} />, root);
   async function joinWithCode(code: string): Promise<void> {
     try {
-      const { token, waitMs } = await server.ask<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
+      const { token, waitMs } = await server.request<JoinResponse>(`/door?${new URLSearchParams({ code })}`, {});
       if (token) return open(token);
       if (!waitMs) return draw(texts.wrongCode);
       draw(texts.manyCodes);

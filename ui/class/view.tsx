@@ -1,6 +1,6 @@
 /** The teacher's board, with a row for each learner. */
 import { useState } from "preact/hooks";
-import { inline } from "../lab/markdown.js";
+import { renderInline } from "../lab/markdown.js";
 import { ThemeButton } from "../views/theme.js";
 import type { Board, LearnerRow } from "./state.js";
 import { isFinished, isStuck } from "./stuck.js";
@@ -45,7 +45,7 @@ function LastCheck({ of, board, texts }: Omit<LearnerProps, "actions">) {
     <td>
       <ul>
         {missing.map((message) => (
-          <li key={message}>{inline(message)}</li>
+          <li key={message}>{renderInline(message)}</li>
         ))}
       </ul>
     </td>

@@ -47,7 +47,7 @@ function apply(snapshot: Map<string, ObjectSummary>, changes: readonly HistoryCh
 }
 
 export class ClusterHistory {
-  #begins: number;
+  #startTime: number;
   readonly #first: Map<string, ObjectSummary>;
   readonly #now: Map<string, ObjectSummary>;
   #changes: HistoryChange[];
@@ -55,7 +55,7 @@ export class ClusterHistory {
   #cache: readonly (readonly [moment: number, snapshot: ClusterSnapshot])[] = [];
 
   constructor({ at, scene, changes }: HistoryStart) {
-    this.#begins = at;
+    this.#startTime = at;
     this.#first = new Map(scene);
     this.#now = new Map(scene);
     this.#changes = [...changes];
@@ -63,8 +63,8 @@ export class ClusterHistory {
   }
 
   /** The oldest moment that can be shown. */
-  get begins(): number {
-    return this.#begins;
+  get startTime(): number {
+    return this.#startTime;
   }
   /** The oldest available snapshot. */
   get first(): ClusterSnapshot {
@@ -85,13 +85,13 @@ export class ClusterHistory {
     const old = this.#changes.slice(0, -KEPT_CHANGES);
     this.#changes = this.#changes.slice(-KEPT_CHANGES);
     apply(this.#first, old);
-    this.#begins = old.at(-1)?.at ?? this.#begins;
+    this.#startTime = old.at(-1)?.at ?? this.#startTime;
   }
 
   /** Returns the snapshot at a given time, including changes made at exactly that time. */
   at(moment: number): ClusterSnapshot {
-    const known = this.#cache.find(([at]) => at === moment);
-    if (known) return known[1];
+    const cached = this.#cache.find(([at]) => at === moment);
+    if (cached) return cached[1];
     const snapshot = new Map(this.#first);
     const later = this.#changes.findIndex(({ at }) => at > moment);
     apply(snapshot, later < 0 ? this.#changes : this.#changes.slice(0, later));
@@ -100,7 +100,7 @@ export class ClusterHistory {
   }
 
   /** Serializes the history, for the constructor of a copy. */
-  start(): HistoryStart {
-    return { at: this.#begins, scene: withoutOldEvents(this.#first), changes: this.#changes };
+  serialize(): HistoryStart {
+    return { at: this.#startTime, scene: withoutOldEvents(this.#first), changes: this.#changes };
   }
 }

@@ -9,7 +9,7 @@ export const MAX_MARKS = 60;
 
 export interface SliderMark {
   /** The slider position, as an index into the stops. The position after the last stop is the live view. */
-  readonly place: number;
+  readonly position: number;
   /** The name of an object that started failing at this position. */
   readonly failed?: string;
 }
@@ -21,20 +21,20 @@ function isFailing(object: ObjectSummary | undefined): boolean {
 }
 
 /** Returns the first object that began to fail at each place of the slider. */
-export function failuresOf(
+export function findFailures(
   { first, changes }: ClusterHistory,
   stops: readonly number[],
   isShown: (namespace: string) => boolean,
 ): ReadonlyMap<number, string> {
   const failures = new Map<number, string>();
   const failing = new Map<string, boolean>();
-  let place = 0;
+  let position = 0;
   for (const { at, key, now } of changes) {
-    while (place < stops.length && (stops[place] as number) < at) place++;
+    while (position < stops.length && (stops[position] as number) < at) position++;
     const before = failing.get(key) ?? isFailing(first.get(key));
     const after = isFailing(now);
     if (after !== before) failing.set(key, after);
-    if (now && after && !before && isShown(now.namespace) && !failures.has(place)) failures.set(place, now.name);
+    if (now && after && !before && isShown(now.namespace) && !failures.has(position)) failures.set(position, now.name);
   }
   return failures;
 }
@@ -42,11 +42,11 @@ export function failuresOf(
 /**
  * Creates a mark for each change. If there are too many, adjacent changes share a mark that shows their first failure.
  */
-export function marksOf(changes: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
+export function buildMarks(changes: number, failures: ReadonlyMap<number, string>): readonly SliderMark[] {
   const marks = new Map<number, SliderMark>();
-  for (let place = 1; place <= changes; place++) {
-    const slot = Math.ceil((place * MAX_MARKS) / changes);
-    if (!marks.get(slot)?.failed) marks.set(slot, { place, failed: failures.get(place) });
+  for (let position = 1; position <= changes; position++) {
+    const slot = Math.ceil((position * MAX_MARKS) / changes);
+    if (!marks.get(slot)?.failed) marks.set(slot, { position, failed: failures.get(position) });
   }
   return [...marks.values()];
 }

@@ -8,7 +8,7 @@ const PAUSE_MS = 10_000;
 /** The minimum number of changes in a series. Shorter series are usually image pull retries rather than rollouts. */
 const MIN_SERIES_LENGTH = 5;
 
-export function momentsOf(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
+export function findChangeTimes(changes: readonly HistoryChange[], isShown: (namespace: string) => boolean): number[] {
   const moments: number[] = [];
   for (const { at, key } of changes) {
     // Skip Events, which only report other changes. Avoid fully parsing the key, because this runs on thousands of
@@ -25,10 +25,10 @@ export function momentsOf(changes: readonly HistoryChange[], isShown: (namespace
 /**
  * Returns the timeline's positions: the start, and the time after each change except the last, which is the live view.
  */
-export const stopsOf = (
-  { begins, changes }: ClusterHistory,
+export const timelineStops = (
+  { startTime, changes }: ClusterHistory,
   isShown: (namespace: string) => boolean,
-): readonly number[] => [begins, ...momentsOf(changes, isShown).slice(0, -1)];
+): readonly number[] => [startTime, ...findChangeTimes(changes, isShown).slice(0, -1)];
 
 /** Returns the stop before the last long series of changes, which is where a replay begins. */
 export function lastSeries(stops: readonly number[]): number | undefined {

@@ -2,15 +2,19 @@
 import { summarizeChanges } from "../model/changes.js";
 import { namespaceFilter, type PageState } from "../state.js";
 import type { ClusterHistory } from "./history.js";
-import { lastSeries, stopsOf } from "./moments.js";
+import { lastSeries, timelineStops } from "./moments.js";
 
 /** The playback speeds, in changes per second. */
 export const SPEEDS = [0.5, 1, 2, 4] as const;
 
 /** Finds the next moment with a visible change. Returns undefined when playback reaches the present. */
-function nextOf(history: ClusterHistory, moment: number, isShown: (namespace: string) => boolean): number | undefined {
+function findNextMoment(
+  history: ClusterHistory,
+  moment: number,
+  isShown: (namespace: string) => boolean,
+): number | undefined {
   let from = moment;
-  for (const stop of stopsOf(history, isShown)) {
+  for (const stop of timelineStops(history, isShown)) {
     if (stop <= moment) continue;
     const { changes, events } = summarizeChanges(history, { from, moment: stop, isShown });
     if (changes.length + events.length > 0) return stop;
@@ -42,7 +46,7 @@ export function createPlayer(
     clearTimeout(timer);
     timer = setTimeout(() => {
       const { history, moment = Number.POSITIVE_INFINITY } = get();
-      const next = nextOf(history, moment, namespaceFilter(get()));
+      const next = findNextMoment(history, moment, namespaceFilter(get()));
       set({ moment: next });
       if (next === undefined) pause();
       else scheduleNext();
@@ -52,7 +56,7 @@ export function createPlayer(
   return {
     play() {
       const { history, moment } = get();
-      set({ isPlaying: true, moment: moment ?? lastSeries(stopsOf(history, namespaceFilter(get()))) });
+      set({ isPlaying: true, moment: moment ?? lastSeries(timelineStops(history, namespaceFilter(get()))) });
       scheduleNext();
     },
     pause,

@@ -13,7 +13,7 @@ interface LabView {
 /** How often the page checks whether the learner has continued in another terminal. */
 const POLL_MS = 3000;
 
-interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "task" | "reset" | "finish"> {
+interface LabActions extends Pick<Actions, "check" | "hint" | "solution" | "next" | "goToTask" | "reset" | "finish"> {
   /**
    * Loads the lab, if there is one. `onFound` receives it in the server's default language, and may then set the page's
    * language.
@@ -31,8 +31,8 @@ export function createLabActions(
 ): LabActions {
   /** A request counter, which prevents a stale response from overwriting a newer one. */
   let sequence = 0;
-  const ask = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
-    server.ask<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
+  const requestLab = <T>(path: string, body?: object, query: Record<string, string> = {}): Promise<T> =>
+    server.request<T>(`${path}?${new URLSearchParams({ ...query, language: get().language })}`, body);
   const change = (part: Partial<LabState>): void => {
     const { lab } = get();
     if (lab) set({ lab: { ...lab, ...part } });
@@ -45,7 +45,7 @@ export function createLabActions(
 
   async function load(): Promise<LabCourse> {
     const requestNumber = ++sequence;
-    const course = await ask<LabCourse>("/lab");
+    const course = await requestLab<LabCourse>("/lab");
     if (requestNumber !== sequence) return course;
     const { lab } = get();
     if (!lab || lab.course.begun !== course.begun) showStep(course);
@@ -54,7 +54,7 @@ export function createLabActions(
   }
   /** Ends an exam, or shows the result of a finished one again. */
   async function showResult(): Promise<void> {
-    const result = await ask<ExamSummary>("/lab/finish", {});
+    const result = await requestLab<ExamSummary>("/lab/finish", {});
     await load();
     change({ result });
   }
@@ -78,14 +78,14 @@ export function createLabActions(
       .finally(() => change({ isBusy: false }));
   };
   const move = async (path: string, query?: Record<string, string>): Promise<void> => {
-    const course = await ask<LabCourse>(path, {}, query);
+    const course = await requestLab<LabCourse>(path, {}, query);
     sequence++;
     showStep(course);
   };
 
   return {
     async begin(onFound) {
-      const course = await server.ask<LabCourse | NoCourse>("/lab");
+      const course = await server.request<LabCourse | NoCourse>("/lab");
       if (course.title === undefined) return;
       onFound(course);
       const timer = setInterval(() => {
@@ -102,17 +102,19 @@ export function createLabActions(
       refresh(true).catch(() => {});
     },
     check: exclusive(async () => {
-      const checked = await ask<CheckResult>("/lab/check", {});
+      const checked = await requestLab<CheckResult>("/lab/check", {});
       const { lab } = get();
       if (lab) change({ course: { ...lab.course, checked }, checks: (lab.checks ?? 0) + 1 });
     }),
     hint: exclusive(async () => {
-      await ask("/lab/hint", {});
+      await requestLab("/lab/hint", {});
       await load();
     }),
-    solution: exclusive(async () => change({ solution: (await ask<{ commands: string }>("/lab/solution")).commands })),
+    solution: exclusive(async () =>
+      change({ solution: (await requestLab<{ commands: string }>("/lab/solution")).commands }),
+    ),
     next: exclusive(() => move("/lab/next")),
-    task: (number) => exclusive(() => move("/lab/step", { number: String(number) }))(),
+    goToTask: (number) => exclusive(() => move("/lab/step", { number: String(number) }))(),
     reset() {
       if (!get().lab?.isBusy && confirm(get().texts.sureToReset)) exclusive(() => move("/lab/reset"))();
     },

@@ -3,7 +3,7 @@ import type { ComponentChild, JSX } from "preact";
 
 const PIECES = /`([^`]+)`|\*\*([^*]+)\*\*|\[([^\]]+)\]\((https:\/\/[^\s)]+)\)/g;
 
-export function inline(text: string): ComponentChild[] {
+export function renderInline(text: string): ComponentChild[] {
   const pieces: ComponentChild[] = [];
   let from = 0;
   for (const found of text.matchAll(PIECES)) {
@@ -23,7 +23,7 @@ export function inline(text: string): ComponentChild[] {
 }
 
 /** Groups lines into list items. A line without a list marker continues the previous item. */
-function itemsOf(lines: readonly string[]): string[] {
+function parseListItems(lines: readonly string[]): string[] {
   const items: string[] = [];
   for (const line of lines) {
     const item = /^(?:[-*]|\d+\.) +(.*)$/.exec(line);
@@ -57,7 +57,7 @@ export function Markdown({ text, onCode }: MarkdownProps) {
     }
     const heading = /^#{1,6} +(.*)$/.exec(line);
     if (heading) {
-      blocks.push(<h3>{inline(heading[1] ?? "")}</h3>);
+      blocks.push(<h3>{renderInline(heading[1] ?? "")}</h3>);
       continue;
     }
     const mark = /^(?:([-*])|\d+\.) +/.exec(line);
@@ -65,10 +65,10 @@ export function Markdown({ text, onCode }: MarkdownProps) {
     while (i + 1 < lines.length && !/^$|^```|^#{1,6} /.test(lines[i + 1] ?? "")) i++;
     const block = lines.slice(from, i + 1);
     if (!mark) {
-      blocks.push(<p>{inline(block.join(" "))}</p>);
+      blocks.push(<p>{renderInline(block.join(" "))}</p>);
       continue;
     }
-    const items = itemsOf(block).map((item) => <li key={item}>{inline(item)}</li>);
+    const items = parseListItems(block).map((item) => <li key={item}>{renderInline(item)}</li>);
     blocks.push(mark[1] ? <ul>{items}</ul> : <ol>{items}</ol>);
   }
   return <>{blocks}</>;

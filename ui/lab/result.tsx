@@ -1,5 +1,5 @@
 import type { Texts } from "../texts/index.js";
-import { inline } from "./markdown.js";
+import { renderInline } from "./markdown.js";
 import type { ExamSummary } from "./state.js";
 
 interface ResultProps {
@@ -18,7 +18,7 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, texts 
       </strong>
     </p>
     <p>
-      {texts.resultStays} {again && inline(texts.examAgain(again))}
+      {texts.resultStays} {again && renderInline(texts.examAgain(again))}
     </p>
     <ol>
       {steps.map(({ title, points: reached, of, missing, isNotBegun, lesson }) => (
@@ -28,11 +28,11 @@ export const Result = ({ of: { steps, points, all, passed, pass }, again, texts 
           {missing.length > 0 && (
             <ul>
               {missing.map((message) => (
-                <li key={message}>{inline(message)}</li>
+                <li key={message}>{renderInline(message)}</li>
               ))}
             </ul>
           )}
-          {lesson && <div>{inline(`${texts.practise} \`mockube lab start ${lesson}\``)}</div>}
+          {lesson && <div>{renderInline(`${texts.practise} \`mockube lab start ${lesson}\``)}</div>}
         </li>
       ))}
     </ol>

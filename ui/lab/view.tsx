@@ -3,7 +3,7 @@ import type { ComponentChild, ComponentChildren } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import type { Texts } from "../texts/index.js";
-import { Code, inline, Markdown } from "./markdown.js";
+import { Code, Markdown, renderInline } from "./markdown.js";
 import { Result } from "./result.js";
 import type { LabState } from "./state.js";
 
@@ -72,7 +72,7 @@ const Tasks = ({ of: { course, isBusy }, texts, actions }: LabProps) => (
         aria-label={`${i + 1}: ${title}`}
         aria-current={i === course.step ? "step" : undefined}
         aria-disabled={isBusy || undefined}
-        onClick={() => actions.task(i + 1)}
+        onClick={() => actions.goToTask(i + 1)}
       >
         {i + 1}
       </button>
@@ -156,7 +156,7 @@ export function Lab({ of, texts, actions }: LabProps) {
           <progress max={steps} value={at} aria-label={texts.step(at, steps)} />
           {exam && <p>{exam.finished ? texts.examOver : texts.minutesLeft(exam.minutesLeft)}</p>}
         </div>
-        <h2 id="lab">{now ? inline(now.title) : `✓ ${texts.finished}`}</h2>
+        <h2 id="lab">{now ? renderInline(now.title) : `✓ ${texts.finished}`}</h2>
       </div>
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls has to be reached with the keyboard */}
       <div key={course.begun} class="lab-text" tabIndex={0}>
@@ -166,7 +166,7 @@ export function Lab({ of, texts, actions }: LabProps) {
           </div>
         )}
         {now && <Markdown text={now.text} onCode={onCode} />}
-        {course.next && <p>{inline(texts.nextLab(course.next))}</p>}
+        {course.next && <p>{renderInline(texts.nextLab(course.next))}</p>}
         <Checks of={of} texts={texts} onCode={onCode} />
         {result && (
           <Revealed>

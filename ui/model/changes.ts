@@ -42,7 +42,11 @@ function stateOf(object: ObjectSummary | undefined): string {
     : "";
 }
 
-function changeOf(key: string, before: ObjectSummary | undefined, now: ObjectSummary | undefined): ChangeDescription[] {
+function describeChange(
+  key: string,
+  before: ObjectSummary | undefined,
+  now: ObjectSummary | undefined,
+): ChangeDescription[] {
   const object = now ?? before;
   if (object?.kind === "Pod") {
     const look = now?.kind === "Pod" ? displayStateOf(now) : undefined;
@@ -73,7 +77,7 @@ export function summarizeChanges(history: ClusterHistory, { from, moment, isShow
     const now = snapshot.get(key);
     if (!isShown((now ?? before.get(key))?.namespace ?? "")) continue;
     if (now?.kind === "Event") events.push(now);
-    else changes.push(...changeOf(key, before.get(key), now));
+    else changes.push(...describeChange(key, before.get(key), now));
   }
   return {
     changes: changes.sort((a, b) => orderOf(a) - orderOf(b)).slice(0, MAX_ITEMS),

@@ -22,7 +22,7 @@ const NAMES: ReadonlyMap<string, FaultName> = new Map([
  * Finds a workload's first failing pod. Finished pods are ignored once the workload is complete, because Deployments
  * keep evicted pods and Jobs keep failed attempts.
  */
-export function faultOf({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
+export function findFailingPod({ slots, wanted, ready }: WorkloadModel): FaultModel | undefined {
   const isComplete = wanted !== undefined && ready >= wanted;
   const slot = slots.find(({ look, pod }) => look === "failing" && !(isComplete && pod?.ended));
   return slot && { slot, name: NAMES.get(slot.pod?.status.replace("Init:", "") ?? "") };

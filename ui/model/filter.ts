@@ -6,7 +6,7 @@ import type { ViewModel } from "./view-model.js";
 import type { PodSlot, WorkloadModel } from "./workloads.js";
 
 /** Returns a case-insensitive predicate for strings that contain every word of the query. */
-export function matcherOf(query: string): (text: string) => boolean {
+export function createMatcher(query: string): (text: string) => boolean {
   const terms = query.toLowerCase().split(/\s+/).filter(Boolean);
   return (text) => {
     const lower = text.toLowerCase();
@@ -36,14 +36,14 @@ const volumeKey = (name = ""): string => keyOf("PersistentVolume", "", name);
 function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: boolean): ViewModel {
   const isKept = ({ key }: { readonly key: string }): boolean => keys.has(key);
   const services = model.services.flatMap((service) => {
-    const answers = isKept(service) ? service.answers : service.answers.filter(isKept);
-    return isKept(service) || answers.length > 0 ? { ...service, answers } : [];
+    const endpoints = isKept(service) ? service.endpoints : service.endpoints.filter(isKept);
+    return isKept(service) || endpoints.length > 0 ? { ...service, endpoints } : [];
   });
   const serviceKeys = new Set(services.map(({ key }) => key));
   const groups = model.groups.flatMap((group) => {
     const slots = group.slots.filter(isKept);
-    const kept = group.kept.filter((claim) => keys.has(summaryKey(claim)));
-    return isKept(group) || slots.length > 0 ? { ...group, slots, kept } : [];
+    const retainedClaims = group.retainedClaims.filter((claim) => keys.has(summaryKey(claim)));
+    return isKept(group) || slots.length > 0 ? { ...group, slots, retainedClaims } : [];
   });
   const usedClaims = new Set(
     groups.flatMap(({ namespace, slots }) =>
@@ -59,7 +59,7 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
     ),
     volumes: {
       claims: model.volumes.claims.filter((claim) => isKept(claim) || (withRelated && usedClaims.has(claim.key))),
-      loose: model.volumes.loose.filter(isKept),
+      unbound: model.volumes.unbound.filter(isKept),
     },
     nodes: model.nodes.flatMap((node) => {
       const pods = node.pods.filter(isKept);
@@ -71,7 +71,7 @@ function keepOnly(model: ViewModel, keys: ReadonlySet<string>, withRelated: bool
 /** Filters the model to matching objects, their pods, and those pods' Services, Ingresses and storage. */
 export function search(model: ViewModel, query: string): ViewModel {
   if (query.trim() === "") return model;
-  const matches = matcherOf(query);
+  const matches = createMatcher(query);
   const keys = new Set<string>();
   for (const [key, object] of model.snapshot)
     if (object.kind !== "Event" && matches(searchTextOf(object))) keys.add(key);
@@ -82,14 +82,14 @@ export function search(model: ViewModel, query: string): ViewModel {
   }
 
   for (const { key, routes } of model.ingresses) if (keys.has(key)) for (const { to } of routes) if (to) keys.add(to);
-  for (const { key, answers } of model.services)
-    if (keys.has(key)) for (const pod of answers) if (pod.key) keys.add(pod.key);
+  for (const { key, endpoints } of model.services)
+    if (keys.has(key)) for (const pod of endpoints) if (pod.key) keys.add(pod.key);
   for (const { key, claim, pods } of model.volumes.claims)
     if (keys.has(key) || keys.has(volumeKey(claim.volume))) for (const related of [key, ...pods]) keys.add(related);
-  for (const { key, slots, kept } of model.groups) {
+  for (const { key, slots, retainedClaims } of model.groups) {
     const isFound = keys.has(key);
     for (const slot of slots) if (isFound || (!slot.pod && matches(slot.name))) keys.add(slot.key);
-    if (isFound) for (const claim of kept) keys.add(summaryKey(claim));
+    if (isFound) for (const claim of retainedClaims) keys.add(summaryKey(claim));
   }
   return keepOnly(model, keys, true);
 }
@@ -101,7 +101,11 @@ function hasProblem({ look, pod, nodeTrouble }: PodSlot, { wanted, ready }: Work
 }
 
 /** Filters the model to objects with problems. `withRelated` adds their pods' Ingresses and claims, for the map. */
-export function problemsIn(model: ViewModel, waits: ReadonlyMap<string, ShownReason>, withRelated: boolean): ViewModel {
+export function filterToProblems(
+  model: ViewModel,
+  waits: ReadonlyMap<string, ShownReason>,
+  withRelated: boolean,
+): ViewModel {
   const keys = new Set<string>();
   for (const group of model.groups) {
     const { key, kind, slots, wanted = 0, ready } = group;
@@ -113,7 +117,7 @@ export function problemsIn(model: ViewModel, waits: ReadonlyMap<string, ShownRea
   for (const { key, routes } of model.ingresses) if (routes.some(({ isMissing }) => isMissing)) keys.add(key);
   for (const { key, condition } of model.volumes.claims)
     if (condition !== "bound" && condition !== "waitsForPod") keys.add(key);
-  for (const { key, condition } of model.volumes.loose) if (condition === "failed") keys.add(key);
+  for (const { key, condition } of model.volumes.unbound) if (condition === "failed") keys.add(key);
   for (const { key, node } of model.nodes) if (node && (nodeProblem(node) || node.cordoned)) keys.add(key);
   return keepOnly(model, keys, withRelated);
 }

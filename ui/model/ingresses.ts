@@ -19,7 +19,7 @@ export interface IngressModel {
   readonly routes: readonly RouteModel[];
 }
 
-export function ingressesIn(
+export function buildIngressModels(
   snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
 ): readonly IngressModel[] {

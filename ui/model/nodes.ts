@@ -20,7 +20,10 @@ export function nodeProblem(node: NodeObjectSummary): "stopped" | "notReady" | u
 }
 
 /** Groups pods by node. Unscheduled pods come last, in an unnamed group. */
-export function nodesOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly NodeModel[] {
+export function buildNodeModels(
+  snapshot: ClusterSnapshot,
+  isShown: (namespace: string) => boolean,
+): readonly NodeModel[] {
   const nodes = new Map<
     string,
     { key: string; name: string; node: NodeObjectSummary | undefined; pods: NodeModel["pods"][number][] }

@@ -15,7 +15,7 @@ export interface PodNotes {
 /** The maximum number of DNS names on a pod's card. The details panel lists them all. */
 const MAX_DNS_NAMES = 2;
 
-export function notesOf({ dnsNames, selected }: ViewModel, { key, look, pod }: PodSlot): PodNotes {
+export function buildPodNotes({ dnsNames, selected }: ViewModel, { key, look, pod }: PodSlot): PodNotes {
   const names = dnsNames.get(key) ?? [];
   return {
     dnsNames: names.slice(0, MAX_DNS_NAMES),

@@ -34,42 +34,42 @@ function formatSelector({ matchLabels = {}, matchExpressions = [] }: LabelSelect
 
 type PodsByNamespace = ReadonlyMap<string, readonly (readonly [string, PodSummary])[]>;
 
-function podsIn(snapshot: ClusterSnapshot): PodsByNamespace {
+function groupPodsByNamespace(snapshot: ClusterSnapshot): PodsByNamespace {
   const pods = new Map<string, [string, PodSummary][]>();
   for (const [key, object] of snapshot) {
     if (object.kind !== "Pod") continue;
-    const own = pods.get(object.namespace);
-    if (own) own.push([key, object]);
+    const namespacePods = pods.get(object.namespace);
+    if (namespacePods) namespacePods.push([key, object]);
     else pods.set(object.namespace, [[key, object]]);
   }
   return pods;
 }
 
-/** Returns a test for the namespaces that a peer selects. `home` is the policy's namespace. */
+/** Returns a test for the namespaces that a peer selects. `policyNamespace` is the policy's namespace. */
 export const peerNamespaces =
-  (snapshot: ClusterSnapshot, home: string, selector: LabelSelector | undefined) =>
+  (snapshot: ClusterSnapshot, policyNamespace: string, selector: LabelSelector | undefined) =>
   (namespace: string): boolean => {
-    if (!selector) return namespace === home;
+    if (!selector) return namespace === policyNamespace;
     const object = snapshot.get(keyOf("Namespace", "", namespace));
     return object?.kind === "Namespace" && matchesValidSelector(selector, object.labels);
   };
 
 /** Resolves a policy peer to display names, each with the key of its pod or workload if it has one. */
-function sourcesOf(
+function resolvePeer(
   snapshot: ClusterSnapshot,
   pods: PodsByNamespace,
-  home: string,
+  policyNamespace: string,
   { podSelector = {}, namespaceSelector, ipBlock }: ReachPeer,
 ): ReadonlyMap<string, string | undefined> {
   if (ipBlock) return new Map([[ipBlock.cidr, undefined]]);
-  const matchesNamespace = peerNamespaces(snapshot, home, namespaceSelector);
+  const matchesNamespace = peerNamespaces(snapshot, policyNamespace, namespaceSelector);
   const sources = new Map<string, string>();
-  for (const [namespace, own] of pods) {
+  for (const [namespace, namespacePods] of pods) {
     if (!matchesNamespace(namespace)) continue;
-    for (const [key, pod] of own) {
+    for (const [key, pod] of namespacePods) {
       if (!matchesValidSelector(podSelector, pod.labels)) continue;
       const top = rootOwner(snapshot, pod) ?? key;
-      sources.set(`${namespace === home ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
+      sources.set(`${namespace === policyNamespace ? "" : `${namespace}/`}${parseSummaryKey(top).name}`, top);
     }
   }
   if (sources.size > 0) return sources;
@@ -81,12 +81,15 @@ function sourcesOf(
   ]);
 }
 
-export function policiesIn(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly PolicyModel[] {
+export function buildPolicyModels(
+  snapshot: ClusterSnapshot,
+  isShown: (namespace: string) => boolean,
+): readonly PolicyModel[] {
   const policies: PolicyModel[] = [];
   let pods: PodsByNamespace | undefined;
   for (const [key, policy] of snapshot) {
     if (policy.kind !== "NetworkPolicy" || !isShown(policy.namespace)) continue;
-    pods ??= podsIn(snapshot);
+    pods ??= groupPodsByNamespace(snapshot);
     const all = pods;
     const selected = (all.get(policy.namespace) ?? []).filter(([, { labels }]) =>
       matchesValidSelector(policy.pods, labels),
@@ -94,7 +97,7 @@ export function policiesIn(snapshot: ClusterSnapshot, isShown: (namespace: strin
     const allowed = new Set<string>();
     const sources = policy.ingress?.flatMap(({ from = [], ports }) =>
       from.flatMap((peer) =>
-        [...sourcesOf(snapshot, all, policy.namespace, peer)].map(([name, source]) => {
+        [...resolvePeer(snapshot, all, policy.namespace, peer)].map(([name, source]) => {
           if (source) allowed.add(source);
           return [name, ...ports].join(" ");
         }),

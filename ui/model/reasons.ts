@@ -69,7 +69,7 @@ export interface WaitReason {
   readonly causes: readonly (readonly [pod: string, state: string])[];
 }
 
-function stateIn(snapshot: ClusterSnapshot, key: string): string {
+function podState(snapshot: ClusterSnapshot, key: string): string {
   const pod = snapshot.get(key);
   return pod?.kind === "Pod" ? `${displayStateOf(pod)} ${pod.status}` : "";
 }
@@ -88,10 +88,10 @@ export function waitReason(
     text: summarizeReasons(explained, texts),
     short,
     isStuck: !first?.next,
-    causes: [...new Set(pods)].map((pod) => [pod, stateIn(snapshot, pod)]),
+    causes: [...new Set(pods)].map((pod) => [pod, podState(snapshot, pod)]),
   };
 }
 
 /** Whether a pod has changed since the server gave the reason, so that the text may be wrong. */
 export const isOutdated = ({ causes: pods }: WaitReason, snapshot: ClusterSnapshot): boolean =>
-  pods.some(([pod, state]) => stateIn(snapshot, pod) !== state);
+  pods.some(([pod, state]) => podState(snapshot, pod) !== state);

@@ -40,7 +40,7 @@ const OWNERS = [
 const ROUTING_KINDS = ["Ingress", "Service", "NetworkPolicy"];
 const STORAGE = ["PersistentVolumeClaim", "PersistentVolume"];
 
-function relationOf(kind: string, other: string): Relation {
+function relationByKind(kind: string, other: string): Relation {
   if (ROUTING_KINDS.includes(kind))
     return ROUTING_KINDS.includes(other) && ROUTING_KINDS.indexOf(other) < ROUTING_KINDS.indexOf(kind)
       ? "reachedThrough"
@@ -66,10 +66,10 @@ function isAllowedPeer(snapshot: ClusterSnapshot, policy: string, key: string): 
   );
 }
 
-function relationIn(snapshot: ClusterSnapshot, key: string, other: string): Relation {
+function classifyRelation(snapshot: ClusterSnapshot, key: string, other: string): Relation {
   if (isAllowedPeer(snapshot, other, key)) return "leadsTo";
   if (isAllowedPeer(snapshot, key, other)) return "usedBy";
-  return relationOf(parseSummaryKey(key).kind, parseSummaryKey(other).kind);
+  return relationByKind(parseSummaryKey(key).kind, parseSummaryKey(other).kind);
 }
 
 /** The sort order of related objects. Pods precede their workloads, because long lists are truncated. */
@@ -77,13 +77,13 @@ const ORDER = [...ROUTING_KINDS, "Pod", ...OWNERS, "Node", ...STORAGE];
 const sortKey = (key: string): string => `${ORDER.indexOf(parseSummaryKey(key).kind) + 10} ${key}`;
 
 /** Groups the keys of related objects by relation. */
-export function relationsOf(
+export function groupByRelation(
   snapshot: ClusterSnapshot,
   key: string,
   others: readonly string[],
 ): readonly (readonly [relation: Relation, keys: readonly string[]])[] {
-  const found = new Map<Relation, string[]>(RELATIONS.map((relation) => [relation, []]));
+  const keysByRelation = new Map<Relation, string[]>(RELATIONS.map((relation) => [relation, []]));
   for (const other of [...others].sort((a, b) => (sortKey(a) < sortKey(b) ? -1 : 1)))
-    found.get(relationIn(snapshot, key, other))?.push(other);
-  return [...found].filter(([, keys]) => keys.length > 0);
+    keysByRelation.get(classifyRelation(snapshot, key, other))?.push(other);
+  return [...keysByRelation].filter(([, keys]) => keys.length > 0);
 }

@@ -23,10 +23,10 @@ export interface ServiceModel {
   readonly key: string;
   readonly service: ServiceSummary;
   readonly condition: ServiceCondition;
-  readonly answers: readonly EndpointModel[];
+  readonly endpoints: readonly EndpointModel[];
 }
 
-type SliceAnswer = EndpointsSummary["answers"][number];
+type SliceEndpointSummary = EndpointsSummary["answers"][number];
 
 export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type !== "ExternalName";
 
@@ -34,7 +34,7 @@ export const isHeadless = ({ ip, type }: ServiceSummary): boolean => !ip && type
  * Returns a ready endpoint's DNS name, based on its hostname or else its dashed IP. The EndpointSlice already reflects
  * the pod's subdomain and `publishNotReadyAddresses`. Source: CoreDNS plugin/kubernetes endpointHostname.
  */
-function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceAnswer): string | undefined {
+function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceEndpointSummary): string | undefined {
   if (!ready || !service.dnsName || service.type === "ExternalName") return undefined;
   // Omit IP-based names unless the Service is headless, because they are rarely used.
   if (!hostname && !isHeadless(service)) return undefined;
@@ -43,23 +43,23 @@ function dnsNameOf(service: ServiceSummary, { address, hostname, ready }: SliceA
 
 function conditionOf(
   { type, selector }: ServiceSummary,
-  answers: readonly SliceAnswer[],
+  endpoints: readonly SliceEndpointSummary[],
   pods: readonly PodSummary[],
 ): ServiceCondition {
-  if (type === "ExternalName" || answers.some(({ ready }) => ready)) return "serving";
-  if (answers.length > 0) return "notReady";
+  if (type === "ExternalName" || endpoints.some(({ ready }) => ready)) return "serving";
+  if (endpoints.length > 0) return "notReady";
   if (!selector) return "noEndpoints";
   // a pod without an address matches, but is not an endpoint yet
   return pods.some(({ labels }) => matchesValidSelector({ matchLabels: selector }, labels)) ? "notReady" : "noMatch";
 }
 
 /** Builds the view models of Services. `only` restricts the result to the Service with that name. */
-export function servicesOf(
+export function buildServiceModels(
   snapshot: ClusterSnapshot,
   isShown: (namespace: string) => boolean,
   only?: string,
 ): readonly ServiceModel[] {
-  const answers = new Map<string, SliceAnswer[]>();
+  const answers = new Map<string, SliceEndpointSummary[]>();
   const pods = new Map<string, PodSummary[]>();
   const services: [string, ServiceSummary][] = [];
   for (const [key, object] of snapshot) {
@@ -71,8 +71,8 @@ export function servicesOf(
   }
   return services
     .map(([key, service]): ServiceModel => {
-      const own = answers.get(key) ?? [];
-      const endpoints = own.map((answer) => ({
+      const serviceEndpoints = answers.get(key) ?? [];
+      const endpoints = serviceEndpoints.map((answer) => ({
         key: answer.pod ? keyOf("Pod", service.namespace, answer.pod) : "",
         name: answer.pod ?? answer.address,
         ready: answer.ready,
@@ -81,19 +81,19 @@ export function servicesOf(
       return {
         key,
         service,
-        condition: conditionOf(service, own, pods.get(service.namespace) ?? []),
-        answers: endpoints.sort((a, b) => (a.name < b.name ? -1 : 1)),
+        condition: conditionOf(service, serviceEndpoints, pods.get(service.namespace) ?? []),
+        endpoints: endpoints.sort((a, b) => (a.name < b.name ? -1 : 1)),
       };
     })
     .sort((a, b) => (a.key < b.key ? -1 : 1));
 }
 
 /** Returns the DNS names of pods, by the keys of the pods. */
-export function dnsNamesOf(services: readonly ServiceModel[]): ReadonlyMap<string, readonly string[]> {
+export function collectDnsNames(services: readonly ServiceModel[]): ReadonlyMap<string, readonly string[]> {
   const names = new Map<string, string[]>();
   // Deduplicate names, because a dual-stack pod appears in two EndpointSlices.
-  for (const { answers } of services)
-    for (const { key, dnsName } of answers)
+  for (const { endpoints } of services)
+    for (const { key, dnsName } of endpoints)
       if (key && dnsName && !names.get(key)?.includes(dnsName)) addTo(names, key, dnsName);
   return names;
 }
@@ -108,10 +108,10 @@ export function hostnameProblem(
   services: readonly ServiceModel[],
 ): "noService" | "notSelected" | "notReady" | undefined {
   if (!subdomain) return undefined;
-  const found = services.find(({ service }) => service.name === subdomain);
-  if (!found) return "noService";
-  if (found.answers.some((endpoint) => endpoint.name === name && endpoint.dnsName)) return undefined;
-  const { selector } = found.service;
+  const subdomainService = services.find(({ service }) => service.name === subdomain);
+  if (!subdomainService) return "noService";
+  if (subdomainService.endpoints.some((endpoint) => endpoint.name === name && endpoint.dnsName)) return undefined;
+  const { selector } = subdomainService.service;
   return selector && matchesValidSelector({ matchLabels: selector }, labels) ? "notReady" : "notSelected";
 }
 

@@ -1,11 +1,11 @@
 /** The view model of a snapshot, computed once and shared by all views. Pure. */
 import type { ClusterSnapshot } from "../history/history.js";
-import { type IngressModel, ingressesIn } from "./ingresses.js";
-import { type NodeModel, nodesOf } from "./nodes.js";
-import { type PolicyModel, policiesIn } from "./policies.js";
-import { dnsNamesOf, type ServiceModel, servicesOf } from "./services.js";
-import { type VolumesModel, volumesIn } from "./volumes.js";
-import { groupsOf, type WorkloadModel } from "./workloads.js";
+import { buildIngressModels, type IngressModel } from "./ingresses.js";
+import { buildNodeModels, type NodeModel } from "./nodes.js";
+import { buildPolicyModels, type PolicyModel } from "./policies.js";
+import { buildServiceModels, collectDnsNames, type ServiceModel } from "./services.js";
+import { buildVolumesModel, type VolumesModel } from "./volumes.js";
+import { buildWorkloadModels, type WorkloadModel } from "./workloads.js";
 
 export interface ViewModel {
   readonly snapshot: ClusterSnapshot;
@@ -21,16 +21,16 @@ export interface ViewModel {
   readonly selected?: ServiceModel;
 }
 
-export function viewModelOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): ViewModel {
-  const services = servicesOf(snapshot, isShown);
+export function buildViewModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): ViewModel {
+  const services = buildServiceModels(snapshot, isShown);
   return {
     snapshot,
-    ingresses: ingressesIn(snapshot, isShown),
+    ingresses: buildIngressModels(snapshot, isShown),
     services,
-    groups: groupsOf(snapshot, isShown),
-    volumes: volumesIn(snapshot, isShown),
-    nodes: nodesOf(snapshot, isShown),
-    policies: policiesIn(snapshot, isShown),
-    dnsNames: dnsNamesOf(services),
+    groups: buildWorkloadModels(snapshot, isShown),
+    volumes: buildVolumesModel(snapshot, isShown),
+    nodes: buildNodeModels(snapshot, isShown),
+    policies: buildPolicyModels(snapshot, isShown),
+    dnsNames: collectDnsNames(services),
   };
 }

@@ -22,11 +22,11 @@ export interface UnboundVolume {
 
 export interface VolumesModel {
   readonly claims: readonly ClaimModel[];
-  readonly loose: readonly UnboundVolume[];
+  readonly unbound: readonly UnboundVolume[];
 }
 
 /** Sorts names naturally, so that `data-web-10` follows `data-web-2`. Intl.Collator is about three times slower. */
-function inOrder<T>(all: readonly T[], nameOf: (item: T) => string): T[] {
+function sortNaturally<T>(all: readonly T[], nameOf: (item: T) => string): T[] {
   const named = all.map((item) => ({
     item: item,
     order: nameOf(item).replace(/\d+/g, (digits) => digits.padStart(10, "0")),
@@ -46,14 +46,14 @@ function conditionOf(
   return by?.kind === "StorageClass" && by.waitsForPod && pods.length === 0 ? "waitsForPod" : "unbound";
 }
 
-function conditionOfLoose({ deleting, status, claim }: VolumeSummary): VolumeCondition {
+function unboundVolumeCondition({ deleting, status, claim }: VolumeSummary): VolumeCondition {
   if (deleting) return "leaving";
   if (status === "Failed") return "failed";
   if (status === "Available" || status === "Pending") return claim ? "reserved" : "free";
   return "kept";
 }
 
-export function volumesIn(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
+export function buildVolumesModel(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): VolumesModel {
   const users = new Map<string, string[]>();
   const claims: [string, ClaimSummary][] = [];
   const volumes: [string, VolumeSummary][] = [];
@@ -62,9 +62,9 @@ export function volumesIn(snapshot: ClusterSnapshot, isShown: (namespace: string
     if (object.kind === "Pod")
       for (const name of object.claims) {
         const claim = keyOf("PersistentVolumeClaim", object.namespace, name);
-        const own = users.get(claim) ?? [];
-        users.set(claim, own);
-        own.push(key);
+        const claimUsers = users.get(claim) ?? [];
+        users.set(claim, claimUsers);
+        claimUsers.push(key);
       }
     else if (object.kind === "PersistentVolume") volumes.push([key, object]);
     else if (object.kind === "PersistentVolumeClaim") {
@@ -73,14 +73,14 @@ export function volumesIn(snapshot: ClusterSnapshot, isShown: (namespace: string
     }
   }
   const pictures = claims.map(([key, claim]): ClaimModel => {
-    const pods = inOrder(users.get(key) ?? [], (pod) => pod);
+    const pods = sortNaturally(users.get(key) ?? [], (pod) => pod);
     return { key, claim, condition: conditionOf(snapshot, claim, pods), pods };
   });
-  const loose = volumes
+  const unbound = volumes
     .filter(([, { name, claim }]) => !taken.has(name) && isShown(parseSummaryKey(claim ?? "").namespace))
-    .map(([key, volume]): UnboundVolume => ({ key, volume, condition: conditionOfLoose(volume) }));
+    .map(([key, volume]): UnboundVolume => ({ key, volume, condition: unboundVolumeCondition(volume) }));
   return {
-    claims: inOrder(pictures, ({ key }) => key),
-    loose: inOrder(loose, ({ key, volume }) => volume.claim ?? key),
+    claims: sortNaturally(pictures, ({ key }) => key),
+    unbound: sortNaturally(unbound, ({ key, volume }) => volume.claim ?? key),
   };
 }

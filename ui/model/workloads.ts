@@ -33,7 +33,7 @@ export interface WorkloadModel {
   readonly ready: number;
   readonly slots: readonly PodSlot[];
   /** Claims of pods that the StatefulSet no longer has. */
-  readonly kept: readonly ClaimSummary[];
+  readonly retainedClaims: readonly ClaimSummary[];
 }
 
 /** Limits the placeholders, because a user may ask for a million replicas. */
@@ -54,7 +54,7 @@ export function rootOwner(snapshot: ClusterSnapshot, { owner }: ObjectSummary): 
   return top;
 }
 
-function slotOf(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
+function buildSlot(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
   const claims = pod.claims.map((name) => ({
     name,
     claim: snapshot.get(keyOf("PersistentVolumeClaim", pod.namespace, name)) as ClaimSummary | undefined,
@@ -73,7 +73,7 @@ function slotOf(snapshot: ClusterSnapshot, pod: PodSummary): PodSlot {
 /** Returns a StatefulSet's slots, by ordinal. */
 function ordinalSlots(snapshot: ClusterSnapshot, set: WorkloadSummary, pods: readonly PodSummary[]): PodSlot[] {
   const { namespace, name, first = 0, wanted = 0, claims = [] } = set;
-  const slots = new Map(pods.map((pod) => [pod.name, slotOf(snapshot, pod)]));
+  const slots = new Map(pods.map((pod) => [pod.name, buildSlot(snapshot, pod)]));
   for (let i = first; i < first + Math.min(wanted, MAX_SLOTS); i++) {
     const missing = `${name}-${i}`;
     if (slots.has(missing)) continue;
@@ -99,7 +99,10 @@ function keptClaims(
 }
 
 /** Returns all workloads in the visible namespaces, sorted by kind, namespace and name. */
-export function groupsOf(snapshot: ClusterSnapshot, isShown: (namespace: string) => boolean): readonly WorkloadModel[] {
+export function buildWorkloadModels(
+  snapshot: ClusterSnapshot,
+  isShown: (namespace: string) => boolean,
+): readonly WorkloadModel[] {
   const pods = new Map<string, PodSummary[]>();
   const claims = new Map<string, ClaimSummary[]>();
   const workloads = new Map<string, WorkloadSummary | undefined>();
@@ -118,10 +121,10 @@ export function groupsOf(snapshot: ClusterSnapshot, isShown: (namespace: string)
     const isNumbered = workload?.kind === "StatefulSet";
     const slots = isNumbered
       ? ordinalSlots(snapshot, workload, own)
-      : own.map((pod) => slotOf(snapshot, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
-    const kept = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
+      : own.map((pod) => buildSlot(snapshot, pod)).sort((a, b) => (a.name < b.name ? -1 : 1));
+    const retainedClaims = isNumbered ? keptClaims(claims.get(namespace) ?? [], workload, slots) : [];
     const ready = workload ? workload.ready : own.filter((pod) => pod.ready).length;
-    return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, kept };
+    return { key, kind, namespace, name, wanted: workload?.wanted, ready, slots, retainedClaims };
   });
   const order = (group: WorkloadModel): string =>
     `${ORDER.indexOf(group.kind) + 1 || 9} ${group.namespace} ${group.name}`;
@@ -134,7 +137,7 @@ const isSettled = ({ look }: PodSlot): boolean => look === "ready" || look === "
  * Returns the keys of the objects that may be blocked: workloads with missing or unready pods, and unready standalone
  * pods.
  */
-export function waitingIn(groups: readonly WorkloadModel[]): string[] {
+export function findWaitingKeys(groups: readonly WorkloadModel[]): string[] {
   return groups.flatMap(({ key, wanted, ready, slots }) => {
     if (wanted === undefined) return slots.filter((slot) => !isSettled(slot)).map((slot) => slot.key);
     return ready < wanted || !slots.every(isSettled) ? [key] : [];

@@ -74,7 +74,7 @@ export function recordHistory({ informers }: Pick<Cluster, "informers">): Histor
         },
       });
       // Changes from the current event loop turn are sent in the next line.
-      lines.push(`${JSON.stringify(initial.start())}\n`);
+      lines.push(`${JSON.stringify(initial.serialize())}\n`);
       readers.add(lines);
       return lines;
     },

@@ -14,10 +14,10 @@ const hostnameOf = (host: string): string =>
  */
 export function isAllowedHost(host: string, header = ""): boolean {
   const name = hostnameOf(header);
-  const own = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
+  const localNames = ["localhost", host.toLowerCase(), os.hostname().toLowerCase()];
   return (
     isUnspecifiedAddress(host) ||
-    own.includes(name) ||
+    localNames.includes(name) ||
     name.endsWith(".localhost") ||
     isIP(name.replace(/^\[(.*)\]$/, "$1")) !== 0
   );

@@ -5,7 +5,7 @@ import { listenTcp } from "../../cluster/network/tcp-listener.js";
 import type { ControlRoutes } from "../../server/http/control.js";
 import type { NoCourse } from "../lab/state.js";
 import { type HistoryStream, recordHistory } from "./history.js";
-import { openPages, sitesBy } from "./server.js";
+import { createSiteLookup, openPages } from "./server.js";
 import type { PageSite } from "./site.js";
 import type { Terminals } from "./terminal.js";
 
@@ -29,7 +29,7 @@ interface ClusterSite extends PageSite {
 }
 
 /** Creates a cluster's routes. Recording starts at the first history request. */
-export function siteOfCluster(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
+export function createClusterSite(cluster: Cluster, more: ControlRoutes = {}): ClusterSite {
   let stream: HistoryStream | undefined;
   return {
     cluster,
@@ -63,8 +63,8 @@ export async function openPage(
   { host = "127.0.0.1", port, more, terminals }: PageSettings = {},
 ): Promise<ClusterPage> {
   const token = pageToken(cluster);
-  const site = { ...siteOfCluster(cluster, more), terminals };
-  const open = (at: number) => openPages(host, at, sitesBy([[token, () => site]]));
+  const site = { ...createClusterSite(cluster, more), terminals };
+  const open = (at: number) => openPages(host, at, createSiteLookup([[token, () => site]]));
   const pages = await open(port ?? DEFAULT_PORT).catch((error: NodeJS.ErrnoException) => {
     if (port !== undefined || error.code !== "EADDRINUSE") throw error;
     return open(0);

@@ -32,7 +32,7 @@ const HEADERS = {
 };
 
 /** Creates a lookup from token to site. Tokens are compared by digest, to prevent timing attacks. */
-export function sitesBy(
+export function createSiteLookup(
   tokens: readonly (readonly [token: string, site: () => PageSite])[],
 ): (token: string) => PageSite | undefined {
   const digest = (token: string): string => createHash("sha256").update(token).digest("base64");

@@ -4,9 +4,9 @@ import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/h
 import type { Actions } from "../actions.js";
 import { reasonsAt } from "../history/wait-reasons.js";
 import { Code } from "../lab/markdown.js";
-import { problemsIn, search } from "../model/filter.js";
+import { filterToProblems, search } from "../model/filter.js";
 import { countMaps } from "../model/map/map.js";
-import { type ViewModel, viewModelOf } from "../model/view-model.js";
+import { buildViewModel, type ViewModel } from "../model/view-model.js";
 import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
 import { loadChoice, saveChoice } from "../storage.js";
 import { DnsQueryForm } from "./dns-query.js";
@@ -35,21 +35,21 @@ function useView(): readonly [ViewName, (view: ViewName) => void] {
 }
 
 /** Renders a view's content, or returns false if it is empty. */
-function contentOf(view: ViewName, state: PageState, whole: ViewModel, filter: ViewFilter): ComponentChild {
+function renderContent(view: ViewName, state: PageState, fullModel: ViewModel, filter: ViewFilter): ComponentChild {
   const { texts } = state;
   if (view === "events") {
     const events = filterEvents(latestEvents(state), filter);
     return events.length > 0 && <Events of={events} texts={texts} />;
   }
-  const waits = reasonsAt(state.reasonLog, whole.snapshot, state.moment);
-  const found = search(whole, filter.query);
-  const model = filter.problemsOnly ? problemsIn(found, waits, view === "map") : found;
+  const waits = reasonsAt(state.reasonLog, fullModel.snapshot, state.moment);
+  const searchResults = search(fullModel, filter.query);
+  const model = filter.problemsOnly ? filterToProblems(searchResults, waits, view === "map") : searchResults;
   const { groups, services, ingresses, volumes, nodes } = model;
   switch (view) {
     case "map":
       return (
         countMaps(model) > 0 && (
-          <NamespaceMaps model={model} waits={waits} texts={texts} showsNamespaces={countMaps(whole) > 1} />
+          <NamespaceMaps model={model} waits={waits} texts={texts} showsNamespaces={countMaps(fullModel) > 1} />
         )
       );
     case "workloads":
@@ -57,7 +57,7 @@ function contentOf(view: ViewName, state: PageState, whole: ViewModel, filter: V
     case "services":
       return services.length + ingresses.length > 0 && <Services state={state} model={model} />;
     case "volumes":
-      return volumes.claims.length + volumes.loose.length > 0 && <Volumes state={state} model={model} />;
+      return volumes.claims.length + volumes.unbound.length > 0 && <Volumes state={state} model={model} />;
     case "nodes":
       return nodes.length > 0 && <Nodes model={model} texts={texts} />;
   }
@@ -69,12 +69,12 @@ function useContent(view: ViewName, state: PageState, filter: ViewFilter): Compo
   const snapshot = snapshotOf(state);
   // The live snapshot is mutated in place, so depend on the last change too.
   const model = useMemo(
-    () => viewModelOf(snapshot, namespaceFilter(state)),
+    () => buildViewModel(snapshot, namespaceFilter(state)),
     [snapshot, history.changes.at(-1), namespace],
   );
   const selected = model.services.find(({ key }) => key === details?.key);
   return useMemo(
-    () => contentOf(view, state, { ...model, selected }, filter),
+    () => renderContent(view, state, { ...model, selected }, filter),
     [view, filter, model, selected, texts, reasonLog, moment],
   );
 }

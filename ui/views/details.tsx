@@ -3,7 +3,7 @@ import { useContext } from "preact/hooks";
 import type { Actions } from "../actions.js";
 import { type ObjectSummary, parseSummaryKey } from "../history/summary.js";
 import { displayStateOf } from "../model/pods.js";
-import { relationsOf } from "../model/relations.js";
+import { groupByRelation } from "../model/relations.js";
 import { type Details as ObjectDetails, type PageState, snapshotOf } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { Commands } from "./commands.js";
@@ -41,7 +41,7 @@ function RelatedObjects({ of, state }: { readonly of: string; readonly state: Pa
     <>
       <h3>{texts.related}</h3>
       <dl class="relations">
-        {relationsOf(snapshot, of, others).map(([relation, keys]) => (
+        {groupByRelation(snapshot, of, others).map(([relation, keys]) => (
           <Fragment key={relation}>
             <dt>{texts.relations[relation]}</dt>
             <dd>
@@ -81,7 +81,7 @@ export function Details({
   const { texts, moment, history, lab } = state;
   const { kind, namespace, name } = parseSummaryKey(key);
   const object = history.now.get(key);
-  const own = latestEvents(state, key).slice(0, MAX_EVENTS);
+  const objectEvents = latestEvents(state, key).slice(0, MAX_EVENTS);
   // The explanation and YAML are always current, so label them when a past moment is shown.
   const present = moment !== undefined && <small> ({texts.now})</small>;
   return (
@@ -91,7 +91,7 @@ export function Details({
         class="close"
         aria-label={texts.close}
         title={texts.close}
-        onClick={() => actions.choose(undefined)}
+        onClick={() => actions.select(undefined)}
       >
         ✕
       </button>
@@ -124,10 +124,10 @@ export function Details({
       {lab?.course.terminal && object && <Commands of={key} texts={texts} type={actions.addTerminal} />}
       {object?.kind === "Pod" && <Log key={key} of={key} pod={object} texts={texts} follow={actions.followLog} />}
       <RelatedObjects of={key} state={state} />
-      {own.length > 0 && (
+      {objectEvents.length > 0 && (
         <>
           <h3>{texts.events}</h3>
-          <EventList events={own} />
+          <EventList events={objectEvents} />
         </>
       )}
       {yaml && (

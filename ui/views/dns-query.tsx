@@ -52,7 +52,7 @@ export function DnsQueryForm({ state, actions }: DnsQueryFormProps) {
     const { elements } = event.currentTarget;
     const fieldValue = (name: string): string =>
       (elements.namedItem(name) as HTMLInputElement | HTMLSelectElement).value.trim();
-    actions.ask(fieldValue("name"), fieldValue("from"), fieldValue("type"));
+    actions.queryDns(fieldValue("name"), fieldValue("from"), fieldValue("type"));
   };
   return (
     <form class="question" onSubmit={submit}>

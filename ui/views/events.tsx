@@ -1,5 +1,5 @@
 import { type EventSummary, parseSummaryKey } from "../history/summary.js";
-import { matcherOf } from "../model/filter.js";
+import { createMatcher } from "../model/filter.js";
 import { namespaceFilter, type PageState, snapshotOf } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
@@ -27,7 +27,7 @@ export function latestEvents(state: PageState, about?: string): EventSummary[] {
 }
 
 export function filterEvents(events: readonly EventSummary[], { query, problemsOnly }: ViewFilter): EventSummary[] {
-  const matches = matcherOf(query);
+  const matches = createMatcher(query);
   return events.filter(
     ({ about, warning, reason, message }) =>
       (warning || !problemsOnly) && matches(`${parseSummaryKey(about).name} ${reason} ${message}`),

@@ -1,7 +1,7 @@
 import type { ClusterSnapshot } from "../history/history.js";
 import { keyOf, type PodSummary, summaryKey } from "../history/summary.js";
 import { displayStateOf, SYMBOLS } from "../model/pods.js";
-import { dnsNamesOf, hostnameProblem, servicesOf } from "../model/services.js";
+import { buildServiceModels, collectDnsNames, hostnameProblem } from "../model/services.js";
 import type { PodContainer } from "../state.js";
 import type { Texts } from "../texts/index.js";
 import { stateText } from "./card.js";
@@ -21,8 +21,8 @@ export function PodFacts({ of: pod, containers, snapshot, texts }: PodFactsProps
   const look = displayStateOf(pod);
   const isFine = look === "ready" && pod.status === "Running";
   const ports = [...new Set(containers?.flatMap((container) => container.ports))];
-  const services = servicesOf(snapshot, (namespace) => namespace === pod.namespace);
-  const dnsNames = dnsNamesOf(services).get(summaryKey(pod)) ?? [];
+  const services = buildServiceModels(snapshot, (namespace) => namespace === pod.namespace);
+  const dnsNames = collectDnsNames(services).get(summaryKey(pod)) ?? [];
   const problem = hostnameProblem(pod, services);
   return (
     <dl class="pod-facts">

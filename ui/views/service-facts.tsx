@@ -1,6 +1,13 @@
 import type { ClusterSnapshot } from "../history/history.js";
 import { parseSummaryKey, type ServiceSummary } from "../history/summary.js";
-import { compareLabels, dnsNamesOf, isHeadless, type LabelMatch, selectorOf, servicesOf } from "../model/services.js";
+import {
+  buildServiceModels,
+  collectDnsNames,
+  compareLabels,
+  isHeadless,
+  type LabelMatch,
+  selectorOf,
+} from "../model/services.js";
 import type { Texts } from "../texts/index.js";
 import { List } from "./list.js";
 import { DnsName, Labels } from "./notes.js";
@@ -51,22 +58,22 @@ interface ServiceFactsProps {
 
 /** Renders a Service's addresses and the pods that its selector matches. */
 export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: ServiceFactsProps) {
-  const [found] = servicesOf(snapshot, (candidate) => candidate === namespace, name);
-  if (!found) return null;
-  const { service, condition } = found;
-  const dnsNames = dnsNamesOf([found]);
+  const [serviceModel] = buildServiceModels(snapshot, (candidate) => candidate === namespace, name);
+  if (!serviceModel) return null;
+  const { service, condition } = serviceModel;
+  const dnsNames = collectDnsNames([serviceModel]);
   const matching: ComparedPod[] = [];
-  const others: ComparedPod[] = [];
+  const nearMisses: ComparedPod[] = [];
   for (const [key, pod] of snapshot) {
-    const labels = pod.kind === "Pod" ? compareLabels(found, pod) : [];
+    const labels = pod.kind === "Pod" ? compareLabels(serviceModel, pod) : [];
     if (labels.length > 0)
-      (labels.every(({ isMatch }) => isMatch) ? matching : others).push({
+      (labels.every(({ isMatch }) => isMatch) ? matching : nearMisses).push({
         key,
         labels,
         dnsName: dnsNames.get(key)?.[0],
       });
   }
-  for (const pods of [matching, others]) pods.sort((a, b) => (a.key < b.key ? -1 : 1));
+  for (const pods of [matching, nearMisses]) pods.sort((a, b) => (a.key < b.key ? -1 : 1));
   const selector = selectorOf(service);
   return (
     <>
@@ -99,7 +106,7 @@ export function ServiceFacts({ of: { name, namespace }, snapshot, texts }: Servi
         </>
       )}
       <Pods title={texts.matchingPods} of={matching} texts={texts} />
-      <Pods title={texts.nearMisses} of={others} texts={texts} />
+      <Pods title={texts.nearMisses} of={nearMisses} texts={texts} />
     </>
   );
 }

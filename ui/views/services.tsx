@@ -13,7 +13,7 @@ const PAGE = 60;
 const MAX_ENDPOINTS = 6;
 
 interface EndpointProps {
-  readonly of: ServiceModel["answers"][number];
+  readonly of: ServiceModel["endpoints"][number];
   readonly texts: Texts;
 }
 
@@ -42,10 +42,10 @@ interface ServiceProps {
   readonly state: PageState;
 }
 
-function Service({ of: { key, service, condition, answers }, state }: ServiceProps) {
+function Service({ of: { key, service, condition, endpoints }, state }: ServiceProps) {
   const { texts } = state;
   const { name, namespace, ip, type, ports } = service;
-  const shown = answers.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
+  const shown = endpoints.toSorted((a, b) => Number(a.ready) - Number(b.ready)).slice(0, MAX_ENDPOINTS);
   return (
     <li>
       <span>
@@ -67,7 +67,7 @@ function Service({ of: { key, service, condition, answers }, state }: ServicePro
             <Endpoint of={endpoint} texts={texts} />{" "}
           </>
         ))}
-        {answers.length > shown.length && <span class="empty">{texts.more(answers.length - shown.length)}</span>}
+        {endpoints.length > shown.length && <span class="empty">{texts.more(endpoints.length - shown.length)}</span>}
       </span>
     </li>
   );

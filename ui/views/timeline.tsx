@@ -1,8 +1,8 @@
 import type { TargetedMouseEvent } from "preact";
 import { useEffect } from "preact/hooks";
 import type { Actions } from "../actions.js";
-import { failuresOf, marksOf } from "../history/marks.js";
-import { stopsOf } from "../history/moments.js";
+import { buildMarks, findFailures } from "../history/marks.js";
+import { timelineStops } from "../history/moments.js";
 import { SPEEDS } from "../history/player.js";
 import { parseSummaryKey } from "../history/summary.js";
 import { type ChangeDescription, summarizeChanges } from "../model/changes.js";
@@ -26,11 +26,11 @@ interface TimeProps {
  */
 export function TimeLine({ state, actions }: TimeProps) {
   const { texts, history, moment, isLive, isPlaying } = state;
-  const stops = stopsOf(history, namespaceFilter(state));
-  const found = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
-  const place = found < 0 ? stops.length : found;
-  const failures = failuresOf(history, stops, namespaceFilter(state));
-  const failed = failures.get(place);
+  const stops = timelineStops(history, namespaceFilter(state));
+  const stopIndex = moment === undefined ? -1 : stops.findIndex((stop) => stop >= moment);
+  const position = stopIndex < 0 ? stops.length : stopIndex;
+  const failures = findFailures(history, stops, namespaceFilter(state));
+  const failed = failures.get(position);
   const time = moment === undefined ? texts.live : clockTime(moment);
   const choose = (chosen: number): void => actions.goTo(stops[chosen]);
   // Returns to the live view. The button then disappears, so move the focus to the slider.
@@ -59,20 +59,20 @@ export function TimeLine({ state, actions }: TimeProps) {
             aria-label={texts.moment}
             min={0}
             max={stops.length}
-            value={place}
+            value={position}
             aria-valuetext={failed ? `${time}, ${texts.failedHere(failed)}` : time}
             onInput={(event) => choose(Number(event.currentTarget.value))}
           />
           {/* Hidden from screen readers, because the slider offers the same positions. */}
           <div class="marks" aria-hidden="true">
-            {marksOf(history.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
+            {buildMarks(history.changes.length > 0 ? stops.length : 0, failures).map((mark) => (
               // biome-ignore lint/a11y/useKeyWithClickEvents lint/a11y/noStaticElementInteractions: see above
               <i
-                key={mark.place}
+                key={mark.position}
                 class={mark.failed ? "failure" : undefined}
                 title={mark.failed && texts.failedHere(mark.failed)}
-                style={{ left: `${(100 * mark.place) / stops.length}%` }}
-                onClick={() => choose(mark.place)}
+                style={{ left: `${(100 * mark.position) / stops.length}%` }}
+                onClick={() => choose(mark.position)}
               />
             ))}
           </div>
@@ -90,7 +90,7 @@ export function TimeLine({ state, actions }: TimeProps) {
   );
 }
 
-function textOf({ key, look, status, answers }: ChangeDescription, texts: Texts): string {
+function formatChange({ key, look, status, answers }: ChangeDescription, texts: Texts): string {
   if (answers !== undefined) return texts.answering(answers);
   if (!key.startsWith("Pod/")) return status ?? "";
   if (!look) return texts.goneNow;
@@ -111,9 +111,9 @@ function useScrollIntoView(key: string | undefined, isPlaying: boolean): void {
 export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly moment: number }) {
   const { texts, history, speed, isPlaying } = state;
   const isShown = namespaceFilter(state);
-  const stops = stopsOf(history, isShown);
+  const stops = timelineStops(history, isShown);
   const before = stops.findLast((stop) => stop < moment);
-  const from = before ?? history.begins;
+  const from = before ?? history.startTime;
   const { changes, events } = summarizeChanges(history, { from, moment, isShown });
   useScrollIntoView(changes[0]?.key, isPlaying);
   return (
@@ -152,7 +152,7 @@ export function ChangeCaption({ state, actions, moment }: TimeProps & { readonly
         {changes.length + events.length === 0 && (before === undefined ? texts.recordingBegins : texts.minorChange)}
         {changes.map((change) => (
           <ObjectButton key={change.key} of={change.key} class={change.look}>
-            {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {textOf(change, texts)}
+            {change.look && SYMBOLS[change.look]} <b>{change.name}</b> {formatChange(change, texts)}
           </ObjectButton>
         ))}
         {events

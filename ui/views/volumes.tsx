@@ -99,8 +99,8 @@ function Volume({ of: { key, volume, condition }, state }: VolumeProps) {
 /** Renders the claims with their volumes, and below them the volumes that no claim has. */
 export function Volumes({ state, model }: { readonly state: PageState; readonly model: ViewModel }) {
   const { texts } = state;
-  const { claims, loose } = model.volumes;
-  const [shown, more] = usePaging([...claims, ...loose], PAGE, texts);
+  const { claims, unbound } = model.volumes;
+  const [shown, more] = usePaging([...claims, ...unbound], PAGE, texts);
   return (
     <div class="volumes">
       <List class="list rows">

@@ -1,10 +1,10 @@
 import { summaryKey } from "../history/summary.js";
 import type { ShownReason } from "../history/wait-reasons.js";
-import { faultOf } from "../model/faults.js";
-import { isLarge, podsIn } from "../model/map/groups.js";
-import { notesOf } from "../model/notes.js";
+import { findFailingPod } from "../model/faults.js";
+import { countPods, isLarge } from "../model/map/groups.js";
+import { buildPodNotes } from "../model/notes.js";
 import type { ViewModel } from "../model/view-model.js";
-import { type WorkloadModel, waitingIn } from "../model/workloads.js";
+import { findWaitingKeys, type WorkloadModel } from "../model/workloads.js";
 import { namespaceShown, type PageState } from "../state.js";
 import { Card } from "./card.js";
 import { ManyPods } from "./dots.js";
@@ -22,7 +22,7 @@ interface WorkloadProps {
   readonly of: WorkloadModel;
   readonly state: PageState;
   readonly model: ViewModel;
-  readonly mostCards: number;
+  readonly maxCards: number;
   readonly podsInView: number;
   readonly waits: ReadonlyMap<string, ShownReason>;
 }
@@ -48,11 +48,11 @@ function Title({
   );
 }
 
-function Workload({ of, state, model, mostCards, podsInView, waits }: WorkloadProps) {
-  const { kind, slots, wanted, ready, kept } = of;
+function Workload({ of, state, model, maxCards, podsInView, waits }: WorkloadProps) {
+  const { kind, slots, wanted, ready, retainedClaims } = of;
   const { texts } = state;
-  const isFault = faultOf(of) !== undefined;
-  const reasons = waitingIn([of]).flatMap((waiting) => waits.get(waiting) ?? []);
+  const isFault = findFailingPod(of) !== undefined;
+  const reasons = findWaitingKeys([of]).flatMap((waiting) => waits.get(waiting) ?? []);
   return (
     <section class={`group ${kind}`}>
       <Title
@@ -63,19 +63,19 @@ function Workload({ of, state, model, mostCards, podsInView, waits }: WorkloadPr
       {reasons.map(({ text, isOld }) => (
         <Reason key={text} text={text} isOld={isOld} isFault={isFault} />
       ))}
-      {slots.length > mostCards ? (
+      {slots.length > maxCards ? (
         <ManyPods pods={slots} podsInView={podsInView} texts={texts} />
       ) : (
         <List as={kind === "StatefulSet" ? "ol" : "ul"} class="slots">
           {slots.map((slot) => (
-            <Card key={slot.key} of={slot} notes={notesOf(model, slot)} texts={texts} />
+            <Card key={slot.key} of={slot} notes={buildPodNotes(model, slot)} texts={texts} />
           ))}
         </List>
       )}
-      {kept.length > 0 && (
+      {retainedClaims.length > 0 && (
         <p class="kept">
           {texts.keptClaims}:{" "}
-          {kept.map((claim) => (
+          {retainedClaims.map((claim) => (
             <>
               <ObjectButton of={summaryKey(claim)}>{claim.name}</ObjectButton>{" "}
             </>
@@ -86,12 +86,12 @@ function Workload({ of, state, model, mostCards, podsInView, waits }: WorkloadPr
   );
 }
 
-export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "mostCards" | "podsInView">) {
+export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "maxCards" | "podsInView">) {
   const { groups } = model;
   const [shown, more] = usePaging(groups, PAGE, state.texts);
   const isCrowded = groups.length > 1 && isLarge(groups);
-  const podsInView = podsIn(groups);
-  const mostCards = isCrowded ? 0 : MAX_CARDS;
+  const podsInView = countPods(groups);
+  const maxCards = isCrowded ? 0 : MAX_CARDS;
   return (
     <>
       <div class={isCrowded ? "workloads crowded" : "workloads"}>
@@ -101,7 +101,7 @@ export function Workloads({ state, model, waits }: Omit<WorkloadProps, "of" | "m
             of={group}
             state={state}
             model={model}
-            mostCards={mostCards}
+            maxCards={maxCards}
             podsInView={podsInView}
             waits={waits}
           />

@@ -20,7 +20,7 @@ const count = (text: string, pattern: RegExp): number => text.match(pattern)?.le
  * Decodes CP949 if the result is mostly Hangul, which rules out Chinese and Japanese code pages. Gives up on control or
  * replacement characters, which Node returns for the rare syllables that CP949 adds to EUC-KR.
  */
-function asKorean(bytes: Uint8Array): ListText | undefined {
+function tryDecodeKorean(bytes: Uint8Array): ListText | undefined {
   const text = new TextDecoder("euc-kr").decode(bytes);
   const isHangul = /[가-힣]{2}/.test(text) && count(text, /[가-힣]/g) >= 0.8 * count(text, /(?=\p{L})\P{ASCII}/gu);
   return isHangul && !/[\x80-\x9f\ufffd]/.test(text) ? { text, guessed: "CP949" } : undefined;
@@ -30,7 +30,7 @@ function asKorean(bytes: Uint8Array): ListText | undefined {
  * Decodes Windows-1252, if the only non-ASCII characters are accented letters in Latin words or an apostrophe as in
  * O’Brien.
  */
-function asWestern(bytes: Uint8Array): ListText | undefined {
+function tryDecodeWestern(bytes: Uint8Array): ListText | undefined {
   const text = Buffer.from(bytes)
     .toString("latin1")
     .replace(/(?<=[A-Z])\x92/g, "’");
@@ -46,7 +46,7 @@ export function decodeList(bytes: Uint8Array, file: string): ListText {
     return { text: textOfFile(bytes, file) };
   } catch (error) {
     const isBinary = compressionOf(bytes) !== undefined || bytes.includes(0);
-    const decoded = isBinary ? undefined : (asKorean(bytes) ?? asWestern(bytes));
+    const decoded = isBinary ? undefined : (tryDecodeKorean(bytes) ?? tryDecodeWestern(bytes));
     if (!decoded) throw error;
     return decoded;
   }

@@ -21,7 +21,7 @@ const isTotal = (cell: string): boolean =>
   HEAD_COUNT.test(cell) || (TOTAL_LABEL.test(cell) && TOTAL_REST.test(cell.replace(TOTAL_LABEL, "")));
 
 /** Joins a row's name columns. Korean names get no space after the family name. */
-function nameIn(row: ListRow, columns: readonly number[], header: ListRow): string {
+function joinNameColumns(row: ListRow, columns: readonly number[], header: ListRow): string {
   const parts = columns.map((column) => row[column]).filter(Boolean);
   const isKorean = /^성씨?$/.test(normalizeHeading(header[columns[0]] ?? "")) && !/[a-z]/i.test(parts.join(""));
   return parts.join(isKorean ? "" : " ");
@@ -33,11 +33,11 @@ function withoutTitle(rows: readonly ListRow[]): readonly ListRow[] {
   return isTitle ? rows.slice(1) : rows;
 }
 
-function namesIn(rows: readonly ListRow[], { header, choices: [columns] }: NameColumns): readonly string[] {
+function extractNames(rows: readonly ListRow[], { header, choices: [columns] }: NameColumns): readonly string[] {
   const headings = rows[header] ?? [];
-  const repeatedHeader = nameIn(headings, columns, headings);
+  const repeatedHeader = joinNameColumns(headings, columns, headings);
   const names = rows.slice(header + 1).flatMap((row) => {
-    const name = nameIn(row, columns, headings);
+    const name = joinNameColumns(row, columns, headings);
     const first = row.find(Boolean) ?? "";
     const isSummary = isTotal(name) || (isTotal(first) && !hasLetters(name));
     return name === "" || name === repeatedHeader || isSummary || FOOTNOTE.test(name) ? [] : name;
@@ -56,7 +56,7 @@ function describeChoices(rows: readonly ListRow[], { header, choices }: NameColu
 /**
  * Splits a list into rows. A text file without headings or tabs has one name per line, including any commas and quotes.
  */
-function rowsOf(text: string, file: string, isChosen: boolean): readonly ListRow[] {
+function splitRows(text: string, file: string, isChosen: boolean): readonly ListRow[] {
   if (isChosen || /\.(csv|tsv)$/i.test(file)) return parseRows(text, file);
   const lines = text.split(/[\r\n]/).flatMap((line) => line.trim() || []);
   const cells = lines.map((line) => line.split(/[,;]/));
@@ -69,21 +69,21 @@ function rowsOf(text: string, file: string, isChosen: boolean): readonly ListRow
  * column is ambiguous.
  */
 export function readClassList(text: string, file: string, wanted?: readonly string[]): ClassList {
-  const rows = withoutTitle(rowsOf(text, file, wanted !== undefined));
-  const found = wanted ? findChosen(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));
-  if (!found) {
+  const rows = withoutTitle(splitRows(text, file, wanted !== undefined));
+  const nameColumns = wanted ? findChosen(rows, wanted) : (findByHeading(rows) ?? findByContent(rows));
+  if (!nameColumns) {
     const row = rows[findByHeading(rows)?.header ?? 0] ?? [];
     const columns = row.map((cell, i) => `${i + 1} (${cell})`).join(", ");
     throw new UserError(`${file} has no column "${wanted?.join(",")}"; its columns: ${columns || "none"}`);
   }
-  if (found.choices.length > 1)
+  if (nameColumns.choices.length > 1)
     throw new UserError([
       `${file}: more than one column could contain the names. Choose one, or join several with commas:`,
-      ...describeChoices(rows, found),
+      ...describeChoices(rows, nameColumns),
     ]);
-  const names = namesIn(rows, found);
+  const names = extractNames(rows, nameColumns);
   if (names.length === 0) throw new UserError(`${file} contains no names`);
-  const isPlain = found.header === -1 && rows.every((row) => row.length === 1);
-  const headings = found.choices[0].map((column) => rows[found.header]?.[column] || String(column + 1));
+  const isPlain = nameColumns.header === -1 && rows.every((row) => row.length === 1);
+  const headings = nameColumns.choices[0].map((column) => rows[nameColumns.header]?.[column] || String(column + 1));
   return { names, headings: isPlain ? [] : headings };
 }

@@ -22,7 +22,7 @@ const MAX_THREADS = 1000;
  * Whether the kernel counts threads per user namespace, as it does since Linux 5.14. Older kernels count all of the
  * user's threads.
  */
-function countsThreads(release: string): boolean {
+function countsThreadsPerNamespace(release: string): boolean {
   const [major = 0, minor = 0] = release.split(".").map(Number.parseFloat);
   return major > 5 || (major === 5 && minor >= 14);
 }
@@ -37,9 +37,10 @@ export function sandboxCommandLine(
   { owner, learner }: SandboxNamespaces,
   release: string,
 ): readonly string[] {
-  const limits = Object.entries({ ...LIMITS, ...(countsThreads(release) ? { nproc: MAX_THREADS } : {}) }).map(
-    ([name, limit]) => `--${name}=${limit}`,
-  );
+  const limits = Object.entries({
+    ...LIMITS,
+    ...(countsThreadsPerNamespace(release) ? { nproc: MAX_THREADS } : {}),
+  }).map(([name, limit]) => `--${name}=${limit}`);
   return [
     ...[setpriv, "--no-new-privs"],
     ...[prlimit, ...limits],
@@ -66,7 +67,7 @@ export function sandboxCommandLine(
  */
 const ALLOWED_VARIABLE = /^(?:HOME|TERM|TMPDIR|EDITOR|NO_COLOR|KUBE\w*)=|^(?:LANG|LC_\w+)=[\w.@-]*$/;
 
-export const variablesOf = (env: Readonly<Record<string, string>>): Record<string, string> => ({
+export const sandboxEnvironment = (env: Readonly<Record<string, string>>): Record<string, string> => ({
   ...Object.fromEntries(Object.entries(env).filter(([name, value]) => ALLOWED_VARIABLE.test(`${name}=${value}`))),
   PATH: "/bin",
   // Delay Go's garbage collection. Most commands exit before they need it, which saves a fifth of their CPU time.

@@ -49,24 +49,26 @@ export function createCommandSlots(
   maxTotal = Math.max(MAX_COMMANDS_PER_LEARNER, Math.floor(totalmem() / 2 / BYTES_PER_COMMAND)),
 ): () => CommandSlots {
   const schedule = createLimiter(2 * availableParallelism());
-  let all = 0;
+  let totalCount = 0;
   /** The number of queued or recently started commands. Long-running watches do not count. */
   let competing = 0;
   return () => {
-    let own = 0;
+    let learnerCount = 0;
     return {
       take() {
-        if (own >= MAX_COMMANDS_PER_LEARNER)
-          throw new SandboxBusy(`you already have ${own} kubectl commands running: stop one with Ctrl-C first`);
-        if (all >= maxTotal)
+        if (learnerCount >= MAX_COMMANDS_PER_LEARNER)
           throw new SandboxBusy(
-            `the class is running ${all} kubectl commands, the limit for this machine: try again soon`,
+            `you already have ${learnerCount} kubectl commands running: stop one with Ctrl-C first`,
           );
-        own++;
-        all++;
+        if (totalCount >= maxTotal)
+          throw new SandboxBusy(
+            `the class is running ${totalCount} kubectl commands, the limit for this machine: try again soon`,
+          );
+        learnerCount++;
+        totalCount++;
         return () => {
-          own--;
-          all--;
+          learnerCount--;
+          totalCount--;
         };
       },
       schedule: (start) =>

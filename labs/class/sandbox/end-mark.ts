@@ -12,14 +12,14 @@ export interface MarkedOutput {
  * character must not recur in it.
  */
 export function createEndFinder(mark: string): (chunk: Uint8Array) => MarkedOutput {
-  let kept = Buffer.alloc(0);
+  let pending = Buffer.alloc(0);
   return (chunk) => {
-    const all = Buffer.concat([kept, chunk]);
-    const at = all.lastIndexOf(mark[0] ?? "");
-    const rest = at < 0 ? "" : all.toString("latin1", at);
+    const all = Buffer.concat([pending, chunk]);
+    const markIndex = all.lastIndexOf(mark[0] ?? "");
+    const rest = markIndex < 0 ? "" : all.toString("latin1", markIndex);
     const isPart = rest !== "" && (mark.startsWith(rest) || rest.startsWith(mark));
-    kept = isPart ? all.subarray(at) : Buffer.alloc(0);
+    pending = isPart ? all.subarray(markIndex) : Buffer.alloc(0);
     const [, code] = /^(\d+);/.exec(isPart ? rest.slice(mark.length) : "") ?? [];
-    return { bytes: isPart ? all.subarray(0, at) : all, ...(code === undefined ? {} : { code: Number(code) }) };
+    return { bytes: isPart ? all.subarray(0, markIndex) : all, ...(code === undefined ? {} : { code: Number(code) }) };
   };
 }

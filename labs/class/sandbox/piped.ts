@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { constants } from "node:os";
-import { childrenOf, controlsOf, lowerPriority, type SandboxStart } from "./start.js";
+import { childrenOf, createProcessControls, lowerPriority, type SandboxStart } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
 /** Spawns a sandboxed command. Rejects with a system error, such as E2BIG, on failure. */
@@ -32,6 +32,6 @@ export async function startPiped(
         ? new Promise((resolve) => void stdin.once("drain", resolve).once("close", resolve))
         : Promise.resolve(),
     resize() {},
-    ...controlsOf(pid, () => childrenOf(pid), ended),
+    ...createProcessControls(pid, () => childrenOf(pid), ended),
   };
 }

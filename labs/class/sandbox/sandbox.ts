@@ -4,7 +4,7 @@ import type { Server, Socket } from "node:net";
 import { release } from "node:os";
 import { createSocketBroker, type SocketBroker } from "../../../testing/namespaces/socket-broker.js";
 import type { SandboxTools } from "../../../testing/namespaces/tools.js";
-import { sandboxCommandLine, variablesOf } from "./command-line.js";
+import { sandboxCommandLine, sandboxEnvironment } from "./command-line.js";
 import type { CommandSlots } from "./command-slots.js";
 import { openFolder } from "./folder.js";
 import { openNamespaces, type SandboxNamespaces } from "./namespaces.js";
@@ -72,7 +72,7 @@ export function createSandbox(tools: SandboxTools, options: SandboxOptions, slot
     const command = {
       words: [...sandboxCommandLine(tools, namespaces, release()), ...args],
       folder: `/proc/${process.pid}/fd/${descriptor}`,
-      env: variablesOf(env),
+      env: sandboxEnvironment(env),
     };
     try {
       const child = await (terminal ? startOnTerminal(command, terminal) : startPiped(command, nice));

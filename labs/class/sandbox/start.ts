@@ -51,7 +51,7 @@ export function lowerPriority(pid: number, nice: number): void {
  * Provides `signal` and `exited`. `group` is the process group of kubectl and its wrappers. The wrappers must outlive
  * kubectl, because the namespaces cannot end until all their processes are reaped.
  */
-export function controlsOf(
+export function createProcessControls(
   group: number,
   kubectl: () => readonly number[],
   ended: Promise<number>,

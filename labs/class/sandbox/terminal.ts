@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { Readable } from "node:stream";
 import type { WindowSize } from "../../../containers/container.js";
 import { createEndFinder } from "./end-mark.js";
-import { childrenOf, controlsOf, type SandboxStart, signalAll } from "./start.js";
+import { childrenOf, createProcessControls, type SandboxStart, signalAll } from "./start.js";
 import type { SandboxedProcess } from "./types.js";
 
 /** The output buffer limit for a slow reader. It is small, so that Ctrl-C takes effect quickly. */
@@ -57,7 +57,7 @@ export async function startOnTerminal(
     // the shell itself was killed
     pty.onExit(({ exitCode, signal }) => end(signal ? 128 + signal : exitCode));
   });
-  const { signal, exited } = controlsOf(pty.pid, kubectl, ended);
+  const { signal, exited } = createProcessControls(pty.pid, kubectl, ended);
   return {
     stdout,
     write(bytes) {

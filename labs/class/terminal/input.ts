@@ -1,27 +1,27 @@
 /**
  * Infers from kubectl's arguments what it will read. Pure. Forwarding stdin needlessly would steal the shell's input.
  */
-const ownArgs = (args: readonly string[]): readonly string[] =>
+const argsBeforeSeparator = (args: readonly string[]): readonly string[] =>
   args.includes("--") ? args.slice(0, args.indexOf("--")) : args;
 
 /** Whether kubectl reads stdin, as with `-f -`, `--filename=-`, `-i`, `-it` or `--stdin`. */
 export const readsInput = (args: readonly string[]): boolean =>
-  ownArgs(args).some((arg) =>
+  argsBeforeSeparator(args).some((arg) =>
     /^(?:-|--[\w-]+=-|-f-|--stdin(?:=true)?|--interactive(?:=true)?|-[tq]*i.*)$|\/dev\/stdin$/.test(arg),
   );
 
 /** Whether kubectl needs to control a terminal, as with `-t`, `-it` or `--tty`. */
 export const needsTerminal = (args: readonly string[]): boolean =>
-  ownArgs(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
+  argsBeforeSeparator(args).some((arg) => /^(?:--tty(?:=true)?|-[iq]*t.*)$/.test(arg));
 
 const FILES = /^(?:-[fk]|--(?:filename|kustomize|from-file|from-env-file|patch-file|kubeconfig))$/;
 
 /**
  * Lists the local files that arguments refer to, as in `-f web.yaml`, `--from-file=key=web.yaml` or `cp notes web:/`.
  */
-export function filesIn([command, ...args]: readonly string[]): readonly string[] {
+export function findFileArguments([command, ...args]: readonly string[]): readonly string[] {
   const copied = command === "cp" ? args.filter((arg) => !arg.startsWith("-") && !arg.includes(":")) : [];
-  const named = ownArgs(args).flatMap((arg, i, all) => {
+  const named = argsBeforeSeparator(args).flatMap((arg, i, all) => {
     const [option, ...value] = arg.split("=");
     if (!FILES.test(option)) return [];
     return value.length > 0 ? (value.at(-1) ?? []) : (all[i + 1] ?? []);

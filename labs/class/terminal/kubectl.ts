@@ -5,7 +5,7 @@ import type { Process, Program, ProgramOutput } from "../../../containers/progra
 import { type Sandbox, SandboxBusy, type SandboxedProcess } from "../sandbox/types.js";
 import { runDiff } from "./diff.js";
 import type { EditorBridge } from "./editor.js";
-import { filesIn, needsTerminal, readsInput } from "./input.js";
+import { findFileArguments, needsTerminal, readsInput } from "./input.js";
 
 /** The part of a learner's machine that kubectl needs. */
 export interface KubectlHost {
@@ -20,7 +20,7 @@ const isBelow = (folder: string, path: string): boolean => `${path}/`.startsWith
 /**
  * Pipes a descriptor into kubectl. Returns a function that stops piping and leaves unread input for the next reader.
  */
-function feed({ source }: Descriptor, child: SandboxedProcess): () => void {
+function pipeInput({ source }: Descriptor, child: SandboxedProcess): () => void {
   let isDone = false;
   let cancel = (): void => {};
   const next = (): Promise<Uint8Array | undefined> =>
@@ -59,7 +59,7 @@ async function attach(process: Process, child: SandboxedProcess, hasTerminal: bo
   process.on("TERM", () => child.signal("SIGTERM"));
   process.on("WINCH", () => terminal && hasTerminal && child.resize(terminal));
   const isReader = readsInput(process.args);
-  const stop = isReader && input ? feed(input, child) : undefined;
+  const stop = isReader && input ? pipeInput(input, child) : undefined;
   if (hasTerminal && terminal) terminal.raw = true;
   else if (!isReader) child.write(undefined);
   try {
@@ -80,13 +80,13 @@ async function fail({ stderr }: Process, why: string): Promise<number> {
   return 1;
 }
 
-export const kubectlIn =
+export const createKubectlProgram =
   (hostOf: (process: Process) => KubectlHost): Program =>
   async (process) => {
     const host = hostOf(process);
     const { home, editors } = host;
     const [, ...args] = process.args;
-    if (filesIn(args).some((file) => isOutside(process, home, file)))
+    if (findFileArguments(args).some((file) => isOutside(process, home, file)))
       return fail(process, `only files in ${home} can be used`);
     if (args[0] === "diff" && args.length > 1 && !args.some((arg) => /^(?:-h|--help)$/.test(arg)))
       return runDiff(process, args.slice(1));

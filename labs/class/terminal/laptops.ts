@@ -9,11 +9,11 @@ import type { Process } from "../../../containers/program.js";
 import { createContainers } from "../../../containers/runtime.js";
 import { attachShell, type Terminals } from "../../../ui/server/terminal.js";
 import type { ScriptResult } from "../../engine/commands.js";
-import { kubectlIn } from "./kubectl.js";
+import { createKubectlProgram } from "./kubectl.js";
 import { createLaptop, type Laptop, type LaptopOwner, type OpenSandbox } from "./laptop.js";
 import { openShell } from "./screen.js";
 import { runScript } from "./script.js";
-import { mockubeIn } from "./why.js";
+import { createMockubeProgram } from "./why.js";
 
 interface OpenLaptop extends Pick<Laptop, "restoreKubeconfig"> {
   /** The terminals shown on the learner's page. */
@@ -50,7 +50,10 @@ export function createLaptops(folder: string, openSandbox: OpenSandbox): Laptops
     ask: async (question) => nxdomain(question),
     lets: (from, to) => from === to.address,
     beyond: async (address, port) => laptops.get(address)?.connect(port),
-    laptop: { kubectl: kubectlIn(laptopOf), mockube: mockubeIn((process) => laptopOf(process).owner) },
+    laptop: {
+      kubectl: createKubectlProgram(laptopOf),
+      mockube: createMockubeProgram((process) => laptopOf(process).owner),
+    },
   });
   return {
     open(owner) {

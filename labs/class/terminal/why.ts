@@ -15,7 +15,7 @@ function usage([, command, action]: readonly string[], words: Texts): string {
 }
 
 /** Returns the namespace of the learner's current context. */
-async function namespaceOf({ env, files }: Process): Promise<string> {
+async function readCurrentNamespace({ env, files }: Process): Promise<string> {
   const file = env.get("KUBECONFIG") || `${env.get("HOME")}/.kube/config`;
   const { contexts, "current-context": current } = decodeKubeconfig(
     (await yamlToJson(Buffer.from(files.read(file)).toString())).value,
@@ -23,7 +23,7 @@ async function namespaceOf({ env, files }: Process): Promise<string> {
   return contexts.find(({ name }) => name === current)?.context.namespace || "default";
 }
 
-export const mockubeIn =
+export const createMockubeProgram =
   (ownerOf: (process: Process) => LaptopOwner): Program =>
   async (process) => {
     const { args, stdout, stderr } = process;
@@ -36,7 +36,7 @@ export const mockubeIn =
       await stderr.write(`${usage(args, textsFor(language))}\n`);
       return 1;
     }
-    const namespace = namespaceArg ?? (await process.until(namespaceOf(process)));
+    const namespace = namespaceArg ?? (await process.until(readCurrentNamespace(process)));
     for (const object of parseTargetArguments(words)) {
       const { text } = await process.until(owner.cluster.why(object, { namespace, language }));
       await stdout.write(`${text.trimEnd()}\n`);

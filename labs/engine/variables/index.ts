@@ -7,7 +7,14 @@ import type { ClusterApi } from "../../../client/remote/cluster-api.js";
 import type { NetworkPolicy } from "../../../kubelet/policies/plan.js";
 import { addedPermissions } from "./permissions.js";
 import { allowedTraffic } from "./traffic.js";
-import { backendOf, type CheckedWorkload, controlledPods, isRolledOut, routesOf, selectedPods } from "./workloads.js";
+import {
+  type CheckedWorkload,
+  controlledPods,
+  findBackend,
+  isRolledOut,
+  resolvePorts,
+  selectedPods,
+} from "./workloads.js";
 
 const PATHS = {
   Pod: ["api/v1", "pods"],
@@ -33,7 +40,7 @@ async function list<T = ApiObject>(api: ClusterApi, kinds: (keyof typeof PATHS)[
   return (await Promise.all(lists)).flat();
 }
 
-async function podsOf(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
+async function listPods(object: ApiObject, api: ClusterApi): Promise<Pod[]> {
   if (object.kind === "Pod") return [object as Pod];
   const { namespace, uid } = object.metadata;
   if (!namespace) return [];
@@ -55,11 +62,11 @@ async function backend(service: ApiObject, api: ClusterApi): Promise<string> {
       labels?.["kubernetes.io/service-name"] === name &&
       labels?.["endpointslice.kubernetes.io/managed-by"] !== "endpointslice-controller.k8s.io",
   );
-  return hasOtherEndpoints ? "" : backendOf(service as Service, workloads, pods, sets);
+  return hasOtherEndpoints ? "" : findBackend(service as Service, workloads, pods, sets);
 }
 
 const traffic = (direction: "ingress" | "egress") => async (object: ApiObject, api: ClusterApi) =>
-  allowedTraffic(direction, await podsOf(object, api), {
+  allowedTraffic(direction, await listPods(object, api), {
     pods: await list<Pod>(api, ["Pod"]),
     namespaces: await list(api, ["Namespace"]),
     policies: await list<NetworkPolicy>(api, ["NetworkPolicy"], object.metadata.namespace),
@@ -79,10 +86,10 @@ export function dailyTime(text: string): string {
 }
 
 export const VARIABLES: Readonly<Record<string, (object: ApiObject, api: ClusterApi) => unknown>> = {
-  pods: podsOf,
-  rolledOut: async (object, api) => isRolledOut(object as CheckedWorkload, await podsOf(object, api)),
+  pods: listPods,
+  rolledOut: async (object, api) => isRolledOut(object as CheckedWorkload, await listPods(object, api)),
   backend,
-  routes: async (object, api) => routesOf(object as Service, await podsOf(object, api)),
+  routes: async (object, api) => resolvePorts(object as Service, await listPods(object, api)),
   ingress: traffic("ingress"),
   egress: traffic("egress"),
   permissions: async (_, api) =>

@@ -28,7 +28,7 @@ const MAX_GRANTS = 500;
 const EVERYTHING = ["* *.*"];
 const COMPONENT = /^system:(kube-|serviceaccount:kube-system:)/;
 
-function actionsOf(rules: readonly PolicyRule[]): string[] {
+function expandActions(rules: readonly PolicyRule[]): string[] {
   const actions: string[] = [];
   for (const { verbs, apiGroups = [], resources = [], resourceNames = [], nonResourceURLs = [] } of rules) {
     const names = resourceNames.length > 0 ? resourceNames.map((name) => ` ${name}`) : [""];
@@ -48,7 +48,7 @@ function subjectName({ kind, name, namespace }: Subject, bindingNamespace = ""):
   return kind === "Group" ? `group:${name}` : name;
 }
 
-function grantsIn(objects: readonly RbacObject[]): GrantedPermissions[] {
+function collectGrants(objects: readonly RbacObject[]): GrantedPermissions[] {
   const rules = new Map(
     objects.map(({ kind, metadata, rules }) => [`${metadata.namespace ?? ""}/${kind}/${metadata.name}`, rules]),
   );
@@ -58,7 +58,7 @@ function grantsIn(objects: readonly RbacObject[]): GrantedPermissions[] {
     const { namespace } = object.metadata;
     const role = `${roleRef.kind}/${roleRef.name}`;
     const found = rules.get(`${roleRef.kind === "Role" ? namespace : ""}/${role}`) as PolicyRule[] | null | undefined;
-    const actions = actionsOf(found ?? []);
+    const actions = expandActions(found ?? []);
     return subjects.map((subject) => ({
       subject: subjectName(subject, namespace),
       namespace: namespace ?? "*",
@@ -73,12 +73,12 @@ export function addedPermissions(objects: readonly RbacObject[]): GrantedPermiss
   const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
-  const defaults = new Map(grantsIn(bootstrapPolicy()).map((grant) => [key(grant), new Set(grant.actions)]));
-  return grantsIn(objects).flatMap((grant) => {
+  const defaults = new Map(collectGrants(bootstrapPolicy()).map((grant) => [key(grant), new Set(grant.actions)]));
+  return collectGrants(objects).flatMap((grant) => {
     // Ignore control plane components, whose default roles vary between Kubernetes versions.
     if (grant.role.includes("/system:") && COMPONENT.test(grant.subject)) return [];
-    const known = defaults.get(key(grant));
-    const actions = known ? grant.actions.filter((action) => !known.has(action)) : grant.actions;
+    const defaultActions = defaults.get(key(grant));
+    const actions = defaultActions ? grant.actions.filter((action) => !defaultActions.has(action)) : grant.actions;
     return actions.length > 0 ? [{ ...grant, actions }] : [];
   });
 }

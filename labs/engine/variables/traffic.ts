@@ -31,7 +31,7 @@ const [OUTSIDE_ADDRESS, NEW_POD_ADDRESS] = ["203.0.113.1", "203.0.113.2"];
 const PORTS = [53, 80, 64_999];
 /** Limits each dimension of the sample, because all combinations are tried, possibly on the teacher's machine. */
 const MAX_SAMPLES = 20;
-const MAX_OWN_PODS = 5;
+const MAX_TARGET_PODS = 5;
 
 const sample = <T>(values: readonly T[]): T[] =>
   [...new Map(values.map((value) => [JSON.stringify(value), value])).values()].slice(0, MAX_SAMPLES);
@@ -47,7 +47,7 @@ function labelsFor({ podSelector }: NetworkPolicyPeer): Record<string, string>[]
 
 export function allowedTraffic(
   direction: "ingress" | "egress",
-  own: readonly Pod[],
+  targetPods: readonly Pod[],
   { pods, namespaces, policies }: TrafficCluster,
 ): AllowedTraffic[] {
   const labelsOf = new Map(namespaces.map(({ metadata }) => [metadata.name ?? "", metadata.labels ?? {}]));
@@ -67,35 +67,37 @@ export function allowedTraffic(
       ? (spec?.ingress ?? []).map(({ from = [], ports = [] }) => ({ peers: from, ports }))
       : (spec?.egress ?? []).map(({ to = [], ports = [] }) => ({ peers: to, ports })),
   );
-  const named = rules.flatMap(({ peers }) => peers);
-  const labelSets = sample([{}, ...named.flatMap(labelsFor)]);
-  const addresses = sample([OUTSIDE_ADDRESS, ...named.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
-  const others: PolicyPeer[] = [
+  const rulePeers = rules.flatMap(({ peers }) => peers);
+  const labelSets = sample([{}, ...rulePeers.flatMap(labelsFor)]);
+  const addresses = sample([OUTSIDE_ADDRESS, ...rulePeers.flatMap(({ ipBlock }) => ipBlock?.cidr.split("/")[0] ?? [])]);
+  const candidatePeers: PolicyPeer[] = [
     ...pods.filter(hasAddress).slice(0, MAX_SAMPLES).map(peerOf),
     ...sample([OTHER, ...labelsOf.keys()]).flatMap((name) => labelSets.map((labels) => peerIn(name, labels))),
     ...addresses.map((address) => ({ address })),
   ];
   const numbers = [
     ...rules.flatMap(({ ports }) => ports.flatMap(({ port, endPort }) => [port, endPort])),
-    ...own.flatMap(({ spec }) => spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort))),
+    ...targetPods.flatMap(({ spec }) =>
+      spec.containers.flatMap(({ ports = [] }) => ports.map((port) => port.containerPort)),
+    ),
   ];
   const ports = sample([...PORTS, ...numbers.filter((port) => typeof port === "number")]);
 
-  const ends = own.filter(hasAddress).slice(0, MAX_OWN_PODS).map(peerOf);
+  const targetPeers = targetPods.filter(hasAddress).slice(0, MAX_TARGET_PODS).map(peerOf);
   // Ignore the peer's own policies, because a new peer might have none.
   const [type, flip] = direction === "ingress" ? ["Ingress", true] : ["Egress", false];
   const relevant = policies
     .filter(({ spec }) => spec?.policyTypes?.includes(type))
     .map((policy) => ({ ...policy, spec: { ...policy.spec, policyTypes: [type] } }) as NetworkPolicy);
   const policiesIn = (name: string): NetworkPolicy[] => relevant.filter(({ metadata }) => metadata.namespace === name);
-  return others.flatMap((other) =>
+  return candidatePeers.flatMap((other) =>
     ports.flatMap((port) =>
       (["TCP", "UDP", "SCTP"] as const).flatMap((protocol) => {
         const isAllowed = (end: PolicyPeer): boolean =>
           end.address !== other.address &&
           !findBlockingPolicy({ from: flip ? other : end, to: flip ? end : other, port, protocol }, policiesIn);
         const { namespace = "", labels = {} } = other.pod ?? {};
-        return ends.some(isAllowed) ? [{ namespace, labels, address: other.address, port, protocol }] : [];
+        return targetPeers.some(isAllowed) ? [{ namespace, labels, address: other.address, port, protocol }] : [];
       }),
     ),
   );

@@ -58,7 +58,7 @@ export function isRolledOut(workload: CheckedWorkload, pods: readonly Pod[]): bo
  * Returns the workload behind a Service, as `Deployment/web`, or "". The selector must match its template, so that
  * replacement pods are selected too, and the selected pods must be exactly its replicas, all of them ready.
  */
-export function backendOf(
+export function findBackend(
   service: Service,
   workloads: readonly CheckedWorkload[],
   pods: readonly Pod[],
@@ -77,7 +77,7 @@ export function backendOf(
 /**
  * Returns a Service's ports with named target ports resolved. A target port is 0 if the pods disagree on its number.
  */
-export const routesOf = ({ spec }: Service, pods: readonly Pod[]): object[] =>
+export const resolvePorts = ({ spec }: Service, pods: readonly Pod[]): object[] =>
   (spec?.ports ?? []).map(({ name = "", port, protocol = "TCP", targetPort = port }) => {
     if (typeof targetPort === "number") return { name, port, protocol, targetPort };
     const numbers = new Set(pods.map((pod) => namedPort(pod, String(targetPort), protocol) ?? 0));

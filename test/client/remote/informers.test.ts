@@ -156,7 +156,11 @@ describe("a remote informer", () => {
     const refused = async (): Promise<void> => {
       token = "new";
     };
-    server = createTransport({ url: fake.url, proxy: false, plugin: { issued: async () => ({ token }), refused } });
+    server = createTransport({
+      url: fake.url,
+      proxy: false,
+      plugin: { getCredential: async () => ({ token }), reportRejected: refused },
+    });
     fake.next(list(5, [map("a", 2)]), status(401, "Unauthorized"), watch.answer);
     start();
     await told("+a2");

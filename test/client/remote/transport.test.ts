@@ -213,8 +213,8 @@ describe("the REST transport", () => {
     const certificate = ["jane", "joe"].map((name) => issue(`CN=${name}`, {}, certificates.ca));
     let at = 0;
     const plugin: ServerAccess["plugin"] = {
-      issued: async () => ({ token: `t${at}`, ...certificate[at] }),
-      refused: async () => void at++,
+      getCredential: async () => ({ token: `t${at}`, ...certificate[at] }),
+      reportRejected: async () => void at++,
     };
     const remote = createTransport({ url: `https://127.0.0.1:${port}`, ca: certificates.ca.cert, plugin });
     code = 401;

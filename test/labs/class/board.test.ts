@@ -58,11 +58,11 @@ async function restart(settings?: Settings): Promise<void> {
 
 const at = (link: string): PageApi => createPageApi(link.split("/#")[1], link.split("/#")[0]);
 const pageOf = (index: number): PageApi => at(opened.learners[index].link);
-const board = (): Promise<Board> => at(opened.link).ask("/board");
+const board = (): Promise<Board> => at(opened.link).request("/board");
 const start = (lab: string, round: number): Promise<Board> =>
-  at(opened.link).ask(`/board/start?${new URLSearchParams({ lab, round: String(round) })}`, {});
+  at(opened.link).request(`/board/start?${new URLSearchParams({ lab, round: String(round) })}`, {});
 const results = async (): Promise<string[]> =>
-  (await at(opened.link).ask<ResultsFile>("/board/results")).csv.replaceAll('"', "").split("\r\n").slice(1, -1);
+  (await at(opened.link).request<ResultsFile>("/board/results")).csv.replaceAll('"', "").split("\r\n").slice(1, -1);
 const learnerFile = (...names: string[]): string => path.join(state, "learners", ...names);
 
 async function createMap(id: string): Promise<number> {
@@ -80,17 +80,17 @@ function dropNewFields(id: string): void {
 describe("the teacher's board", () => {
   it("counts each hint and solution once, across resets and restarts, but not those that the teacher opens", async () => {
     await open("maps", ["ana"]);
-    for (let i = 0; i < 3; i++) await pageOf(0).ask("/lab/hint", {});
-    await pageOf(0).ask("/lab/solution");
-    await at(opened.link).ask("/board/reset?learner=ana", {});
-    await pageOf(0).ask("/lab/hint", {});
-    await pageOf(0).ask("/lab/solution");
+    for (let i = 0; i < 3; i++) await pageOf(0).request("/lab/hint", {});
+    await pageOf(0).request("/lab/solution");
+    await at(opened.link).request("/board/reset?learner=ana", {});
+    await pageOf(0).request("/lab/hint", {});
+    await pageOf(0).request("/lab/solution");
     expect((await board()).learners).toMatchObject([{ hints: 2, solutions: 1 }]);
     await createMap("ana");
-    await pageOf(0).ask("/lab/next", {});
-    await pageOf(0).ask("/lab/hint", {});
-    await at(`${opened.link}/ana`).ask("/lab/hint", {});
-    await at(`${opened.link}/ana`).ask("/lab/solution");
+    await pageOf(0).request("/lab/next", {});
+    await pageOf(0).request("/lab/hint", {});
+    await at(`${opened.link}/ana`).request("/lab/hint", {});
+    await at(`${opened.link}/ana`).request("/lab/solution");
     await restart();
     expect((await board()).learners).toMatchObject([{ step: 1, hints: 3, solutions: 1 }]);
   });
@@ -99,23 +99,23 @@ describe("the teacher's board", () => {
     await open("maps", ["ana"]);
     const teacher = at(`${opened.link}/ana`);
     const hints = () =>
-      Promise.all([teacher, pageOf(0)].map(async (page) => (await page.ask<LabCourse>("/lab")).hints));
-    await pageOf(0).ask("/lab/hint", {});
-    await teacher.ask("/lab/hint", {});
+      Promise.all([teacher, pageOf(0)].map(async (page) => (await page.request<LabCourse>("/lab")).hints));
+    await pageOf(0).request("/lab/hint", {});
+    await teacher.request("/lab/hint", {});
     expect(await hints()).toEqual([["one", "two"], ["one"]]);
-    await teacher.ask("/lab/reset", {});
+    await teacher.request("/lab/reset", {});
     expect(await hints()).toEqual([undefined, undefined]);
   });
 
   it("starts the next lab for everyone, including absent learners, and keeps links and results", async () => {
     await open("maps", ["ana", "ben", "eve"]);
     await Promise.all(["ana", "eve"].map(createMap));
-    await Promise.all([0, 2].map((index) => pageOf(index).ask("/lab/next", {})));
+    await Promise.all([0, 2].map((index) => pageOf(index).request("/lab/next", {})));
     await restart({ names: ["ana", "ben"] });
     const { kubeconfig } = opened.learners[0];
     const started = await start("first-pod", 0);
     expect(started).toMatchObject({ lab: "first-pod", round: 1, learners: [{ step: 0, hasCome: false }, { step: 0 }] });
-    expect(await pageOf(1).ask<LabCourse>("/lab")).toMatchObject({ title: started.title, step: 0 });
+    expect(await pageOf(1).request<LabCourse>("/lab")).toMatchObject({ title: started.title, step: 0 });
     expect(await createMap("ana")).toBe(201);
     await expect(start("first-pod", 0)).rejects.toThrow("another lab was started in the meantime");
 
@@ -140,11 +140,11 @@ describe("the teacher's board", () => {
     writeFileSync(learnerFile("ben.blocked"), "");
     const { learners } = await start(path.join(folder, "maps"), 0);
     expect(learners.map(({ error }) => error)).toEqual([undefined, expect.stringContaining("could not be prepared")]);
-    await expect(pageOf(1).ask("/lab")).rejects.toThrow("ask your teacher to retry");
+    await expect(pageOf(1).request("/lab")).rejects.toThrow("ask your teacher to retry");
     await createMap("ana");
     rmSync(learnerFile("ben.blocked"));
-    await at(opened.link).ask("/board/retry", {});
-    expect(await pageOf(1).ask<LabCourse>("/lab")).toMatchObject({ step: 0 });
+    await at(opened.link).request("/board/retry", {});
+    expect(await pageOf(1).request<LabCourse>("/lab")).toMatchObject({ step: 0 });
     expect(await createMap("ana")).toBe(409);
     expect(await results()).toHaveLength(4);
   });
@@ -153,7 +153,7 @@ describe("the teacher's board", () => {
     await open("maps", ["ana"]);
     for (const page of [pageOf(0), createPageApi("", opened.url.slice(0, -1))])
       for (const [route, body] of [["results"], ["start?lab=first-pod&round=0", {}], ["retry", {}]] as const)
-        await expect(page.ask(`/board/${route}`, body)).rejects.toThrow("there is nothing here");
+        await expect(page.request(`/board/${route}`, body)).rejects.toThrow("there is nothing here");
     await expect(start(path.join(folder, "quiz"), 0)).rejects.toThrow("there is no such lab");
     expect(await board()).toMatchObject({ round: 0 });
   });
@@ -161,8 +161,8 @@ describe("the teacher's board", () => {
   it("keeps exam scores, also from an earlier release, and scores unfinished exams before the next lab", async () => {
     await open("quiz", ["ana", "ben", "eve"]);
     await createMap("ana");
-    await pageOf(0).ask("/lab/finish", {});
-    await pageOf(0).ask("/lab/solution");
+    await pageOf(0).request("/lab/finish", {});
+    await pageOf(0).request("/lab/solution");
     const finished = { exam: { points: 1, all: 2, passed: true }, solutions: 0 };
     expect((await board()).learners[0]).toMatchObject(finished);
     await opened.stop();
@@ -170,7 +170,7 @@ describe("the teacher's board", () => {
     await resume();
     expect((await board()).learners[0]).toMatchObject(finished);
     expect(await createMap("ana")).toBe(409);
-    await pageOf(1).ask("/lab");
+    await pageOf(1).request("/lab");
     await start("first-pod", 0);
     expect((await results()).filter((row) => row.includes("quiz"))).toEqual([
       "ana,quiz,finished,,2,0,0,1,2,yes",

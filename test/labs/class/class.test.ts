@@ -33,7 +33,7 @@ const at = (link: string): PageApi => {
 };
 const learner = (name: string) => opened.learners.find((candidate) => candidate.name === name) ?? opened.learners[0];
 const kubeconfigOf = (of: string, id: string): string => path.join(of, "kubeconfigs", id);
-const board = async (): Promise<Board["learners"]> => (await at(opened.link).ask<Board>("/board")).learners;
+const board = async (): Promise<Board["learners"]> => (await at(opened.link).request<Board>("/board")).learners;
 
 async function createMap(kubeconfig: string, name: string): Promise<number> {
   const api = await connect(kubeconfig);
@@ -67,20 +67,20 @@ afterAll(async () => {
 describe("a class", () => {
   it("shows each learner's progress on the board, and resets a step", async () => {
     const page = at(learner("Ana").link);
-    expect(await page.ask<LabCourse>("/lab")).toMatchObject({ title: "Maps", step: 0, steps: 2, terminal: false });
-    expect((await page.ask<CheckResult>("/lab/check", {})).missing.map(({ text }) => text)).toEqual(["no first"]);
+    expect(await page.request<LabCourse>("/lab")).toMatchObject({ title: "Maps", step: 0, steps: 2, terminal: false });
+    expect((await page.request<CheckResult>("/lab/check", {})).missing.map(({ text }) => text)).toEqual(["no first"]);
     expect(await board()).toMatchObject([
       { name: "Ana", step: 0, missing: ["no first"], vain: 1, hasCome: true },
       { name: "김민수", step: 0, vain: 0, hasCome: false },
     ]);
     expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(201);
-    expect(await page.ask<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
+    expect(await page.request<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
     expect((await board())[0]).toMatchObject({ step: 1, vain: 0 });
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
-    const { begun } = await page.ask<LabCourse>("/lab");
-    await at(opened.link).ask("/board/reset?learner=ana", {});
+    const { begun } = await page.request<LabCourse>("/lab");
+    await at(opened.link).request("/board/reset?learner=ana", {});
     // the new start time makes the learner's page clear its check results
-    expect((await page.ask<LabCourse>("/lab")).begun).toBeGreaterThan(begun);
+    expect((await page.request<LabCourse>("/lab")).begun).toBeGreaterThan(begun);
     expect(await createMap(kubeconfigOf(folder, "ana"), "extra")).toBe(201);
     expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(409);
   });
@@ -89,13 +89,13 @@ describe("a class", () => {
     const api = await connect(kubeconfigOf(folder, "ana"));
     for (const namespace of ["default", "kube-system", "kube-system"]) {
       expect((await api.ask("DELETE", `/api/v1/namespaces/${namespace}/configmaps`)).code).toBe(200);
-      expect(await page.ask<LabCourse>("/lab")).toMatchObject({ step: 1 });
+      expect(await page.request<LabCourse>("/lab")).toMatchObject({ step: 1 });
     }
-    expect(await page.ask<LabCourse>("/lab/reset", {})).toMatchObject({ step: 1 });
+    expect(await page.request<LabCourse>("/lab/reset", {})).toMatchObject({ step: 1 });
     expect(await createMap(kubeconfigOf(folder, "ana"), "first")).toBe(409);
   });
   it("serves a learner's kubeconfig and lab files for download", async () => {
-    expect(await at(learner("김민수").link).ask<Kit>("/kit")).toEqual({
+    expect(await at(learner("김민수").link).request<Kit>("/kit")).toEqual({
       learner: "김민수",
       kubeconfig: learner("김민수").kubeconfig,
       files: [{ name: "map.yaml", text: "kind: ConfigMap\n" }],
@@ -130,12 +130,12 @@ describe("access control in a class", () => {
   it("lets the teacher open any learner's page", async () => {
     const [base] = opened.link.split("/#");
     const second = (await board())[1];
-    expect(await at(base + second.page).ask<Kit>("/kit")).toMatchObject({ learner: "김민수" });
-    expect(await at(`${opened.link}/nobody`).ask("/kit").catch(String)).toContain("does not work");
+    expect(await at(base + second.page).request<Kit>("/kit")).toMatchObject({ learner: "김민수" });
+    expect(await at(`${opened.link}/nobody`).request("/kit").catch(String)).toContain("does not work");
   });
   it("denies a learner the board and running commands on the host", async () => {
     for (const [route, body] of [["/board"], ["/board/reset?learner=ana", {}], ["/lab/run", { line: "date" }]] as const)
-      expect(await at(learner("Ana").link).ask(route, body).catch(String)).toContain("there is nothing here");
+      expect(await at(learner("Ana").link).request(route, body).catch(String)).toContain("there is nothing here");
   });
   it("rejects a learner's token in another learner's cluster", async () => {
     const [ana, other] = [await connect(kubeconfigOf(folder, "ana")), await connect(kubeconfigOf(folder, "김민수"))];
@@ -157,7 +157,7 @@ describe("access control in a class", () => {
         .code,
     ).toBe(200);
     expect(await createMap(kubeconfigOf(folder, "김민수"), "first")).toBe(201);
-    expect(await at(learner("김민수").link).ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
+    expect(await at(learner("김민수").link).request<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
     expect(existsSync(path.join(folder, "first"))).toBe(false);
     expect((await board())[1]).toMatchObject({ step: 0, missing: [] });
   });
@@ -194,15 +194,15 @@ describe("mockube class", () => {
     const first = mockube([...flags, "--names", "ana", "--lab", lab, "--port", "0"]);
     const before = (await first.shows(ready)).slice(1);
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);
-    expect(await at(before[0]).ask<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
+    expect(await at(before[0]).request<LabCourse>("/lab/next", {})).toMatchObject({ step: 1 });
     first.kill("SIGKILL");
     await first.ended;
 
     const second = mockube(flags);
     expect((await second.shows(ready)).slice(1)).toEqual(before);
-    expect(await at(before[0]).ask<LabCourse>("/lab")).toMatchObject({ step: 1, isLanguageSet: true });
+    expect(await at(before[0]).request<LabCourse>("/lab")).toMatchObject({ step: 1, isLanguageSet: true });
     await expect(clearClusterState(path.join(state, "learners/ana"))).rejects.toThrow("in use by another mockube");
-    expect(await at(before[1]).ask<Board>("/board")).toMatchObject({
+    expect(await at(before[1]).request<Board>("/board")).toMatchObject({
       learners: [{ name: "ana", step: 1, hasCome: true }],
     });
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(409);
@@ -231,7 +231,7 @@ describe("mockube class", () => {
     ];
     const started = mockube(flags, { env: { PATH: programs } });
     const [, link = ""] = await started.shows(/^ana +\S+ +(\S+)\n[\s\S]*is ready/m);
-    expect(await at(link).ask<LabCourse>("/lab")).toMatchObject({ terminal: false });
+    expect(await at(link).request<LabCourse>("/lab")).toMatchObject({ terminal: false });
     started.kill("SIGINT");
     expect((await started.ended).stderr).toContain(
       "the web UI has no terminal, so learners need kubectl on their own machines: kubectl is not installed on this machine\n",
@@ -263,7 +263,7 @@ describe("mockube class", () => {
     );
     const anew = await openClass({ ...settings, folder: state, lab: "volumes", again: true });
     expect(readFileSync(path.join(state, "links.txt"), "utf8")).toContain(anew.learners[0].link);
-    expect(await at(anew.link).ask<Board>("/board")).toMatchObject({
+    expect(await at(anew.link).request<Board>("/board")).toMatchObject({
       learners: [{ name: "ana", step: 0, hasCome: false }],
     });
     expect(await createMap(kubeconfigOf(state, "ana"), "first")).toBe(201);

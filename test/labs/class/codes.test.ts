@@ -1,23 +1,23 @@
 import { describe, expect, it } from "vitest";
-import { codesOf, readCode } from "../../../labs/class/codes.js";
+import { deriveJoinCodes, normalizeCode } from "../../../labs/class/codes.js";
 import { createCodeGuard } from "../../../labs/class/guard.js";
 
 describe("a learner's login code", () => {
   const tokens = Array.from({ length: 200 }, (_, i) => `learner.${i}`);
   it("is short, unique and deterministic", () => {
-    const codes = codesOf(tokens);
+    const codes = deriveJoinCodes(tokens);
     expect(new Set(codes).size).toBe(200);
     for (const code of codes) expect(code).toMatch(/^[acdefhjkmnprtwxy34679]{3}-[acdefhjkmnprtwxy34679]{3}$/);
-    expect(codesOf(tokens.slice(0, 3))).toEqual(codes.slice(0, 3));
+    expect(deriveJoinCodes(tokens.slice(0, 3))).toEqual(codes.slice(0, 3));
   });
   it("differs between two learners with the same token", () => {
-    expect(new Set(codesOf(["one", "one"])).size).toBe(2);
+    expect(new Set(deriveJoinCodes(["one", "one"])).size).toBe(2);
   });
   it.each([
     ["in upper case", "ACD-346"],
     ["with spaces", " acd 346 "],
     ["without the hyphen", "acd346"],
-  ])("is accepted %s", (_name, typed) => expect(readCode(typed)).toBe("acd-346"));
+  ])("is accepted %s", (_name, typed) => expect(normalizeCode(typed)).toBe("acd-346"));
 });
 
 describe("the rate limit for login codes", () => {

@@ -1,32 +1,32 @@
 import { describe, expect, it } from "vitest";
 import { decodeText } from "../../../api/kinds/text.js";
 import { createLimiter } from "../../../client/limiter.js";
-import { addressOf } from "../../../labs/class/address.js";
+import { resolveClassAddress } from "../../../labs/class/address.js";
 import { readClassList } from "../../../labs/class/list/index.js";
-import { learnersOf, numbered } from "../../../labs/class/names.js";
+import { assignLearnerIds, numberedNames } from "../../../labs/class/names.js";
 import { emptyNotes, type LearnerNotes, recordCheck, recordStep, recordVisit } from "../../../labs/class/notes.js";
 
 describe("the learner list", () => {
   it("is read from a file with a byte order mark, CRLF and blank lines", () => {
     const saved = Buffer.from("\ufeffAna García\r\n\r\n  김민수 \r\nO'Brien\n\n");
-    expect(learnersOf(readClassList(decodeText(saved), "names.txt").names)).toEqual([
+    expect(assignLearnerIds(readClassList(decodeText(saved), "names.txt").names)).toEqual([
       { name: "Ana García", id: "ana-garcía" },
       { name: "김민수", id: "김민수" },
       { name: "O'Brien", id: "o-brien" },
     ]);
   });
   it("derives IDs that are safe as file names", () => {
-    expect(learnersOf(["../../etc", "a/b", ".x"]).map(({ id }) => id)).toEqual(["etc", "a-b", "x"]);
+    expect(assignLearnerIds(["../../etc", "a/b", ".x"]).map(({ id }) => id)).toEqual(["etc", "a-b", "x"]);
   });
   it.each([
     ["a name of only dots", ["..."], '"..." is not a valid name'],
     ["a name of 61 characters", ["x".repeat(61)], "is too long for a name"],
     ["two names with the same ID", ["Ana", "ben", "ana "], '"Ana" and "ana " are too similar'],
   ])("rejects %s", (_name, names, why) => {
-    expect(() => learnersOf(names)).toThrow(why);
+    expect(() => assignLearnerIds(names)).toThrow(why);
   });
   it("numbers the learners if no names are given", () => {
-    expect(numbered(2)).toEqual(["learner-1", "learner-2"]);
+    expect(numberedNames(2)).toEqual(["learner-1", "learner-2"]);
   });
 });
 
@@ -39,10 +39,10 @@ describe("the address of a class", () => {
     ["teacher.example", "0.0.0.0"],
     ["2001:db8::1", "::"],
   ])("serves the host %s by listening on %s", (host, listen) => {
-    expect(addressOf(host, ["192.0.2.7"])).toEqual({ host, listen });
+    expect(resolveClassAddress(host, ["192.0.2.7"])).toEqual({ host, listen });
   });
   it("rejects --host 0.0.0.0, and suggests a reachable address", () => {
-    expect(() => addressOf("0.0.0.0", ["192.0.2.7"])).toThrow(
+    expect(() => resolveClassAddress("0.0.0.0", ["192.0.2.7"])).toThrow(
       "the links need an address at which learners can reach this machine: --host 192.0.2.7",
     );
   });

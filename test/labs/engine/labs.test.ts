@@ -5,7 +5,7 @@ import path from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connect } from "../../../client/remote/cluster-api.js";
 import { startCluster } from "../../../cluster/index.js";
-import { failuresOf, holds } from "../../../labs/engine/check.js";
+import { holds, pollChecks } from "../../../labs/engine/check.js";
 import { run } from "../../../labs/engine/commands.js";
 import { findByReference, findLab, readLab } from "../../../labs/engine/format.js";
 import { type GetRequest, get, parseGetArgs } from "../../../labs/engine/get.js";
@@ -222,7 +222,7 @@ describe("the `get` of a check", () => {
     };
     const place = { api: { namespace: "default", ask }, desk: { folder, env: {} } } as unknown as LabSession;
     const step = { checks: [{ name: "ready", get: "pod/web", holds: "true" }], solution: "" };
-    expect(await failuresOf(step, place, 600_000, 0)).toHaveLength(1);
+    expect(await pollChecks(step, place, 600_000, 0)).toHaveLength(1);
     expect(revisions).toEqual(["3"]);
   });
   it("returns the same objects and errors as kubectl get", async () => {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { type ClusterApi, connect, requireSuccess } from "../../../client/remote/cluster-api.js";
 import { type Cluster, startCluster } from "../../../cluster/index.js";
-import { failuresOf } from "../../../labs/engine/check.js";
+import { pollChecks } from "../../../labs/engine/check.js";
 import { restartStep } from "../../../labs/engine/course.js";
 import type { Lab, LabCheck } from "../../../labs/engine/format.js";
 import { firstStep } from "../../../labs/engine/progress.js";
@@ -40,7 +40,7 @@ function sessionFor(steps: readonly (readonly LabCheck[])[], exam?: Lab["exam"])
 
 async function passes(get: string, holds: string): Promise<boolean> {
   const session = sessionFor([[{ name: "test", get, holds }]]);
-  return (await failuresOf(session.lab.steps[0], session, 0)).length === 0;
+  return (await pollChecks(session.lab.steps[0], session, 0)).length === 0;
 }
 const eventually = (get: string, holds: string) =>
   expect.poll(() => passes(get, holds), { timeout: 20_000 }).toBe(true);

@@ -16,11 +16,11 @@ afterEach(() => {
 function open(answer: (path: string) => unknown) {
   const asked: string[] = [];
   const page = openBrowser();
-  const ask = async (path: string): Promise<never> => {
+  const request = async (path: string): Promise<never> => {
     asked.push(path);
     return answer(path) as never;
   };
-  startBoard(page, { ask } as unknown as PageApi, end.signal);
+  startBoard(page, { request } as unknown as PageApi, end.signal);
   return { page, asked, shown: (text: string) => waitFor(() => expect(readAloud(page)).toContain(text)) };
 }
 

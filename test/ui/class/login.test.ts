@@ -10,12 +10,12 @@ it("rejects a wrong login code, and retries a rate-limited one after the delay",
   vi.useFakeTimers();
   const answers: JoinResponse[] = [{}, { waitMs: 5000 }, { token: "learner.x" }];
   const [asked, opened]: [string[], string[]] = [[], []];
-  const ask = async (path: string): Promise<never> => {
+  const request = async (path: string): Promise<never> => {
     asked.push(path);
     return answers.shift() as never;
   };
   const page = openBrowser();
-  showJoinPage(page, { ask } as unknown as PageApi, (token) => void opened.push(token));
+  showJoinPage(page, { request } as unknown as PageApi, (token) => void opened.push(token));
   const type = async (code: string): Promise<void> => {
     (page.querySelector("input") as HTMLInputElement).value = code;
     page.querySelector("button")?.click();

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { hostname, tmpdir } from "node:os";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import WebSocket from "ws";
-import { openPages, type PageServer, sitesBy } from "../../../ui/server/server.js";
+import { createSiteLookup, openPages, type PageServer } from "../../../ui/server/server.js";
 import { terminalsFor } from "../../../ui/server/terminal.js";
 import type { TerminalMessage } from "../../../ui/terminal/protocol.js";
 import { waitFor } from "../../support/wait-for.js";
@@ -13,7 +13,7 @@ let base: string;
 beforeAll(async () => {
   const terminals = await terminalsFor({ words: ["sh"], env: { ...process.env, PS1: "$ " } }, tmpdir());
   expect(terminals).toBeDefined();
-  const find = sitesBy([
+  const find = createSiteLookup([
     ["own", () => ({ routes: {}, terminals })],
     ["visitor", () => ({ routes: {} })],
   ]);

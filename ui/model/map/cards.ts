@@ -22,8 +22,8 @@ export const GAP = 0.3;
 const MAX_CARDS = 60;
 
 /** Whether a Service belongs on the map. Services whose endpoints are all outside the cluster are omitted. */
-export const targetsPods = ({ answers }: ServiceModel): boolean =>
-  answers.length === 0 || answers.some(({ key }) => key !== "");
+export const targetsPods = ({ endpoints }: ServiceModel): boolean =>
+  endpoints.length === 0 || endpoints.some(({ key }) => key !== "");
 
 /** Places cards as close as possible to their preferred positions, preserving their order. */
 function spread(
@@ -67,8 +67,8 @@ export function placeServicesAndIngresses(
   { middleOf, middlesBehind }: PodPlaces,
 ) {
   const inside = services.filter(targetsPods).slice(0, MAX_CARDS);
-  const targets = inside.map(({ key, service, condition, answers }): CardTargets => {
-    const middles = answers.flatMap((pod) => middleOf(pod.key) ?? []);
+  const targets = inside.map(({ key, service, condition, endpoints }): CardTargets => {
+    const middles = endpoints.flatMap((pod) => middleOf(pod.key) ?? []);
     const lines =
       Number(condition !== "serving") + (key === selected?.key ? Math.max(1, selectorOf(service).length) : 0);
     return { key, height: TALL_CARD_HEIGHT + lines * LINE, middles: middles.length > 0 ? middles : middlesBehind(key) };

@@ -2,9 +2,9 @@
 import type { ClusterSnapshot } from "../../history/history.js";
 import { keyOf } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
-import { type FaultModel, faultOf, kubeletMessage } from "../faults.js";
+import { type FaultModel, findFailingPod, kubeletMessage } from "../faults.js";
 import { addTo } from "../lists.js";
-import { notesOf, type PodNotes } from "../notes.js";
+import { buildPodNotes, type PodNotes } from "../notes.js";
 import { areCounted, MAX_SYMBOLS, ordinalOf } from "../pods.js";
 import type { PolicyModel } from "../policies.js";
 import { compareLabels, type LabelMatch, shortDnsName } from "../services.js";
@@ -83,9 +83,9 @@ export interface GroupLayoutInput {
 }
 
 /** Creates placeholder slots for removed StatefulSet pods whose claims remain. */
-function keptSlots({ namespace, name, kept }: WorkloadModel): PodSlot[] {
+function keptSlots({ namespace, name, retainedClaims }: WorkloadModel): PodSlot[] {
   const slots = new Map<string, PodSlot>();
-  for (const claim of kept) {
+  for (const claim of retainedClaims) {
     const pod = `${name}-${ordinalOf(claim.name)}`;
     const claims = [...(slots.get(pod)?.claims ?? []), { name: claim.name, claim }];
     slots.set(pod, { key: keyOf("Pod", namespace, pod), name: pod, look: "missing", claims });
@@ -107,7 +107,7 @@ function revisionOf(snapshot: ClusterSnapshot, key: string): number {
 /**
  * Counts the text lines of a pod's card. The status gets a separate line, so that neither status nor name is truncated.
  */
-const linesOf = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes): number =>
+const countCardLines = ({ look }: PodSlot, { dnsNames, lacksDnsName, labels }: PodNotes): number =>
   Number(look !== "ready") + dnsNames.length + Number(lacksDnsName) + labels.length;
 
 /** Returns the label comparison for the collapsed pod that best matches the selector. */
@@ -118,41 +118,41 @@ function closestLabels({ selected }: ViewModel, slots: readonly PodSlot[]): read
 }
 
 /** Lays out a workload's sections starting at position `from`, oldest revision first. */
-function sectionsOf(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
+function layOutSections(model: ViewModel, group: WorkloadModel, from: number, form: PodsForm): MapSection[] {
   const { snapshot } = model;
   const owners = new Map<string, PodSlot[]>();
   for (const slot of group.slots) addTo(owners, slot.pod?.owner ?? group.key, slot);
-  const kept = new Set(keptSlots(group));
-  if (kept.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...kept]);
-  let free = from;
+  const retainedClaims = new Set(keptSlots(group));
+  if (retainedClaims.size > 0) owners.set(group.key, [...(owners.get(group.key) ?? []), ...retainedClaims]);
+  let nextTop = from;
   const sorted = [...owners].sort(([a], [b]) => revisionOf(snapshot, a) - revisionOf(snapshot, b));
   return sorted.map(([key, slots]): MapSection => {
     // When pods are collapsed, labelling a Deployment's only ReplicaSet adds no information.
     const hasLabel = key !== group.key && group.name !== "" && (form === "names" || owners.size > 1);
-    const labelTop = hasLabel ? free : undefined;
-    const top = free + (hasLabel ? LABEL : 0);
+    const labelTop = hasLabel ? nextTop : undefined;
+    const top = nextTop + (hasLabel ? LABEL : 0);
     let next = top;
     const places = slots.map((slot): MapSlot => {
-      const notes = form === "names" ? notesOf(model, slot) : undefined;
-      const height = ROW + (notes ? linesOf(slot, notes) * LINE : 0);
-      const place = { slot, top: next, height: height - CARD_GAP, isKept: kept.has(slot), notes };
+      const notes = form === "names" ? buildPodNotes(model, slot) : undefined;
+      const height = ROW + (notes ? countCardLines(slot, notes) * LINE : 0);
+      const place = { slot, top: next, height: height - CARD_GAP, isKept: retainedClaims.has(slot), notes };
       // a pod with several claims has a row for each of them
       if (notes) next += Math.max(height, ROW * slot.claims.length);
       return place;
     });
     const labels = form === "names" ? [] : closestLabels(model, slots);
-    const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(looksIn(slots) / 2);
+    const rows = form === "signs" ? Math.ceil(slots.length / DOTS_IN_LINE) : Math.ceil(countStates(slots) / 2);
     const height = form === "names" ? next - top : DOT * rows + labels.length * LINE;
-    free = top + height + (form === "names" ? 0 : END);
+    nextTop = top + height + (form === "names" ? 0 : END);
     return { key, labelTop, top, height, form, slots: places, labels };
   });
 }
 
-const looksIn = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
+const countStates = (slots: readonly PodSlot[]): number => new Set(slots.map(({ look }) => look)).size;
 
-export const podsIn = (groups: readonly WorkloadModel[]): number =>
+export const countPods = (groups: readonly WorkloadModel[]): number =>
   groups.reduce((sum, { slots }) => sum + slots.length, 0);
-export const isLarge = (groups: readonly WorkloadModel[]): boolean => podsIn(groups) > LARGE_MAP;
+export const isLarge = (groups: readonly WorkloadModel[]): boolean => countPods(groups) > LARGE_MAP;
 
 /** Returns the length of the longest name, status or label of a pod, which the column must have room for. */
 export function longestText(groups: readonly MapGroup[]): number {
@@ -173,7 +173,7 @@ export function longestText(groups: readonly MapGroup[]): number {
   return longest;
 }
 
-function causeLinesOf(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
+function countCauseLines(fault: FaultModel | undefined, reason: ShownReason | undefined): number {
   if (fault?.name) return 1;
   const text = fault ? kubeletMessage(fault, reason?.short) : (reason?.short ?? "");
   return Math.min(CAUSE.lines, Math.ceil(text.length / CAUSE.characters));
@@ -184,20 +184,23 @@ export function placeGroups({ model, size, waits, toggled }: GroupLayoutInput): 
   const foldThreshold = FOLDS_FROM[size.groups > LARGE_MAP ? "crowded" : size.pods > LARGE_MAP ? "large" : "small"];
   let top = 0;
   return groups.map((group): MapGroup => {
-    const own = policies.filter((policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)));
+    const groupPolicies = policies.filter(
+      (policy) => policy.sources && group.slots.some(({ key }) => policy.pods.has(key)),
+    );
     const reason = reasonOf(group, waits);
-    const fault = faultOf(group);
-    const causeLines = causeLinesOf(fault, reason);
+    const fault = findFailingPod(group);
+    const causeLines = countCauseLines(fault, reason);
     const isHuge = group.slots.length > MAX_SYMBOLS.together;
     const folds = isHuge || group.slots.length > foldThreshold !== toggled.has(group.key);
     const folded = areCounted(group.slots.length, size.pods) ? "counts" : "signs";
-    const from = top + TITLE + (own.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
-    const sections = sectionsOf(model, group, from, folds ? folded : "names");
+    const from =
+      top + TITLE + (groupPolicies.length > 0 ? LABEL : 0) + (causeLines > 0 ? causeLines * LINE + CAUSE.padding : 0);
+    const sections = layOutSections(model, group, from, folds ? folded : "names");
     const last = sections.at(-1);
     const height = (last ? last.top + last.height : from) + END - top;
     const placed = {
       group,
-      policies: own,
+      policies: groupPolicies,
       reason,
       fault,
       causeLines,

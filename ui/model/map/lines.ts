@@ -5,7 +5,7 @@ import { GAP, type MapCard } from "./cards.js";
 import { type MapGroup, ROW } from "./groups.js";
 
 /** An anchor for lines: a card, or a section of collapsed pods. */
-export interface MapEnd {
+export interface MapAnchor {
   readonly id: string;
   readonly column: number;
   readonly middle: number;
@@ -14,22 +14,22 @@ export interface MapEnd {
 }
 
 export interface MapLine {
-  readonly from: MapEnd;
-  readonly to: MapEnd;
+  readonly from: MapAnchor;
+  readonly to: MapAnchor;
   /** Whether the line's pod is not ready or does not exist. */
-  readonly isSilent: boolean;
+  readonly isUnready: boolean;
   /** The line represents traffic that a NetworkPolicy allows between two workloads. */
   readonly isPolicy?: true;
 }
 
-export type MapEnds = ReadonlyMap<string, MapEnd>;
+export type MapAnchors = ReadonlyMap<string, MapAnchor>;
 
 /** Returns the line anchors of pods, by pod key. */
-export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds {
-  const ends = new Map<string, MapEnd>();
+export function podAnchors(groups: readonly MapGroup[], column: number): MapAnchors {
+  const ends = new Map<string, MapAnchor>();
   for (const { sections } of groups)
     for (const { key, top, height, form, slots } of sections) {
-      const all: MapEnd = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
+      const all: MapAnchor = { id: key, column, middle: top + height / 2, keys: slots.map(({ slot }) => slot.key) };
       for (const { slot, top: own } of slots)
         ends.set(
           slot.key,
@@ -39,10 +39,10 @@ export function endsOfPods(groups: readonly MapGroup[], column: number): MapEnds
   return ends;
 }
 
-export function endsOfCards(cards: readonly MapCard[], column: number): MapEnds {
-  const ends = new Map<string, MapEnd>();
+export function cardAnchors(cards: readonly MapCard[], column: number): MapAnchors {
+  const ends = new Map<string, MapAnchor>();
   for (const { key, top, height, folded } of cards) {
-    const end: MapEnd = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
+    const end: MapAnchor = { id: key, column, middle: top + (height - GAP) / 2, keys: folded ?? [key] };
     for (const member of end.keys) ends.set(member, end);
   }
   return ends;
@@ -51,21 +51,21 @@ export function endsOfCards(cards: readonly MapCard[], column: number): MapEnds 
 export function linesBetween(
   { ingresses, services, volumes }: ViewModel,
   groups: readonly MapGroup[],
-  ends: MapEnds,
+  ends: MapAnchors,
 ): readonly MapLine[] {
   // Nested maps, because building a string key for each of thousands of folded pods would be slow.
-  const lines = new Map<MapEnd, Map<MapEnd, MapLine>>();
-  const draw = (fromKey: string, toKey: string, isSilent = false): void => {
+  const lines = new Map<MapAnchor, Map<MapAnchor, MapLine>>();
+  const draw = (fromKey: string, toKey: string, isUnready = false): void => {
     const [from, to] = [ends.get(fromKey), ends.get(toKey)];
     if (!from || !to) return;
-    const own = lines.get(from) ?? new Map<MapEnd, MapLine>();
+    const own = lines.get(from) ?? new Map<MapAnchor, MapLine>();
     if (own.size === 0) lines.set(from, own);
     const drawn = own.get(to);
     // A line to folded pods is solid if any of them is ready.
-    if (!drawn || (drawn.isSilent && !isSilent)) own.set(to, { from, to, isSilent });
+    if (!drawn || (drawn.isUnready && !isUnready)) own.set(to, { from, to, isUnready });
   };
   for (const { key, routes } of ingresses) for (const { to } of routes) if (to) draw(key, to);
-  for (const { key, answers } of services) for (const pod of answers) draw(key, pod.key, !pod.ready);
+  for (const { key, endpoints } of services) for (const pod of endpoints) draw(key, pod.key, !pod.ready);
   for (const { key, claim } of volumes.claims) if (claim.volume) draw(key, keyOf("PersistentVolume", "", claim.volume));
   for (const { group, sections } of groups)
     for (const { slots } of sections)
@@ -84,7 +84,7 @@ export function reachLines(groups: readonly MapGroup[], column: number): readonl
     ]),
   );
   return groups.flatMap(({ group, policies, reachMiddle }) => {
-    const to: MapEnd = {
+    const to: MapAnchor = {
       id: `${group.key} policies`,
       column,
       middle: reachMiddle,
@@ -94,7 +94,7 @@ export function reachLines(groups: readonly MapGroup[], column: number): readonl
     sources.delete(group.key);
     return [...sources].flatMap((source): MapLine[] => {
       const from = titles.get(source);
-      return from ? [{ from, to, isSilent: false, isPolicy: true }] : [];
+      return from ? [{ from, to, isUnready: false, isPolicy: true }] : [];
     });
   });
 }
@@ -112,7 +112,7 @@ const rounded = (value: number): number => Math.round(value * 100) / 100;
  * Builds the SVG paths for the track (gap) after each column. A track is 100 units wide and is stretched to fit, so
  * that lines meet their cards.
  */
-export function strokesOf(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
+export function buildStrokes(lines: readonly MapLine[], columns: number): readonly (readonly MapStroke[])[] {
   const tracks: MapStroke[][] = Array.from({ length: columns }, () => []);
   for (const line of lines) {
     const { from, to } = line;

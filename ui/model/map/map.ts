@@ -4,10 +4,10 @@ import type { ShownReason } from "../../history/wait-reasons.js";
 import { addTo } from "../lists.js";
 import type { ViewModel } from "../view-model.js";
 import { type MapCard, type MapColumn, placeServicesAndIngresses, targetsPods } from "./cards.js";
-import { type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups, podsIn } from "./groups.js";
-import { endsOfCards, endsOfPods, linesBetween, type MapStroke, reachLines, strokesOf } from "./lines.js";
-import { type MapOrder, orderOf } from "./order.js";
-import { partsOf } from "./parts.js";
+import { countPods, type GroupLayoutInput, isLarge, longestText, type MapGroup, placeGroups } from "./groups.js";
+import { buildStrokes, cardAnchors, linesBetween, type MapStroke, podAnchors, reachLines } from "./lines.js";
+import { type MapOrder, orderWorkloads } from "./order.js";
+import { splitIntoComponents } from "./parts.js";
 import { placeStorage } from "./storage.js";
 
 /** Objects in columns, with the lines between them. */
@@ -51,17 +51,17 @@ const COLUMNS: readonly MapColumn[] = ["ingresses", "services", "pods", "claims"
 /** Filters the view model to one namespace. */
 function inNamespace(model: ViewModel, namespace: string): ViewModel {
   const begin = `${namespace}/`;
-  const isOwn = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
-  const { claims, loose } = model.volumes;
+  const isInNamespace = ({ key }: { readonly key: string }): boolean => key.startsWith(begin, key.indexOf("/") + 1);
+  const { claims, unbound } = model.volumes;
   return {
     ...model,
-    ingresses: model.ingresses.filter(isOwn),
-    services: model.services.filter((service) => isOwn(service) && targetsPods(service)),
-    groups: model.groups.filter(isOwn),
-    policies: model.policies.filter(isOwn),
+    ingresses: model.ingresses.filter(isInNamespace),
+    services: model.services.filter((service) => isInNamespace(service) && targetsPods(service)),
+    groups: model.groups.filter(isInNamespace),
+    policies: model.policies.filter(isInNamespace),
     volumes: {
-      claims: claims.filter(isOwn),
-      loose: loose.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace),
+      claims: claims.filter(isInNamespace),
+      unbound: unbound.filter(({ volume }) => parseSummaryKey(volume.claim ?? "").namespace === namespace),
     },
   };
 }
@@ -74,7 +74,7 @@ export interface MapLayoutInput {
   readonly pages?: number;
 }
 
-function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
+function layOutSheet(input: GroupLayoutInput, backends: MapOrder["backends"]): MapSheet {
   const { model } = input;
   const groups = placeGroups(input);
   const bottom = groups.reduce((max, { top, height }) => Math.max(max, top + height), 0);
@@ -87,49 +87,52 @@ function layOut(input: GroupLayoutInput, behind: MapOrder["behind"]): MapSheet {
     volumes: storage.volumes.length,
   };
   const columns = COLUMNS.filter((column) => sizes[column] > 0);
-  const at = (column: MapColumn): number => columns.indexOf(column);
-  const pods = endsOfPods(groups, at("pods"));
+  const columnIndex = (column: MapColumn): number => columns.indexOf(column);
+  const pods = podAnchors(groups, columnIndex("pods"));
   const boxes = new Map(groups.map(({ group, top, height }) => [group, top + height / 2]));
   const middleOf = (key: string): number | undefined => pods.get(key)?.middle;
   const middlesBehind = (service: string): readonly number[] =>
-    (behind.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
+    (backends.get(service) ?? []).flatMap((group) => boxes.get(group) ?? []);
   const cards = { ...placeServicesAndIngresses(model, { middleOf, middlesBehind }), ...storage };
   const all = Object.values(cards).flat();
   const height = all.reduce((max, card) => Math.max(max, card.top + card.height), bottom);
   const ends = new Map([
     ...pods,
-    ...endsOfCards(cards.ingresses, at("ingresses")),
-    ...endsOfCards(cards.services, at("services")),
-    ...endsOfCards(cards.claims, at("claims")),
-    ...endsOfCards(cards.volumes, at("volumes")),
+    ...cardAnchors(cards.ingresses, columnIndex("ingresses")),
+    ...cardAnchors(cards.services, columnIndex("services")),
+    ...cardAnchors(cards.claims, columnIndex("claims")),
+    ...cardAnchors(cards.volumes, columnIndex("volumes")),
   ]);
-  const tracks = strokesOf([...linesBetween(model, groups, ends), ...reachLines(groups, at("pods"))], columns.length);
+  const tracks = buildStrokes(
+    [...linesBetween(model, groups, ends), ...reachLines(groups, columnIndex("pods"))],
+    columns.length,
+  );
   return { key: groups[0]?.group.key ?? all[0]?.key ?? "", model, columns, height, groups, cards, tracks };
 }
 
 /** Leaves out the workloads beyond a limit, with the Services and claims that only they use. */
-function limited(model: ViewModel, max: number, behind: MapOrder["behind"]): ViewModel {
+function limitWorkloads(model: ViewModel, max: number, backends: MapOrder["backends"]): ViewModel {
   if (model.groups.length <= max) return model;
   const groups = new Set(model.groups.slice(0, max));
   const pods = new Set([...groups].flatMap(({ slots }) => slots.map(({ key }) => key)));
   return {
     ...model,
     groups: [...groups],
-    services: model.services.filter(({ key }) => behind.get(key)?.some((group) => groups.has(group))),
-    volumes: { claims: model.volumes.claims.filter((claim) => claim.pods.some((pod) => pods.has(pod))), loose: [] },
+    services: model.services.filter(({ key }) => backends.get(key)?.some((group) => groups.has(group))),
+    volumes: { claims: model.volumes.claims.filter((claim) => claim.pods.some((pod) => pods.has(pod))), unbound: [] },
   };
 }
 
-function mapOf(namespace: string, input: MapLayoutInput, max: number, isDense: boolean): NamespaceMap {
-  const own = inNamespace(input.model, namespace);
-  const { groups, behind } = orderOf(own);
-  const whole = { ...own, groups };
-  const size = { pods: podsIn(input.model.groups), groups: input.model.groups.length };
+function layOutMap(namespace: string, input: MapLayoutInput, max: number, isDense: boolean): NamespaceMap {
+  const namespaceModel = inNamespace(input.model, namespace);
+  const { groups, backends } = orderWorkloads(namespaceModel);
+  const orderedModel = { ...namespaceModel, groups };
+  const size = { pods: countPods(input.model.groups), groups: input.model.groups.length };
   const bands = new Map<string, MapSheet[]>();
   let remaining = max;
-  for (const part of isDense ? partsOf(whole, behind) : [whole]) {
+  for (const part of isDense ? splitIntoComponents(orderedModel, backends) : [orderedModel]) {
     if (remaining > 0) {
-      const sheet = layOut({ ...input, model: limited(part, remaining, behind), size }, behind);
+      const sheet = layOutSheet({ ...input, model: limitWorkloads(part, remaining, backends), size }, backends);
       addTo(bands, sheet.columns.join(), sheet);
     }
     remaining -= Math.max(1, part.groups.length);
@@ -164,7 +167,7 @@ const namespacesOf = ({ ingresses, services, groups, volumes }: ViewModel): Read
 export const countMaps = (model: ViewModel): number => namespacesOf(model).size;
 
 /** Returns a map for each namespace with pods, Services or claims. */
-export function mapsOf(input: MapLayoutInput): AllMaps {
+export function layOutMaps(input: MapLayoutInput): AllMaps {
   const { groups } = input.model;
   const namespaces = namespacesOf(input.model);
   const shown = [...namespaces].sort().slice(0, MAX_MAPS);
@@ -174,6 +177,6 @@ export function mapsOf(input: MapLayoutInput): AllMaps {
   for (const { namespace } of groups) sizes.set(namespace, (sizes.get(namespace) ?? 0) + 1);
   const large = shown.filter((namespace) => (sizes.get(namespace) ?? 0) > PAGE / shown.length).length;
   const max = (input.pages ?? 1) * Math.max(FEW_GROUPS, Math.floor(PAGE / Math.max(1, large)));
-  const maps = shown.map((namespace) => mapOf(namespace, input, max, isDense));
+  const maps = shown.map((namespace) => layOutMap(namespace, input, max, isDense));
   return { maps, isDense, hidden: namespaces.size - maps.length };
 }

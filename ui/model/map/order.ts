@@ -25,7 +25,7 @@ type Labelled = readonly { readonly group: WorkloadModel; readonly labels: reado
  * Creates a function that finds workloads by pod labels. For speed, it checks only the workloads that have the
  * selector's rarest label.
  */
-function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadModel[] {
+function createWorkloadFinder(all: Labelled): (selector: LabelPairs) => readonly WorkloadModel[] {
   const byPair = new Map<string, Set<Labelled[number]>>();
   for (const entry of all)
     for (const labels of entry.labels)
@@ -47,16 +47,16 @@ function finderOf(all: Labelled): (selector: LabelPairs) => readonly WorkloadMod
 }
 
 /** Returns the workloads behind each Service, by the key of the Service. */
-function behindServices({ services }: ViewModel, all: Labelled): WorkloadsByService {
-  const find = finderOf(all);
+function findBackends({ services }: ViewModel, all: Labelled): WorkloadsByService {
+  const find = createWorkloadFinder(all);
   let byPod: ReadonlyMap<string, WorkloadModel> | undefined;
   return new Map(
-    services.map(({ key, service: { selector }, answers }) => {
+    services.map(({ key, service: { selector }, endpoints }) => {
       if (selector) return [key, find(selector)];
       // A Service without a selector has manually managed endpoints, so look up their pods instead.
       byPod ??= new Map(all.flatMap(({ group }) => group.slots.map((slot) => [slot.key, group] as const)));
       const pods = byPod;
-      return [key, [...new Set(answers.flatMap((pod) => pods.get(pod.key) ?? []))]];
+      return [key, [...new Set(endpoints.flatMap((pod) => pods.get(pod.key) ?? []))]];
     }),
   );
 }
@@ -67,7 +67,11 @@ interface PolicyReach {
   readonly to: readonly WorkloadModel[];
 }
 
-function reachesOf(snapshot: ClusterSnapshot, policies: readonly PolicyModel[], all: Labelled): readonly PolicyReach[] {
+function findPolicyReaches(
+  snapshot: ClusterSnapshot,
+  policies: readonly PolicyModel[],
+  all: Labelled,
+): readonly PolicyReach[] {
   const selectedBy = (selector: LabelSelector) =>
     all.filter(({ labels }) => labels.some((own) => matchesValidSelector(selector, own))).map(({ group }) => group);
   return policies.map(({ policy: { namespace, pods, ingress = [] } }) => {
@@ -85,16 +89,16 @@ export interface MapOrder {
    * reach. StatefulSets and workloads without a Service come last.
    */
   readonly groups: readonly WorkloadModel[];
-  readonly behind: WorkloadsByService;
+  readonly backends: WorkloadsByService;
 }
 
 /** Orders the workloads of a single namespace. */
-export function orderOf(model: ViewModel): MapOrder {
+export function orderWorkloads(model: ViewModel): MapOrder {
   const { snapshot, groups, ingresses, policies } = model;
   const all = groups.map((group) => ({ group, labels: labelsOf(snapshot, group) }));
-  const behind = behindServices(model, all);
-  const reaches = reachesOf(snapshot, policies, all);
-  const isBehind = new Set([...behind.values()].flat());
+  const backends = findBackends(model, all);
+  const reaches = findPolicyReaches(snapshot, policies, all);
+  const isBehind = new Set([...backends.values()].flat());
   const isReached = new Set(
     reaches.flatMap(({ from, to }) => to.filter((workload) => from.size > (from.has(workload) ? 1 : 0))),
   );
@@ -114,7 +118,7 @@ export function orderOf(model: ViewModel): MapOrder {
       }
     }
   };
-  for (const { routes } of ingresses) placeWithReached(routes.flatMap(({ to }) => behind.get(to ?? "") ?? []));
+  for (const { routes } of ingresses) placeWithReached(routes.flatMap(({ to }) => backends.get(to ?? "") ?? []));
   for (const workload of [...groups].sort((a, b) => rank(a) - rank(b))) placeWithReached([workload]);
-  return { groups: [...placed], behind };
+  return { groups: [...placed], backends };
 }

@@ -21,31 +21,31 @@ function rootFinder(links: Iterable<readonly [string, string]>): (key: string) =
   return rootOf;
 }
 
-function* linksIn(model: ViewModel, behind: MapOrder["behind"]): Iterable<readonly [string, string]> {
+function* findLinks(model: ViewModel, backends: MapOrder["backends"]): Iterable<readonly [string, string]> {
   const used = new Set<string>();
   const groupOf = new Map<string, string>();
-  for (const { key, namespace, slots, kept } of model.groups) {
+  for (const { key, namespace, slots, retainedClaims } of model.groups) {
     for (const slot of slots) groupOf.set(slot.key, key);
     const claims = slots.flatMap((slot) =>
       slot.claims.map(({ name }) => keyOf("PersistentVolumeClaim", namespace, name)),
     );
-    for (const claim of [...claims, ...kept.map(summaryKey)]) {
+    for (const claim of [...claims, ...retainedClaims.map(summaryKey)]) {
       used.add(claim);
       yield [key, claim];
     }
   }
-  for (const { key, answers } of model.services) {
-    for (const group of behind.get(key) ?? []) yield [group.key, key];
-    for (const group of new Set(answers.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
+  for (const { key, endpoints } of model.services) {
+    for (const group of backends.get(key) ?? []) yield [group.key, key];
+    for (const group of new Set(endpoints.map((pod) => groupOf.get(pod.key) ?? key))) yield [group, key];
   }
   for (const { key, pods, allowed } of model.policies)
     if (allowed.size > 0) for (const other of [...pods, ...allowed]) yield [groupOf.get(other) ?? other, key];
-  for (const { key } of [...model.volumes.claims, ...model.volumes.loose]) if (!used.has(key)) yield [UNUSED, key];
+  for (const { key } of [...model.volumes.claims, ...model.volumes.unbound]) if (!used.has(key)) yield [UNUSED, key];
 }
 
 /** Splits a map into connected components, in workload order. Components without a workload come last. */
-export function partsOf(model: ViewModel, behind: MapOrder["behind"]): readonly ViewModel[] {
-  const rootOf = rootFinder(linksIn(model, behind));
+export function splitIntoComponents(model: ViewModel, backends: MapOrder["backends"]): readonly ViewModel[] {
+  const rootOf = rootFinder(findLinks(model, backends));
   const roots = new Set<string>();
   const byRoot = <T extends { readonly key: string }>(all: readonly T[]): ((root: string) => readonly T[]) => {
     const lists = new Map<string, T[]>();
@@ -67,12 +67,12 @@ export function partsOf(model: ViewModel, behind: MapOrder["behind"]): readonly 
     }
   }
   const claims = byRoot(model.volumes.claims);
-  const loose = byRoot(model.volumes.loose);
+  const unbound = byRoot(model.volumes.unbound);
   return [...roots].map((root) => ({
     ...model,
     groups: groups(root),
     services: services(root),
     ingresses: ingresses.get(root) ?? [],
-    volumes: { claims: claims(root), loose: loose(root) },
+    volumes: { claims: claims(root), unbound: unbound(root) },
   }));
 }

@@ -47,7 +47,7 @@ function claimsOfPods(groups: readonly MapGroup[]): {
 
 /** Lays out claims and volumes. Unused storage starts at the vertical position `below`. */
 export function placeStorage(
-  { volumes: { claims, loose } }: ViewModel,
+  { volumes: { claims, unbound } }: ViewModel,
   groups: readonly MapGroup[],
   below: number,
 ): StorageCards {
@@ -69,7 +69,7 @@ export function placeStorage(
       ...bound,
       ...stack(
         "volumes",
-        loose.map(({ key }) => key),
+        unbound.map(({ key }) => key),
         free,
       ),
     ].map(withHeight),

@@ -1,7 +1,7 @@
 /** Lists failing and stuck workloads above maps that are too large to take in at a glance. */
 import { parseSummaryKey } from "../../history/summary.js";
 import type { ShownReason } from "../../history/wait-reasons.js";
-import { type FaultModel, faultOf, kubeletMessage } from "../../model/faults.js";
+import { type FaultModel, findFailingPod, kubeletMessage } from "../../model/faults.js";
 import { type PodDisplayState, SYMBOLS } from "../../model/pods.js";
 import type { WorkloadModel } from "../../model/workloads.js";
 import type { Texts } from "../../texts/index.js";
@@ -33,12 +33,12 @@ const splitStandalonePods = (group: WorkloadModel): readonly WorkloadModel[] =>
     : [group];
 
 /** Lists the failing workloads, followed by the stuck workloads. */
-function troublesIn({ groups, waits, texts }: FaultsProps) {
+function listProblems({ groups, waits, texts }: FaultsProps) {
   const broken: ProblemItem[] = [];
   const stuck: ProblemItem[] = [];
   for (const group of groups.flatMap(splitStandalonePods)) {
     const { key } = group;
-    const fault = faultOf(group);
+    const fault = findFailingPod(group);
     const recorded = waits.get(key);
     const reason = recorded?.isOld ? undefined : recorded;
     if (fault) broken.push({ key, look: "failing", text: faultText(fault, reason, texts) });
@@ -48,21 +48,21 @@ function troublesIn({ groups, waits, texts }: FaultsProps) {
 }
 
 export function Faults(props: FaultsProps) {
-  const troubles = troublesIn(props);
+  const problems = listProblems(props);
   const nameOf = (key: string): string => {
     const { namespace, name } = parseSummaryKey(key);
     return props.showsNamespaces ? `${namespace}/${name}` : name;
   };
   return (
     <List class="faults">
-      {troubles.slice(0, MAX_LISTED).map(({ key, look, text }) => (
+      {problems.slice(0, MAX_LISTED).map(({ key, look, text }) => (
         <li key={key}>
           <ObjectButton of={key} class={look}>
             <span aria-hidden="true">{SYMBOLS[look]}</span> <strong>{nameOf(key)}</strong>: {text}
           </ObjectButton>
         </li>
       ))}
-      {troubles.length > MAX_LISTED && <li class="empty">{props.texts.more(troubles.length - MAX_LISTED)}</li>}
+      {problems.length > MAX_LISTED && <li class="empty">{props.texts.more(problems.length - MAX_LISTED)}</li>}
     </List>
   );
 }

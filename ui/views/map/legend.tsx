@@ -10,7 +10,7 @@ interface LegendProps {
 }
 
 const hasDashedCard = ({ groups, model: { volumes } }: MapSheet): boolean =>
-  volumes.loose.length > 0 ||
+  volumes.unbound.length > 0 ||
   volumes.claims.some(({ condition }) => condition === "leaving") ||
   groups.some(({ sections }) =>
     sections.some(({ slots }) =>
@@ -21,8 +21,12 @@ const hasDashedCard = ({ groups, model: { volumes } }: MapSheet): boolean =>
 export function Legend({ of, hasSelection, texts }: LegendProps) {
   const lines = of.flatMap(({ tracks }) => tracks.flat()).map(({ line }) => line);
   const styles = [
-    { look: "solid", text: texts.connected, isThere: lines.some(({ isSilent, isPolicy }) => !isSilent && !isPolicy) },
-    { look: "silent", text: texts.interrupted, isThere: lines.some(({ isSilent }) => isSilent) },
+    {
+      look: "solid",
+      text: texts.connected,
+      isThere: lines.some(({ isUnready, isPolicy }) => !isUnready && !isPolicy),
+    },
+    { look: "silent", text: texts.interrupted, isThere: lines.some(({ isUnready }) => isUnready) },
     { look: "allowed", text: texts.mayReach, isThere: lines.some(({ isPolicy }) => isPolicy) },
     { look: "lit-line", text: texts.highlighted, isThere: hasSelection && lines.length > 0 },
   ].filter(({ isThere }) => isThere);

@@ -2,7 +2,7 @@
 import { useContext, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { ShownReason } from "../../history/wait-reasons.js";
 import type { MapColumn } from "../../model/map/cards.js";
-import { type MapBand, type MapSheet, mapsOf, type NamespaceMap } from "../../model/map/map.js";
+import { layOutMaps, type MapBand, type MapSheet, type NamespaceMap } from "../../model/map/map.js";
 import { relatedTo } from "../../model/related.js";
 import type { ViewModel } from "../../model/view-model.js";
 import type { Texts } from "../../texts/index.js";
@@ -178,7 +178,7 @@ export function NamespaceMaps({ model, waits, texts, showsNamespaces }: MapProps
   const [toggled, setToggled] = useState<ReadonlySet<string>>(new Set());
   const [pages, setPages] = useState(1);
   const { maps, hidden, isDense } = useMemo(
-    () => mapsOf({ model, waits, toggled, pages }),
+    () => layOutMaps({ model, waits, toggled, pages }),
     [model, waits, toggled, pages],
   );
   const onToggle = (key: string): void =>

@@ -57,7 +57,7 @@ const IN_COLUMN: Readonly<Record<Exclude<MapColumn, "pods">, (model: ViewModel, 
     ...volumes.claims.map(
       ({ claim }) => [keyOf("PersistentVolume", "", claim.volume ?? ""), { detail: claim.size }] as const,
     ),
-    ...volumes.loose.map(
+    ...volumes.unbound.map(
       ({ key, volume, condition }) => [key, { detail: volume.size, look: VOLUME_LOOKS[condition] }] as const,
     ),
   ],

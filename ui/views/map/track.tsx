@@ -1,6 +1,6 @@
 /** The lines between two columns of a map. */
 import { useContext } from "preact/hooks";
-import type { MapEnd, MapStroke } from "../../model/map/lines.js";
+import type { MapAnchor, MapStroke } from "../../model/map/lines.js";
 import { RelatedKeys } from "../object-button.js";
 import { lengthOf } from "./units.js";
 
@@ -16,7 +16,7 @@ interface TrackProps {
 
 export function Track({ strokes, height }: TrackProps) {
   const related = useContext(RelatedKeys);
-  const isEndLit = ({ keys }: MapEnd): boolean => keys.some((key) => related.has(key));
+  const isEndLit = ({ keys }: MapAnchor): boolean => keys.some((key) => related.has(key));
   const isLit = ({ line: { from, to } }: MapStroke): boolean => related.size > 0 && isEndLit(from) && isEndLit(to);
   // Draw one arrowhead per target. Arrowheads are outside the SVG, because it is stretched.
   const tips = new Map<string, { readonly top: number; readonly isLit: boolean }>();
@@ -32,7 +32,7 @@ export function Track({ strokes, height }: TrackProps) {
             key={stroke.id}
             d={stroke.path}
             class={classesOf({
-              silent: stroke.line.isSilent,
+              silent: stroke.line.isUnready,
               allowed: stroke.line.isPolicy === true,
               "lit-line": isLit(stroke),
             })}

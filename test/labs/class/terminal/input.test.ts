@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { filesIn, needsTerminal, readsInput } from "../../../../labs/class/terminal/input.js";
+import { findFileArguments, needsTerminal, readsInput } from "../../../../labs/class/terminal/input.js";
 
 const words = (line: string): readonly string[] => line.split(" ");
 
@@ -27,6 +27,6 @@ describe("parsing a kubectl command line", () => {
     ["exec web -- tail -f /var/log", []],
     ["get pods -o name", []],
   ])("finds the local files that '%s' reads", (line, files) =>
-    expect([...filesIn(words(line))].sort()).toEqual([...files].sort()),
+    expect([...findFileArguments(words(line))].sort()).toEqual([...files].sort()),
   );
 });

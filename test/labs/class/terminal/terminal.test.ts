@@ -134,11 +134,11 @@ describeSandboxed("a learner's terminal", () => {
   it("answers mockube commands in the language of the learner's page, not the teacher's", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
     const own = createPageApi(hash.slice(1), origin);
-    await own.ask("/lab?language=ko");
-    await createPageApi(`${new URL(opened.link).hash.slice(1)}/you`, origin).ask("/lab?language=en");
+    await own.request("/lab?language=ko");
+    await createPageApi(`${new URL(opened.link).hash.slice(1)}/you`, origin).request("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toMatch(/[가-힣]/);
     expect(await screen.run("mockube lab reset")).toContain('"이 단계를 처음부터" 버튼');
-    await own.ask("/lab?language=en");
+    await own.request("/lab?language=en");
     expect(await screen.run("mockube why namespace/default")).toContain("waits for nothing");
     expect(await screen.run("mockube up")).toContain("supports only `mockube why TYPE/NAME`");
   });
@@ -160,11 +160,11 @@ describeSandboxed("a learner's terminal", () => {
   it("shares its files with the lab's checks", async () => {
     const { origin, hash } = new URL(opened.learners[0].link);
     const page = createPageApi(hash.slice(1), origin);
-    expect((await page.ask<CheckResult>("/lab/check", {})).missing).toMatchObject([
+    expect((await page.request<CheckResult>("/lab/check", {})).missing).toMatchObject([
       { text: "no note", found: "$ cat note\ncat: note: No such file or directory" },
     ]);
     await screen.run("echo kept > note");
-    expect(await page.ask<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
+    expect(await page.request<CheckResult>("/lab/check", {})).toEqual({ missing: [] });
   });
   it("supports kubectl diff", async () => {
     expect(await screen.run("kubectl diff -f map.yaml")).toBe("=0=");
@@ -252,7 +252,7 @@ describeSandboxed("a learner's terminal", () => {
     [": > ~/.kube/config", "/board/reset?learner=you"],
   ])("restores the kubeconfig that '%s' destroyed on %s", async (line, route) => {
     const { origin, hash } = new URL(route === "/lab/reset" ? opened.learners[0].link : opened.link);
-    const reset = () => createPageApi(hash.slice(1), origin).ask(route, {});
+    const reset = () => createPageApi(hash.slice(1), origin).request(route, {});
     await screen.run(line);
     await reset();
     expect(await screen.run("kubectl get namespace default -o name")).toBe("namespace/default\n=0=");
