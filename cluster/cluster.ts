@@ -213,7 +213,7 @@ export function createUserHandle(credential: UserCredential, kubeconfig: string)
   };
 }
 
-/** The address and the credentials for clients of a cluster. */
+/** Returns the address and the credentials for clients of a cluster. */
 export const adminConnection = ({ host, credentials }: SharedClusterConfig, port: number): AdminConnection => ({
   server: `https://${urlHost(host)}:${port}`,
   ca: credentials.certificates.ca.cert,

@@ -63,8 +63,8 @@ const [LOOPBACK_USER, LOOPBACK_USER_AGENT] = ["system:apiserver", "kube-apiserve
 const BRISK_RETRY_MS = 1000;
 
 /**
- * In the bundle, this module and the script are in neighbouring folders of dist. When mockube runs from its sources,
- * there is no such script.
+ * Locates the bundled replica script in `dist`. Returns undefined when mockube runs from source, where the script does
+ * not exist.
  */
 function replicaScript(): string | undefined {
   const file = fileURLToPath(new URL("../cluster/replica.js", import.meta.url));

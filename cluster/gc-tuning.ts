@@ -80,7 +80,7 @@ function afterCollections(onCollected: (live: number) => void): void {
   });
 }
 
-/** How much of the heap was in use after the last full collection. */
+/** Returns a getter for the heap usage after the last full collection. */
 function trackLiveBytes(): () => number {
   let live: number | undefined;
   afterCollections((bytes) => {

@@ -19,7 +19,7 @@ import type { ShutdownStack } from "./shutdown-stack.js";
 import { isSkipping } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 
-/** The settings of the HTTP server. `port` returns its port, `ready` the state for /readyz. */
+/** Builds the HTTP server's options. `ready` provides the state for /readyz. */
 export function httpServerOptions(plane: ControlPlane, port: () => number, ready: () => boolean): HttpOptions {
   const { config, tokens, pods } = plane;
   const { options, host, log, ranges } = config;
@@ -45,7 +45,10 @@ export function httpServerOptions(plane: ControlPlane, port: () => number, ready
   };
 }
 
-/** Undefined if outbound connections are disabled, or the cluster has no CA to issue a kubelet client certificate. */
+/**
+ * Creates the client for external kubelets. Returns undefined if outbound connections are disabled, or the cluster has
+ * no CA to issue a kubelet client certificate.
+ */
 function remoteKubeletRuntime({ config, informers }: ControlPlane): HttpOptions["pods"] {
   if (config.options.outside === false || !config.hasOwnCa) return undefined;
   let identity: KeyAndCert | undefined;

@@ -1,4 +1,4 @@
-/** Random numbers from 0 up to, but not including, 1. */
+/** Returns a random number in [0, 1). */
 export interface Random {
   (): number;
   /** Returns a seed for another generator. */
@@ -22,7 +22,7 @@ export function seededRandom(seed: number): Random {
 const HEX = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, "0"));
 const hex16 = (word: number, shift: number): string => HEX[(word >>> (shift + 8)) & 255] + HEX[(word >>> shift) & 255];
 
-/** A version 4 UUID. */
+/** Generates a version 4 UUID. */
 export function randomUuid(random: () => number): string {
   const draw = (): number => Math.floor(random() * 0x1_0000_0000);
   const [a, b, c, d] = [draw(), draw(), draw(), draw()];

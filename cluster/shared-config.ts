@@ -23,7 +23,7 @@ import { type ControllerFilter, createControllerFilter } from "./options/control
 import type { ClusterOptions } from "./options/index.js";
 import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
 
-/** The settings that follow from the options. */
+/** The settings derived from `ClusterOptions`. */
 interface ClusterSettings {
   readonly options: ClusterOptions;
   readonly log: Logger;
@@ -56,13 +56,13 @@ export interface SharedClusterConfig extends ClusterSettings {
   readonly ports: PortHistory;
 }
 
-/** The chain includes the certificate authority, because otherwise OpenSSL searches for it in each handshake. */
+/** Appends the CA to the server's certificate chain. Otherwise OpenSSL searches for the CA in each handshake. */
 const withCaChain = ({ ca, server }: Certificates): KeyAndCert => ({
   key: server.key,
   cert: `${server.cert}\n${ca.cert}`,
 });
 
-/** Throws for an invalid option. */
+/** Resolves options to settings, applying defaults. Throws for an invalid option. */
 export function resolveSettings(options: ClusterOptions): ClusterSettings {
   const host = normalizeHost(options.host ?? "127.0.0.1");
   const ranges = {
@@ -82,7 +82,9 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
   };
 }
 
-/** `saved` resolves when the credentials are in the folder. */
+/**
+ * Loads or generates the cluster's credentials, and adds them to the settings. `saved` resolves once they are on disk.
+ */
 export async function withCredentials(
   settings: ClusterSettings,
   folder: string | undefined,

@@ -2,7 +2,7 @@
 export interface ShutdownStack {
   /** Registers a shutdown step. After shutdown, the step runs immediately. */
   add(step: () => unknown): void;
-  /** Stops all parts, once. */
+  /** Runs the shutdown steps in reverse order. Repeated calls return the same promise. */
   unwind(): Promise<void>;
 }
 

@@ -161,7 +161,8 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
       plane.ingress = await openIngress(plane, options.publishIngress, shutdown);
     }
     const connection = adminConnection(config, port);
-    // a certificate that the user provided may not match the address, but the server runs in this process
+    // skip verification of a user-provided certificate, which may not match the address. This is safe because the
+    // server runs in this process
     await importStartObjects(startObjects, {
       ...connection,
       url: connection.server,
@@ -174,7 +175,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
       const idle = plane.context.activity.idle();
       await (isFirstStart || startObjects.found.length > 0 ? idle : idleOrBusy(store, revision, idle));
     };
-    // so that clients of a ready cluster find the default service account and schedulable nodes
+    // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
     await settle();
     await saved;
     // history begins here, as in an API server that has just started
@@ -192,7 +193,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     }
     shutdown.add(() => forgetKubeconfig(connection.server));
     for (const file of files) contexts.push(await writeKubeconfig(file, connection, folder));
-    // a fork created right after the start must include the Events too
+    // wait again, so that a fork created right after startup includes the pending Events
     await settle();
     await upgrade?.commit();
     const stop = async (): Promise<void> => {

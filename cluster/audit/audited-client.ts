@@ -15,8 +15,8 @@ import { StorageError } from "../../storage/index.js";
 type Annotate = NonNullable<WriteOptions["annotate"]>;
 
 /**
- * An in-process client whose requests appear in the audit log, so that changes by controllers can be traced too.
- * Watches are not logged, because in-process informers send no requests. The events have no sourceIPs.
+ * Creates an in-process client whose requests appear in the audit log, so that changes by controllers can be traced
+ * too. Watches are not logged, because in-process informers send no requests. The events have no sourceIPs.
  */
 export const auditedClient = (inner: Client, broadcaster: AuditBroadcaster, user: string, agent: string): Client =>
   interceptClient(inner, createAuditInterceptor(broadcaster), user, agent);

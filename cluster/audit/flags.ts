@@ -20,7 +20,10 @@ export interface AuditLog {
   close(): Promise<void>;
 }
 
-/** Throws if the policy is invalid or the log cannot be opened. `warn` reports ignored flags and later write errors. */
+/**
+ * Opens the audit log that the flags describe. Throws if the policy is invalid or the log cannot be opened. `warn`
+ * reports ignored flags and later write errors.
+ */
 export async function openAuditLog(flags: AuditFlags, warn: (line: string) => void): Promise<AuditLog> {
   const { auditLogPath: path, auditPolicyFile } = flags;
   const policy = auditPolicyFile === undefined ? undefined : await readPolicyFile(auditPolicyFile, warn);

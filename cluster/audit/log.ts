@@ -50,7 +50,7 @@ export async function openAudit(
   return createAuditSink(loadedPolicy, now, listeners);
 }
 
-/** Identifies the fork that an event comes from. The original cluster's events do not have it. */
+/** The annotation that names the fork an event comes from. It is absent from the original cluster's events. */
 const FORK_ANNOTATION = "mockube.dev/fork";
 
 /** Wraps an audit log so that each event is annotated with the fork's `url`. */

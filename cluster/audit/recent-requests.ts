@@ -1,6 +1,6 @@
 import type { AuditRecord } from "../../server/audit/event.js";
 
-/** The limit for the bodies of requests; the rest of an event is small. */
+/** The maximum total size of the buffered request bodies. Other fields are small and are not counted. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
 const size = ({ requestObject }: AuditRecord): number => requestObject?.length ?? 0;
@@ -12,8 +12,8 @@ export class RecentRequests {
   private first = 0;
   private bytes = 0;
   /**
-   * Requests that have not ended, such as watches, with the size that was counted so far. They are added again when
-   * they end.
+   * The events of unfinished requests, such as watches, and their sizes. Each event is added again when its request
+   * ends.
    */
   private readonly open = new Map<AuditRecord, number>();
   dropped = 0;

@@ -53,7 +53,7 @@ export interface RequestRecorder extends RecordedRequests {
 
 const DEFAULT_KEEP = 10_000;
 interface AuditSources {
-  /** Also receives the requests of the cluster's own controllers. */
+  /** Receives all requests, including those of built-in controllers. */
   readonly all: AuditBroadcaster;
   readonly externalAudit: AuditBroadcaster;
 }

@@ -49,8 +49,8 @@ const describeCondition = ({ type, status, reason, message }: Partial<Condition>
   `${type} is ${status}${reason ? ` (${reason})` : ""}${message ? `: ${message}` : ""}`;
 
 /**
- * `condition=TYPE` or `condition=TYPE=STATUS`, case-insensitive. A condition of an earlier generation does not count.
- * Source: ConditionalWait.checkCondition.
+ * Checks a status condition, ignoring case. A condition from an earlier generation does not count. Source:
+ * ConditionalWait.checkCondition.
  */
 const condition =
   (type: string, status = "True"): WaitCheck =>
@@ -78,7 +78,7 @@ const requireCurrentGeneration =
 
 const pods = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
   (actual ?? 0) >= desired || notYet(`${actual ?? 0} of ${desired} pods are ${state}`);
-/** The first condition that fails, or true. */
+/** Returns the first failing verdict, or true if all pass. */
 const firstFailure = (...verdicts: readonly WaitVerdict[]): WaitVerdict =>
   verdicts.find((verdict) => verdict !== true) ?? true;
 
@@ -172,7 +172,7 @@ const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
   deleted: () => notYet("it still exists"),
 };
 
-/** The states that a test can wait for with this kind. */
+/** Returns the checks that apply to a kind, keyed by state name. */
 function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>> {
   const { created, deleted } = GENERIC_CHECKS;
   // the controller of a custom kind decides which conditions there are

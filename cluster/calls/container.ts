@@ -54,7 +54,7 @@ interface PodTarget {
   readonly target: ContainerReference;
 }
 
-/** The named container, or the one that kubectl would choose. */
+/** Returns the named container, or the one that kubectl would choose. */
 export async function findContainer(
   context: CallContext,
   text: string | ObjectLike,

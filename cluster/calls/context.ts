@@ -8,7 +8,7 @@ import type { ManualTime } from "../time/settle.js";
 import type { Stoppable } from "./stopped.js";
 import type { Why } from "./why.js";
 
-/** What the methods need from the cluster. */
+/** The dependencies of library methods such as `cluster.get`. */
 export interface CallContext extends Stoppable {
   readonly kinds: KindCatalogue;
   readonly client: Client;
@@ -21,7 +21,7 @@ export interface CallContext extends Stoppable {
   readonly pods: StreamingRuntime | undefined;
   /** Functions that describe the waits in progress. */
   readonly pendingWaits: Set<() => string>;
-  /** Empty if the cluster does not record requests. */
+  /** Returns the recorded requests, or none if recording is off. */
   recordedRequests(): readonly AuditEvent[];
   /** Resolves when no controller has work to do. */
   idle(): Promise<void>;

@@ -18,7 +18,7 @@ export const createEventsCall =
   async (text, options) => {
     validateCallOptions("events", options, NAMESPACE_RULES);
     const target = text === undefined ? undefined : resolveTarget(kinds, text, options?.namespace);
-    // Events about cluster-scoped objects are in this namespace
+    // Events about cluster-scoped objects are stored in the `default` namespace
     const { items } = await client.resource<Event>(EVENTS).list(target?.namespace || options?.namespace || "default");
     const matching = items.filter(
       ({ involvedObject: { kind, name } }) => !target || (kind === target.kind.kind && name === target.name),

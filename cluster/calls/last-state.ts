@@ -8,7 +8,9 @@ const MAX_SPEC_LENGTH = 300;
 
 const hideValues = (data: object): object => Object.fromEntries(Object.keys(data).map((key) => [key, "(hidden)"]));
 
-/** An object for an error message, with one indented line for each field. Test logs must not contain Secrets. */
+/**
+ * Formats an object for an error message, one field per line. Secret values are hidden to keep them out of test logs.
+ */
 export function formatLastState({ apiVersion, kind, metadata, ...fields }: ApiObject): string {
   const isSecret = apiVersion === "v1" && kind === "Secret";
   const { generation, deletionTimestamp, finalizers, labels } = metadata;

@@ -11,7 +11,7 @@ const AGENT = "mockube";
 interface LibraryClientDeps {
   /** The client that all parts of the cluster use. */
   readonly client: Client;
-  /** The same client, without audit events and injected faults. */
+  /** A client that bypasses auditing and fault injection. */
   readonly rawClient: Client;
   readonly faults: RequestFaults;
   /** Receives the requests of external clients. */

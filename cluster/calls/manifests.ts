@@ -22,7 +22,7 @@ async function fromPath(filePath: string): Promise<ManifestObject[]> {
   }
 }
 
-/** Also accepts a URL from another realm, because Jest gives tests their own classes. */
+/** Checks for a URL by its shape. `instanceof` would fail under Jest, which runs tests in another realm. */
 const isUrl = (input: unknown): input is URL =>
   typeof input === "object" && input !== null && "href" in input && "protocol" in input;
 

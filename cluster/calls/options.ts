@@ -1,4 +1,4 @@
-/** The options that the methods accept. */
+/** Validation rules for the options of library methods. */
 import { flag, isNonEmptyString, isObject, type OptionRule, text } from "../options/rules.js";
 import type { NamespacedOptions } from "./types.js";
 

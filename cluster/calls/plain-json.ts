@@ -1,8 +1,8 @@
 import { NumberText, RawText, setOwnProperty } from "../../api/machinery/exact.js";
 
 /**
- * A copy of a caller's value as it would arrive over HTTP, except that bigints stay. Objects of @kubernetes/client-node
- * are class instances, with `Date`s and undefined fields.
+ * Copies a value like a JSON round trip, but keeps bigints. This normalizes the objects of @kubernetes/client-node,
+ * which are class instances with `Date`s and undefined fields.
  */
 export function toPlainJson(value: unknown): unknown {
   if (typeof value !== "object" || value === null || value instanceof RawText || value instanceof NumberText)

@@ -33,7 +33,7 @@ export function rethrowWithHint(context: CallContext, target: ObjectTarget, erro
 
 const LOG_TAIL_LINES = 5;
 
-/** The pods that delay an object. */
+/** Returns the pods that delay an object. */
 function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespace?: string; readonly name: string }> {
   for (const { about, below } of reasons) {
     if (about.kind === "Pod") yield about;
@@ -41,7 +41,7 @@ function* blockingPods(reasons: readonly Reason[]): Iterable<{ readonly namespac
   }
 }
 
-/** The end of the log of the first container that keeps crashing. */
+/** Returns the end of the log of the first container that keeps crashing. */
 async function crashLogTail(context: CallContext, { reasons }: Explanation): Promise<string> {
   const pods = context.informers.informer(PODS);
   for (const { namespace = "", name } of blockingPods(reasons)) {
@@ -65,7 +65,7 @@ async function crashLogTail(context: CallContext, { reasons }: Explanation): Pro
 export const explainObject = ({ why }: CallContext, { kind, namespace, name }: ObjectTarget): Promise<Explanation> =>
   why(`${kind.resource}.${kind.version}.${kind.group}/${name}`, { namespace });
 
-/** The explanation of `mockube why`, and the last log lines of a container that crashed. */
+/** Returns the explanation of `mockube why`, and the last log lines of a container that crashed. */
 export async function formatExplanation(context: CallContext, explanation: Explanation): Promise<string> {
   // replace the suggested CLI command with the equivalent library method
   const text = explanation.text.replace(

@@ -61,7 +61,7 @@ export function resolveSelection(
   };
 }
 
-/** The selected objects that exist now. They come from the informer cache and must not be modified. */
+/** Returns the objects that currently match the selection. Do not modify them: they belong to the informer cache. */
 export function selectedObjects(
   { informers }: CallContext,
   { kind, namespace, name, selects }: ObjectSelection,

@@ -56,8 +56,8 @@ export const whileRunning = <T extends Record<keyof T, AsyncMethod>>(
   ) as T;
 
 /**
- * Wraps methods to reject as soon as shutdown begins. Otherwise they would report its effects, such as an exit code, as
- * their result.
+ * Wraps methods to reject as soon as shutdown begins. Otherwise a side effect of the shutdown, such as a killed
+ * command's exit code, would look like a normal result.
  */
 export const abortedByStop = <T extends Record<keyof T, AsyncMethod>>(plane: Stoppable, methods: T): T =>
   whileRunning(plane, methods, 0);

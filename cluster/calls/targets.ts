@@ -10,7 +10,7 @@ const resourceNames = (kinds: readonly Kind[]): string[] =>
   kinds.flatMap(({ resource, singular, shortNames = [] }) => [resource, singular, ...shortNames]);
 
 /**
- * The kind for a name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. Throws kubectl's
+ * Resolves a resource name that kubectl accepts: `statefulsets`, `sts`, `Pod`, `widgets.example.com`. Throws kubectl's
  * error, with the most similar name.
  */
 export function resolveKind(kinds: KindCatalogue, name: string): Kind {

@@ -64,7 +64,7 @@ function summarize(goal: WaitGoal, failure: string, when: string, cause?: string
   return `expected ${count ?? "one or more"} ${selection.description}, but found ${objects.length}${when}${listed}`;
 }
 
-/** The state of a wait that is still running. */
+/** Describes the state of a wait that is still running. */
 export const describePendingWait = (goal: WaitGoal): string =>
   summarize(goal, goal.state ? `is not ${goal.state}` : "does not satisfy the predicate", "");
 

@@ -132,7 +132,7 @@ export async function awaitGoal(
   throw new WaitError(await describeWaitFailure(context, goal, waitedMs));
 }
 
-/** Checks the objects whenever they change. */
+/** Rechecks the selected objects on every change, until the wait succeeds, fails or times out. */
 function watchUntil(
   context: CallContext,
   goal: WaitGoal,
@@ -153,7 +153,7 @@ function watchUntil(
       end();
     };
     const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
-    // the test's function may throw
+    // a user-supplied predicate may throw
     const fail = (error: unknown): void => finish(() => reject(error));
     const conclude = (): void => {
       const { outcome } = progress;

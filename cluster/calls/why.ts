@@ -155,7 +155,7 @@ const loadTranslator = async (language: string | undefined): Promise<PhraseTelle
 interface WhyDeps {
   readonly context: CheckContext;
   readonly client: Client;
-  /** Time passes only when the user or a test moves the clock. */
+  /** True if the cluster has a manual clock. */
   readonly still?: boolean;
   /** Probes the endpoints of a service, because only a connection shows whether their ports are open. */
   refused?(service: NamedObject): Promise<readonly ControllerDecision[]>;

@@ -26,7 +26,10 @@ const MAX_LOG_LINE_LENGTH = 300;
 /** How many objects to check before yielding to the event loop. */
 const BATCH_SIZE = 50;
 
-/** Under `mockube exec`, the cluster and its logs are gone by the time that the user reads the report. */
+/**
+ * Reads the last log lines of a finding's failed container. The report includes them because `mockube exec` deletes the
+ * cluster before the user can read its logs.
+ */
 async function readLogTail(
   { informers }: ControlPlane,
   logs: LogsCall,

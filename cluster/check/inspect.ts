@@ -35,7 +35,10 @@ const KINDS = new Map<string, { readonly resource: ResourceRef; readonly rules: 
   ["ClusterRoleBinding", { resource: rbac("clusterrolebindings"), rules: [checkRoleBinding] }],
 ]);
 
-/** A custom kind can have the name of a built-in one, as Knative's Service does. */
+/**
+ * Whether there are rules for a kind. The group must match too, because a custom kind, such as Knative's Service, can
+ * share a built-in kind's name.
+ */
 export const hasRules = ({ group, kind }: { readonly group: string; readonly kind: string }): boolean =>
   KINDS.get(kind)?.resource.group === group;
 
@@ -44,7 +47,10 @@ export const inspect: Rule = (context, subject, tell) =>
     (rule) => rule(context, subject, tell),
   );
 
-/** The objects to check in a namespace, or in all. A workload stands for the objects that it manages. */
+/**
+ * Lists the objects to check in one namespace, or in all. Objects managed by a workload are checked through that
+ * workload.
+ */
 export const listSubjects = (informers: Informers, namespace?: string): Subject[] =>
   [...KINDS]
     .flatMap(([kind, { resource }]) =>

@@ -1,4 +1,7 @@
-/** A container stays ready while its liveness probe fails, and only an Event shows that it is about to be killed. */
+/**
+ * Finds failing liveness probes. A container stays ready while its liveness probe fails, and only an Event shows that
+ * it is about to be killed.
+ */
 import { EVENTS, type Event, PODS, type Pod } from "../../client/api.js";
 import { say, verbatim } from "../../client/component/phrase.js";
 import { isPodActive } from "../../client/helpers/pod-util.js";

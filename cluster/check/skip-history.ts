@@ -132,7 +132,7 @@ export class SkipHistory implements SecretCreators, Controller {
     return this.deps.informers.informer(NAMESPACES).get("", namespace)?.metadata.uid;
   }
 
-  /** An object that was written through the etcd API can have any UID. */
+  /** Returns a namespace's history folder. The UID is validated because the etcd API can store arbitrary UIDs. */
   private folderOf(uid: string): string {
     if (!isPodFolder(uid)) throw new Error(`${uid} is not a UUID`);
     return path.join(this.deps.folder, uid);
@@ -165,7 +165,7 @@ export class SkipHistory implements SecretCreators, Controller {
     this.changeFolder(uid, (folder) => rmSync(folder, { recursive: true, force: true }));
   }
 
-  /** A full disk must not keep a container from starting. */
+  /** Modifies a history folder. Errors are only logged, so that a full disk cannot keep a container from starting. */
   private changeFolder(uid: string, change: (folder: string) => void): void {
     try {
       change(this.folderOf(uid));

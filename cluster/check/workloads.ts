@@ -48,7 +48,7 @@ export function subjectOf(kind: string, object: ApiObject): Subject {
   return { ref: { kind, ...(namespace ? { namespace } : {}), name }, object };
 }
 
-/** The built-in workload that manages the object. */
+/** Returns the built-in workload that manages the object. */
 export function ownerOf(informers: Informers, { ref, object }: Subject): Subject | undefined {
   const reference = controllerOf(object);
   const resource = reference && WORKLOADS.get(reference.kind);
@@ -57,7 +57,7 @@ export function ownerOf(informers: Informers, { ref, object }: Subject): Subject
   return owner && owner.metadata.uid === reference.uid ? subjectOf(reference.kind, owner) : undefined;
 }
 
-/** The workload that a user would edit to change the pod, or the pod itself. */
+/** Returns the workload that a user would edit to change the pod, or the pod itself. */
 export function topWorkloadOf(informers: Informers, pod: Pod): Subject {
   const subject = subjectOf("Pod", pod);
   const owner = ownerOf(informers, subject);
@@ -86,7 +86,7 @@ export function templateOf({ ref, object }: Subject): PodTemplateSpec | undefine
   return WORKLOADS.has(ref.kind) ? object.spec?.template : undefined;
 }
 
-/** The path of a field of the pod spec in a pod or workload. */
+/** Returns the path of a field of the pod spec in a pod or workload. */
 export function podSpecField({ kind }: NamedObject, field?: string): string {
   const spec = kind === "Pod" ? "spec" : `${kind === "CronJob" ? "spec.jobTemplate." : ""}spec.template.spec`;
   return field ? `${spec}.${field}` : spec;
@@ -105,6 +105,6 @@ export const containerStatusesOf = ({ status }: Pod): ContainerStatus[] => [
 export const helmHooksOf = ({ metadata }: ApiObject): string[] =>
   metadata.annotations?.["helm.sh/hook"]?.split(",").map((hook) => hook.trim().toLowerCase()) ?? [];
 
-/** `test-success` is Helm 2's name, which later versions accept. */
+/** Whether the object is a Helm test hook. `test-success` is Helm 2's name, which later versions accept. */
 export const isHelmTest = (object: ApiObject): boolean =>
   helmHooksOf(object).some((hook) => hook === "test" || hook === "test-success");

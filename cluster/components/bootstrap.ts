@@ -127,10 +127,13 @@ const kubernetesService = ({ apiPort, clusterIPs }: BootstrapOptions): Service =
   },
 });
 
-/** The tenth address of the range, as in kubeadm. */
+/** Returns the cluster DNS address: the tenth address of the Service CIDR, as in kubeadm. */
 export const dnsAddress = (clusterIPs: string): string => serviceAddress(clusterIPs, 10);
 
-/** The Service has no pods: mockube's own DNS server answers. Source: cmd/kubeadm/app/phases/addons/dns. */
+/**
+ * Builds the kube-dns Service. It has no pods, because mockube's built-in DNS server handles its queries. Source:
+ * cmd/kubeadm/app/phases/addons/dns.
+ */
 const dnsService = (clusterIPs: string): Service => ({
   metadata: {
     name: "kube-dns",

@@ -50,8 +50,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** Creates the tokens that pods find in their volumes. */
   readonly token: KubeletEnvironment["token"];
   /**
-   * Whether the pod's tokens are available; if not, `wake` is called later. By default, tokens are issued when a
-   * program reads them.
+   * Whether the pod's tokens are available. If not, `wake` is called later. When this option is omitted, tokens are
+   * issued on first read.
    */
   hasTokens?(pod: Pod, wake: () => void): boolean;
   /** Images that run the user's own programs. */
@@ -63,8 +63,8 @@ interface SimulatedPodsOptions extends Omit<KubeletOptions, "inside"> {
   /** Resolves when the kubelets have started, and the pod with this uid has what its programs need. */
   waitForComponents(uid: string): Promise<void>;
   /**
-   * Resolves when the kubelets have started and the cluster is idle, apart from components that wait for this
-   * themselves.
+   * Resolves when the kubelets have started and the cluster is idle. Components that are blocked in this call count as
+   * idle.
    */
   waitForQuiet(): Promise<void>;
   /** Where pods reach the API server; undefined until it listens. */

@@ -1,4 +1,4 @@
-/** The address of a listener for clients on the same machine. */
+/** Maps a wildcard listen address to the loopback address that local clients can connect to. */
 export const toLocalHost = (host: string): string => (host === "0.0.0.0" ? "127.0.0.1" : host === "::" ? "::1" : host);
 
 /** Joins a host and port, with brackets around an IPv6 address. */

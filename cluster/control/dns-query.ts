@@ -11,7 +11,7 @@ import { recordText } from "../../dns/wire/text.js";
 import { typeName, typeNumber } from "../../dns/wire/types.js";
 import { badRequest } from "../../server/errors.js";
 
-/** The answer of `GET /mockube/dns/query`. */
+/** The response of `GET /mockube/dns/query`. */
 export interface DnsQueryResult {
   readonly from: { readonly namespace: string; readonly pod?: string } & ResolverConfig;
   /** The names in the order in which they were tried, without the trailing dot. */
@@ -75,8 +75,8 @@ async function describeBackingObjects(
 }
 
 /**
- * Sends a query as a pod would, and explains the answer. Errors: 400 for an invalid query, 404 for a pod that does not
- * exist.
+ * Sends a query as a pod would, and explains the answer. Throws 400 for an invalid query, and 404 for a pod that does
+ * not exist.
  */
 export async function dnsQuery(
   query: URLSearchParams,

@@ -6,7 +6,7 @@ import type { ControlPlane } from "../types.js";
 import { toLocalHost } from "./address.js";
 import { dnsQuery } from "./dns-query.js";
 
-/** The ports and settings of DNS. */
+/** The routes that report the DNS settings and run DNS queries. */
 export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
   const running = async (): Promise<DnsResponder> => {
     // the DNS of a fork may not have started

@@ -23,7 +23,7 @@ const IDLE_MS = 60 * 60_000;
 
 const FORKS = { group: "mockube.dev", resource: "forks" };
 
-/** The URL of a cluster, without a slash at its end. Throws 400 for an invalid URL. */
+/** Parses the `via` parameter, a cluster URL, and strips trailing slashes. Throws 400 if the URL is invalid. */
 function parseViaParameter(query: URLSearchParams): string | undefined {
   const via = query.get("via") || undefined;
   if (via !== undefined && !/^https:\/\/[^\s/?#"']+(\/[\w./-]*)?$/.test(via))
@@ -37,7 +37,10 @@ export function forkRoutes(plane: ControlPlane): ControlRoutes {
   let lastId = 0;
   plane.shutdown.add(() => Promise.all([...forks.values()].map(({ end: stopFork }) => stopFork())));
 
-  /** `via` is this cluster's URL, for clients that cannot reach the fork's own port. */
+  /**
+   * Creates a fork that expires when idle. `via` is this cluster's URL, for clients that cannot reach the fork's own
+   * port.
+   */
   const createLeasedFork = async (idleMs: number, via: string | undefined): Promise<ForkInfo> => {
     const shutdown = createShutdownStack();
     const stopFork = (): Promise<void> => shutdown.unwind();

@@ -6,8 +6,8 @@ import { parseDelay, type RequestFault } from "../../server/faults/options.js";
 import type { FaultTarget, RequestFaults } from "../../server/faults/requests.js";
 
 /**
- * An in-process client that is subject to injected faults. A built-in component's client (`isBuiltIn`) is affected only by
- * faults that name its user.
+ * Creates an in-process client that is subject to injected faults. A built-in component's client (`isBuiltIn`) is
+ * affected only by faults that name its user.
  */
 export const faultInjectingClient = (
   inner: Client,

@@ -43,7 +43,7 @@ export function urlHost(host: string): string {
   return host.includes(":") ? `[${host}]` : host;
 }
 
-/** The subject alternative names for a server that listens on `host`, including `extraNames`. */
+/** Returns the subject alternative names for a server that listens on `host`, including `extraNames`. */
 export function serverNames(
   host: string,
   extraNames: readonly string[] = [],
@@ -60,8 +60,8 @@ export function serverNames(
 }
 
 /**
- * The machine's name and addresses. Link-local addresses are left out: they come and go with containers, and clients do
- * not use them.
+ * Returns the machine's name and addresses. Link-local addresses are left out: they come and go with containers, and
+ * clients do not use them.
  */
 function localHostNames(): string[] {
   const addresses = Object.values(os.networkInterfaces()).flatMap((list = []) =>

@@ -28,7 +28,7 @@ export function createClientCaProvider(
   now = Date.now,
 ): () => ClientCaBundle {
   const { certificates, pem } = clusterCaPem ? readAuthorities(clusterCaPem) : { certificates: [], pem: "" };
-  // always valid, because it is renewed in time and the cluster's clock can show any date
+  // treat the cluster's CA as always valid: it is renewed before it expires, and the cluster's clock can show any date
   const clusterCas = {
     pem,
     certificates: certificates.map((certificate) => ({
@@ -112,7 +112,7 @@ export async function publishClientCas(client: Client, pem: string, frontProxyCa
   }
 }
 
-/** The certificate in PEM; "" if it has expired or is invalid. */
+/** Encodes a certificate as PEM, or returns "" if it is expired or invalid. */
 function pemIfUnexpired(bytes: Buffer, now: number): string {
   try {
     const certificate = new X509Certificate(bytes);

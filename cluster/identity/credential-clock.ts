@@ -12,6 +12,9 @@ const MACHINE_TIME = { now: () => systemClock.now(), at: () => systemClock.now()
 export const credentialClock = (clock: Clock): { now(): number; at(moment: number): number } =>
   isSkipping(clock) ? MACHINE_TIME : { now: () => clock.now(), at: (moment) => moment };
 
-/** TLS peers check certificates by the machine's clock, which is behind a steady clock after it was set back. */
+/**
+ * Returns the clock for certificate validity. A steady clock is replaced by the system clock, which TLS peers use,
+ * because the two diverge when the system clock is set back.
+ */
 export const certificateTime = (clock: Clock): ReturnType<typeof credentialClock> =>
   isSteady(clock) ? MACHINE_TIME : credentialClock(clock);

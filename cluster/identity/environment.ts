@@ -24,7 +24,7 @@ export function pointToKubeconfig(env: NodeJS.ProcessEnv, kubeconfig: string): v
   for (const name of KUBECONFIG_VARIABLES) env[name] = kubeconfig;
 }
 
-/** The environment for a child process that uses this cluster. */
+/** Returns the environment for a child process that uses this cluster. */
 export function environmentFor(
   { url, token, dnsPort }: { url: string; token: string; dnsPort?: number },
   kubeconfig: string,

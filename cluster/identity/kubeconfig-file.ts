@@ -9,7 +9,7 @@ import type { ContextChange } from "../../client/kubeconfig/edit.js";
 import { processTempFolder } from "../state/temporary/index.js";
 
 /**
- * The kubeconfig files to which a cluster with these options is written. A state folder always has one, for
+ * Returns the kubeconfig files to which a cluster with these options is written. A state folder always has one, for
  * `mockube kubeconfig` and the other commands.
  */
 export function kubeconfigDestinations({
@@ -40,8 +40,8 @@ export function lazyKubeconfigFile(text: string): () => string {
 }
 
 /**
- * The current context, as kubectl and mockube write it. If another program wrote it differently, the cluster's own file
- * is used.
+ * Matches `current-context` as kubectl and mockube format it. If it does not match, a temporary kubeconfig is used
+ * instead.
  */
 const CURRENT_CONTEXT = /^current-context: ["']?([^\s"']+)/m;
 

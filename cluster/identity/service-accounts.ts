@@ -72,7 +72,7 @@ export async function tokenSettings(options: ServiceAccountOptions, clusterKey: 
   const verificationKeys = (await Promise.all(files.map((name) => readKeyFile(name, "public", publicKeys)))).flat();
   let cachedKey = providedKey;
   const signing = () => (cachedKey ??= signingKey(clusterKey));
-  // the cluster's own key is not in the caller's files
+  // provided verification keys suffice only with a provided signing key. Otherwise the signing key is added below
   let all: readonly PublicKey[] | undefined = providedKey && verificationKeys.length > 0 ? verificationKeys : undefined;
   const keys: TokenSettings["keys"] = { signing, public: () => (all ??= [signing(), ...verificationKeys]) };
   return { issuers, audiences: options.apiAudiences?.length ? options.apiAudiences : issuers, keys, jwksUri };

@@ -46,7 +46,7 @@ const COMMON_NAME = "2.5.4.3";
 const ORGANIZATION = "2.5.4.10";
 
 /**
- * Creates a key and a certificate. `now`: milliseconds since the epoch. Source of the usages:
+ * Creates a key and a certificate. `now` is in milliseconds since the epoch. Source of the usages:
  * cmd/kubeadm/app/phases/kubeconfig newClientCertConfigFromKubeConfigSpec.
  */
 export function issueClientCertificate(

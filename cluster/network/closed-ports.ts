@@ -27,7 +27,7 @@ const isConnectionRefused = (connect: ConnectToPort, address: string, port: numb
     ({ code }: NodeJS.ErrnoException) => code === "ECONNREFUSED",
   );
 
-/** What `mockube why` says about a service whose endpoints refuse connections. */
+/** Probes a Service's endpoints, and returns a `mockube why` reason for each port that refuses connections. */
 export async function explainClosedPorts(
   informers: Informers,
   connect: ConnectToPort,

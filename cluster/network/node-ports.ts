@@ -33,7 +33,7 @@ function pipeBothWays(socket: Socket, inner: Duplex): void {
   ] as const;
   for (const [source, destination] of ends) {
     source.on("error", () => destination.destroy());
-    // the last data may still be on its way
+    // after a clean end, leave the destination open so that it can flush
     source.on("close", () => source.readableEnded || destination.destroy());
     source.pipe(destination);
   }
@@ -44,7 +44,7 @@ interface PublishedPort {
   readonly nodePort: number;
 }
 
-/** The node ports by protocol and number: services can use the same number for TCP and UDP. */
+/** Indexes a Service's node ports by protocol and number, because TCP and UDP can share a number. */
 const nodePortsByKey = (service: Service | undefined): ReadonlyMap<string, PublishedPort> =>
   new Map(
     (service?.spec?.ports ?? []).flatMap(({ nodePort, protocol = "TCP" }) =>
@@ -86,8 +86,8 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     }
   };
   /**
-   * The target of datagrams. With externalTrafficPolicy Local, only some nodes accept them, but the cluster IP leads to
-   * the same endpoints.
+   * Picks the destination for a UDP node port. With externalTrafficPolicy Local, some nodes drop traffic, so the
+   * cluster IP is used to reach the same endpoints.
    */
   const udpTarget = (service: Service | undefined, nodePort: number): readonly [address: string, port: number] => {
     const { externalTrafficPolicy, clusterIP = "", ports = [] } = service?.spec ?? {};

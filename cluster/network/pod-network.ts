@@ -39,7 +39,7 @@ interface ClusterNetwork {
   stop(): void;
 }
 
-/** DNS over TCP: the length precedes each message. Source: RFC 1035, 4.2.2. */
+/** Serves DNS over TCP, where each message has a two-byte length prefix. Source: RFC 1035, 4.2.2. */
 export function serveDnsOverTcp(connection: Duplex, queryDns: NetworkOptions["queryDns"]): void {
   let rest = Buffer.alloc(0);
   connection.on("error", () => connection.destroy());
@@ -77,7 +77,7 @@ export function createNetwork({
         readonly servers: ReturnType<typeof serveProxyPorts>;
       }
     | undefined;
-  /** Created on the first connection, because many clusters never need them. */
+  /** Creates the network components on first use, because many clusters never need them. */
   const getComponents = () => {
     if (components) return components;
     const addresses: Addresses = createAddresses(informers(), podAtAddress);

@@ -39,7 +39,7 @@ export function listenUdp(
     if (flows.size === MAX_FLOWS) closeFlow(flows.keys().next().value as string);
     const timer = setTimeout(() => closeFlow(client), IDLE_MS).unref();
     const flow = createFlow((message) => {
-      // the client may have been forgotten meanwhile
+      // the flow may have expired or been evicted
       if (flows.get(client)?.timer !== timer) return;
       timer.refresh();
       socket.send(message, clientPort, address);

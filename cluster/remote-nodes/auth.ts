@@ -84,7 +84,7 @@ function webhookAuthorizer(client: Client, now: () => number): KubeletServerOpti
   };
 }
 
-/** The client CAs that the API server publishes, or "" if there are none. Throws if the request fails. */
+/** Fetches the client CAs that the API server publishes, or "" if there are none. Throws if the request fails. */
 async function fetchClientCas(client: Client): Promise<string> {
   const { data } = await client.resource(CONFIG_MAPS).get("kube-system", "extension-apiserver-authentication");
   return data?.["client-ca-file"] ?? "";

@@ -72,7 +72,7 @@ export interface JoinedNodes {
   stop(): Promise<void>;
 }
 
-/** A unique Lease holder identity, which differs across restarts too. */
+/** Generates a unique Lease holder identity, which differs across restarts too. */
 const newIdentity = (): string =>
   `${
     os
@@ -247,7 +247,7 @@ const MAX_RETRY_DELAY_MS = 10_000;
 const serviceNetwork = (service: core.Service | undefined): string =>
   `${(service?.spec?.clusterIP ?? "10.96.0.1").replace(/\.\d+\.\d+$/, ".0.0")}/16`;
 
-/** The address from which this machine connects to the API server. */
+/** Returns the address from which this machine connects to the API server. */
 async function localAddress(server: ReturnType<typeof createTransport>): Promise<string> {
   const socket = await server.connect();
   const { localAddress: address = "127.0.0.1" } = socket;

@@ -12,7 +12,7 @@ const STABLE_MS = 10_000;
 interface OutageMonitor {
   /** The log for all components. During an outage, their warnings with an `error` field go to the debug level. */
   readonly log: Logger;
-  /** Takes the error of a request, or undefined for a success. */
+  /** Records a request's outcome: its error, or undefined on success. */
   observe(error: Error | undefined): void;
   stop(): void;
 }

@@ -18,7 +18,7 @@ const KWOK = "kwok.x-k8s.io/node";
 export const isReal = (node: Pick<Node, "metadata" | "status">): boolean =>
   !isSimulated(node) && node.metadata.annotations?.[KWOK] === undefined && node.status?.nodeInfo?.osImage !== "mockube";
 
-/** The Node objects of these pools. */
+/** Creates the Node objects of these pools. */
 export const simulatedNodes = (pools: readonly NodePool[], taints = DEFAULT_TAINTS): Node[] =>
   nodesOf(
     pools.map((pool) => ({

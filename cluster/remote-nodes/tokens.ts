@@ -21,7 +21,7 @@ interface RemoteTokensOptions {
 }
 
 interface RemoteTokens {
-  /** The latest token. If there is none yet, it is requested, and a later call returns it. */
+  /** Returns the cached token. If there is none yet, starts a request and returns undefined. */
   readonly issue: IssueToken;
   /** Resolves when the requests for the pod's missing or overdue tokens have ended, whatever the result. */
   prepare(pod: Pod): Promise<void>;

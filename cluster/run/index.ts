@@ -20,7 +20,9 @@ import { RunSession } from "./session.js";
 const WORKLOADS = ["Deployment", "StatefulSet", "DaemonSet", "ReplicaSet"];
 const DEFAULT_CONTAINER = "kubectl.kubernetes.io/default-container";
 
-/** The container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName. */
+/**
+ * Returns the container that kubectl would choose. Source: kubectl pkg/cmd/util/podcmd FindOrDefaultContainerByName.
+ */
 function findOrDefaultContainer(
   { metadata, spec }: DeploymentSpec["template"],
   requested: string | null,
@@ -84,7 +86,7 @@ export function runRoutes({ pods, informers, client }: ControlPlane, get: Cluste
         };
         const session = new RunSession(connection, { id, targetPorts, onEnd, clusterPorts: ports?.list });
         sessions.set(id, session);
-        // the workload replaces its simulated pods
+        // delete the simulated pods, so that the workload recreates them with the local process
         for (const pod of informers.informer<Pod>(PODS).list(namespace).filter(isSelected))
           client
             .resource(PODS)

@@ -64,7 +64,10 @@ export function prepareStateCleanup(folder: string): () => void {
   };
 }
 
-/** The caller must hold the store's lock. Removing `store.db` ends the lock, so it is removed last. */
+/**
+ * Removes the store's files. The caller must hold the store's lock. Removing `store.db` ends the lock, so it is removed
+ * last.
+ */
 export function removeStoreFiles(folder: string, names: readonly string[]): void {
   for (const name of names.filter(isStoreFile).sort().reverse())
     rmSync(path.join(folder, name), { recursive: true, force: true });

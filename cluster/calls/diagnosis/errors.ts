@@ -4,7 +4,7 @@ import { inspect, listSubjects } from "../../check/inspect.js";
 import { readinessOf } from "../../check/rules/readiness.js";
 import type { CallContext } from "../context.js";
 
-/** The errors that `mockube check` finds in objects that look ready. */
+/** Returns the errors that `mockube check` finds in objects that look ready. */
 export const describeOtherErrors = ({ checkContext }: CallContext): string[] =>
   listSubjects(checkContext.informers)
     .filter((subject) => readinessOf(checkContext, subject) === true)

@@ -28,7 +28,7 @@ function* dependencyKeys(reasons: readonly Reason[]): Iterable<string> {
 
 /** Explains each blocked workload, pod and claim, unless another entry of the report already covers it. */
 export async function describeUnreadyObjects(context: CallContext): Promise<string[]> {
-  /** The objects that entries mention. */
+  /** The keys of the objects that earlier report entries mention. */
   const mentioned = new Set<string>();
   /** The UIDs of the objects already reported, and of their dependents. */
   const covered = new Set<string | undefined>();

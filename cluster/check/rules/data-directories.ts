@@ -16,7 +16,7 @@ type ReadConfig = (kind: ConfigReference["kind"], name?: string) => Readonly<Par
 const normalize = (path: string): string => posix.resolve("/", path);
 const contains = (folder: string, path: string): boolean => `${path}/`.startsWith(`${folder}/`);
 
-/** Database images also run clients, such as backup Jobs. */
+/** Whether the container runs the database server rather than a client, such as a backup Job. */
 function runsServer({ command = [], args = [] }: Container, { server }: DatabaseImage): boolean {
   const words = [...command, ...args];
   if (words.length === 0 || words[0].startsWith("-") || words[0].endsWith(".conf")) return true;

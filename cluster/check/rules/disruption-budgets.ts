@@ -13,7 +13,7 @@ import { templateOf, topWorkloadOf } from "../workloads.js";
 const selects = ({ spec }: PodDisruptionBudget, labels: Pod["metadata"]["labels"]): boolean =>
   matchesLabelSelector(spec?.selector, labels);
 
-/** How many pods the budget covers when their workloads are fully rolled out. */
+/** Returns how many pods the budget covers when their workloads are fully rolled out. */
 function countDesiredPods(informers: Informers, budget: PodDisruptionBudget, pods: readonly Pod[]): number {
   const counts = new Map<string | undefined, number>();
   for (const pod of pods) {

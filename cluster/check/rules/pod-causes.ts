@@ -13,7 +13,10 @@ import type { CheckContext } from "../context.js";
 import { formatList, formatObject, type RawFinding } from "../finding.js";
 import { containerStatusesOf } from "../workloads.js";
 
-/** `field` is relative to the pod spec. `message` is set only if it says more than the kubelet's reason. */
+/**
+ * Why a pod is not ready. `field` is relative to the pod spec. `message` is set only if it says more than the kubelet's
+ * reason.
+ */
 type PodCause = Pick<RawFinding, "field"> & Partial<Pick<RawFinding, "code" | "message" | "fix" | "failedContainer">>;
 
 export const findConfig = (

@@ -33,7 +33,7 @@ function fixPort(ports: readonly ContainerPort[]): Phrase {
   return choices.length > 0 ? say`${declare}, or ${say`use one of: ${formatList(choices)}`}` : declare;
 }
 
-/** The probes of a container that use an undeclared port. */
+/** Returns the probes of a container that use an undeclared port. */
 function undeclaredProbes(
   spec: PodSpec,
   container: Container,
@@ -51,7 +51,7 @@ function undeclaredProbes(
   );
 }
 
-/** Probes usually share a port, so each port is reported once. */
+/** Reports probes that use undeclared ports. Probes usually share a port, so each port is reported once. */
 export const checkProbePorts: Rule = (_context, subject) => {
   const spec = templateOf(subject)?.spec;
   if (!spec) return [];

@@ -14,7 +14,7 @@ import { findPodCause } from "./pod-causes.js";
 const reasonsOf = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
   explain(ref, (object) => journal.about(object));
 
-/** A CronJob is judged by its latest Job. */
+/** Returns the object that determines readiness: a CronJob's latest Job, or otherwise the subject itself. */
 function readinessSubject({ informers }: CheckContext, subject: Subject): Subject | undefined {
   if (subject.ref.kind !== "CronJob") return subject;
   const created = ({ object }: Subject): number => Date.parse(object.metadata.creationTimestamp ?? "");
@@ -23,7 +23,10 @@ function readinessSubject({ informers }: CheckContext, subject: Subject): Subjec
     .at(-1);
 }
 
-/** A claim that waits for its first consumer is fine: if a pod uses it, that pod is reported. */
+/**
+ * Returns the reasons why a claim is unbound. WaitForFirstConsumer is ignored, because any pod that uses the claim is
+ * reported instead.
+ */
 const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
     ? []

@@ -20,7 +20,7 @@ type Labels = Readonly<Record<string, string>>;
 const selectorOf = ({ spec }: Service): Labels | undefined =>
   spec.type !== "ExternalName" && Object.keys(spec.selector ?? {}).length > 0 ? spec.selector : undefined;
 
-/** The pods with these labels. If there are none at the moment, the templates of workloads take their place. */
+/** Finds the active pods with these labels, falling back to the pod templates of workloads. */
 function selectPods(informers: Informers, namespace = "", labels: Labels = {}): PodTemplateSpec[] {
   const selector = selectorFromSet(labels);
   const matches = ({ metadata }: PodTemplateSpec): boolean => selector.matches(metadata?.labels);
@@ -66,7 +66,10 @@ export const checkServiceSelector: Rule<Service> = ({ informers }, service) => {
 const isMisspelling = (wanted: string, actual: string): boolean =>
   wanted.replace(/\d+/g, "") !== actual.replace(/\d+/g, "") && correctTypo(actual, [wanted]) !== undefined;
 
-/** CoreDNS has a record for each endpoint with a host name, whether or not the Service is headless. */
+/**
+ * Warns if a StatefulSet's governing Service is missing or does not select its pods. The Service need not be headless,
+ * because CoreDNS has a record for every endpoint with a host name.
+ */
 export const checkGoverningService: Rule = ({ informers }, subject) => {
   const { ref, object } = subject;
   if (!isKind(object, "StatefulSet", ref.kind) || object.spec.replicas === 0) return [];

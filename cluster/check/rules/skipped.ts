@@ -37,7 +37,10 @@ const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
   message: say`this Helm test passed without really running`,
 });
 
-/** The pods of a workload are alike, so each command is reported for only one of them. */
+/**
+ * Reports a workload's skipped commands. The pods of a workload are alike, so each command is reported for only one of
+ * them.
+ */
 export const checkSkipped: Rule = (context, subject) => {
   const found = new Map<string, SkippedContainer>();
   for (const { metadata, spec } of podsOf(context.informers, subject))

@@ -27,8 +27,8 @@ function decodeAll(store: Store, saved: SavedKeys): Promise<(readonly [string, W
 }
 
 /**
- * Restores an etcd snapshot into an empty store, in one commit. Errors: the file cannot be read or is not a snapshot;
- * the store is not empty.
+ * Restores an etcd snapshot into an empty store, in one commit. Throws if the file is unreadable or not a snapshot, or
+ * if the store is not empty.
  */
 export async function restoreSnapshot(store: Store, file: string): Promise<void> {
   if (store.count("") > 0)

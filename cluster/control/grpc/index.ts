@@ -13,13 +13,13 @@ import { runAuthorized } from "./authorize.js";
 import { toGrpcError } from "./errors.js";
 import { type ControlMethod, METHODS, toRequestMessage } from "./methods.js";
 
-// so that reflection returns the comments of the .proto file, which document the API
+// Attach the .proto file's comments, so that gRPC reflection returns the API documentation.
 Control.file.proto.sourceCodeInfo = create(SourceCodeInfoSchema, { location: CONTROL_COMMENTS });
 
 /** A wait times out this long before the call's deadline, so that the client gets the reason. */
 const BEFORE_DEADLINE_MS = 100;
 
-/** The fields of a message as URL parameters. */
+/** Converts the fields of a gRPC message to query parameters. */
 function toQueryParameters({ names = {}, body }: ControlMethod, fields: GrpcFields): URLSearchParams {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries(fields)) {

@@ -11,7 +11,7 @@ export interface ControlMethod {
   readonly names?: Readonly<Record<string, string>>;
   /** The field that is the body of the request. */
   readonly body?: string;
-  /** Converts the answer of the route to the message, in protobuf's JSON format. */
+  /** Converts the route's response to a gRPC message in protobuf's JSON format. */
   // biome-ignore lint/suspicious/noExplicitAny: each route has an answer of its own
   readonly answer?: (answer: any) => GrpcJson;
 }

@@ -43,7 +43,10 @@ export interface Fork {
   server(): Promise<Server>;
 }
 
-/** `forkLease` is set for a fork created over HTTP or gRPC. Throws if the origin has stopped, or stops meanwhile. */
+/**
+ * Forks a running cluster. `forkLease` is set for a fork created over HTTP or gRPC. Throws if the origin has stopped,
+ * or stops meanwhile.
+ */
 export async function createFork(origin: ControlPlane, forkLease?: ForkLease): Promise<Fork> {
   const { config, childForks, createControlRoutes } = origin;
   while (origin.pendingRestore) await origin.pendingRestore;
@@ -54,7 +57,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   const stop = (): Promise<void> => (stopping ??= end());
   // a fork that is stopping must not start its components
   const ensureStarted = (): Promise<void> => (starting ??= stopping ? Promise.resolve() : startForkComponents());
-  // everything is copied in this turn of the event loop, in which nothing can change
+  // copy the store and the files synchronously, so that the copies are consistent
   const store = origin.store.fork();
   shutdown.add(() => store.close());
   origin.pods?.flushLogs();

@@ -1,6 +1,6 @@
 import type { ListeningPort } from "../../network/tcp-listener.js";
 
-/** The maximum number of ports that are remembered. The system chooses from about 14,000. */
+/** The size limit of the port history. The operating system picks from about 14,000 ports. */
 const MAX_REMEMBERED_PORTS = 4000;
 
 /**

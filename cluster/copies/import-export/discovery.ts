@@ -19,7 +19,7 @@ export interface ReadFailure {
   readonly why: string;
 }
 
-/** The name of a resource in all its versions: `statefulsets.apps`, `pods`. */
+/** Returns a resource's group-qualified name, such as `statefulsets.apps` or `pods`. */
 export const qualifiedResourceName = ({
   name,
   apiVersion,
@@ -31,11 +31,11 @@ export const qualifiedResourceName = ({
 const groupVersionPath = (apiVersion: string): string =>
   apiVersion.includes("/") ? `/apis/${apiVersion}` : `/api/${apiVersion}`;
 
-/** The path of a resource's objects in one namespace, or in all with "". */
+/** Returns the path of a resource's objects in one namespace, or in all with "". */
 export const collectionPath = ({ apiVersion, name }: ResourceDescription, namespace = ""): string =>
   `${groupVersionPath(apiVersion)}${namespace && `/namespaces/${encodeURIComponent(namespace)}`}/${name}`;
 
-/** The resources of one group version; empty if the server does not have it. */
+/** Fetches the resources of one group version, excluding subresources. */
 export async function discoverResources(
   client: Pick<JsonApiClient, "get">,
   apiVersion: string,
@@ -50,8 +50,8 @@ export async function discoverResources(
 }
 
 /**
- * All resources in the order of discovery, each in the version that the server prefers. Groups that cannot be read, for
- * example because their API server is down, are in `unread`.
+ * Discovers all resources in the order of discovery, each in the version that the server prefers. Groups that cannot be
+ * read, for example because their API server is down, are in `unread`.
  */
 export async function discoverPreferredResources(
   client: JsonApiClient,
@@ -75,14 +75,14 @@ export async function discoverPreferredResources(
   return { resources: found.flat(), unread };
 }
 
-/** The versions of a group, with the preferred one first. */
+/** Returns the versions of a group, with the preferred one first. */
 const groupVersions = ({ preferredVersion, versions }: ApiDocument): string[] => [
   ...new Set<string>([preferredVersion, ...versions].map(({ groupVersion }: ApiDocument) => groupVersion)),
 ];
 
 const PAGE_SIZE = 500;
 
-/** All objects of a resource, read page by page, with their apiVersion and kind. */
+/** Lists all objects of a resource page by page, and sets their apiVersion and kind. */
 export async function listAllObjects(
   client: JsonApiClient,
   resource: ResourceDescription,

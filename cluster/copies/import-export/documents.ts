@@ -15,16 +15,16 @@ export interface SourceDocument {
 }
 
 /**
- * Begins or ends a document, even inside a block scalar. kubectl drops the text between `...` and the next `---`; here
- * it is another document.
+ * Matches a YAML document marker, which applies even inside a block scalar. kubectl drops the text between `...` and
+ * the next `---`, whereas mockube treats it as another document.
  */
 const MARKER = /^(?:---(?=[\s#]|$)|\.\.\.(?=\s|$))/;
 /** A blank line, a comment or a directive. */
 const NO_CONTENT = /^\s*(?:#|$)|^%/;
 
 /**
- * Empty documents are omitted. As in kubectl, every line ends with a newline, including the last one of the file: block
- * scalars keep it.
+ * Splits a file into its non-empty documents. As in kubectl, a missing final newline is added, which affects a trailing
+ * block scalar.
  */
 export function splitDocuments(text: string): SourceDocument[] {
   const documents: { lines: string[]; line: number }[] = [];
@@ -45,7 +45,7 @@ export function splitDocuments(text: string): SourceDocument[] {
 /** Braces, and the strings and comments in which braces do not count. */
 const TOKEN = /[{}]|"[^"\\]*(?:\\.[^"\\]*)*"?|(?<=[\s,[{'])'[^']*'|(?<=\s)#.*/g;
 
-/** JSON objects can follow each other without a separator. */
+/** Splits concatenated JSON objects into separate documents. */
 function splitJsonStream(document: SourceDocument): SourceDocument[] {
   const { text } = document;
   if (!/^\s*\{/.test(text)) return [document];
@@ -76,8 +76,8 @@ const describeSecondDocument = (source: string, { line }: SourceDocument): strin
   `${source}, line ${line}: a second document begins here, but this file may contain only one`;
 
 /**
- * Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a YAML parser would
- * ignore.
+ * Parses one document. Throws an error with `source` and the line for invalid YAML, duplicate keys, and text that a
+ * YAML parser would ignore.
  */
 export async function parseDocument(document: SourceDocument, source: string): Promise<unknown> {
   const parsed = await yamlToJson(document.text).catch(() => undefined);
@@ -92,7 +92,7 @@ export async function parseDocument(document: SourceDocument, source: string): P
   return toPlainJson(parsed.value as ExactJson);
 }
 
-/** The value of a file with a single YAML or JSON document; null if it is empty. */
+/** Parses a file with a single YAML or JSON document. Returns null if the file is empty. */
 export async function readYamlFile(file: string): Promise<unknown> {
   const [document, second] = splitDocuments(await readTextFile(file));
   if (second) throw new Error(describeSecondDocument(file, second));
@@ -100,7 +100,7 @@ export async function readYamlFile(file: string): Promise<unknown> {
 }
 
 /**
- * The text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts
+ * Reads the text of a file's first document, for a decoder that reports syntax errors itself. kube-apiserver accepts
  * configuration files with more text after that document, so the caller decides in `onIgnored` whether this is an
  * error.
  */

@@ -57,7 +57,10 @@ function isAutoUpdated({ metadata }: ApiObject): boolean {
   return metadata.annotations?.["apf.kubernetes.io/autoupdate-spec"] === "true";
 }
 
-/** Default roles, which the server restores at each start. A user who changes one turns that off with an annotation. */
+/**
+ * Whether the object is a default role or binding that the server restores at each start. Users opt out with the
+ * `autoupdate` annotation.
+ */
 const isBootstrapPolicy = ({ metadata: { labels, annotations } }: ApiObject): boolean =>
   labels?.["kubernetes.io/bootstrapping"] === "rbac-defaults" &&
   annotations?.["rbac.authorization.kubernetes.io/autoupdate"] !== "false";

@@ -9,8 +9,8 @@ const CLUSTER_SCOPED_FOLDER = "_cluster";
 const MAX_NAME_BYTES = 240;
 
 /**
- * The path of an object's file, with slashes: `default/statefulsets.apps/web.yaml`, `_cluster/nodes/node-0.yaml`. It is
- * unique on every file system.
+ * Returns the path of an object's file, with slashes: `default/statefulsets.apps/web.yaml`,
+ * `_cluster/nodes/node-0.yaml`. It is unique on every file system.
  */
 export const exportFilePath = (
   resource: Pick<ResourceDescription, "name" | "apiVersion">,
@@ -26,9 +26,9 @@ export const exportFilePath = (
 const DEVICE = /^(?:con|prn|aux|nul|com\d|lpt\d)(?=$|\.)/i;
 
 /**
- * A name as part of a path. Characters that a file system may refuse are escaped as in URLs: `system%3anode`. A number
- * after a tilde marks capital letters, because some file systems ignore case: `Admin~1`. Names that are too long end in
- * a hash.
+ * Escapes a name for use as a path segment. Characters that a file system may refuse are escaped as in URLs:
+ * `system%3anode`. A number after a tilde marks capital letters, because some file systems ignore case: `Admin~1`.
+ * Names that are too long end in a hash.
  */
 export function escapePathSegment(name: string): string {
   const plain = name

@@ -52,7 +52,7 @@ export async function syncExportFolder(
     if (existing !== text) changes.push([relativePath, text]);
   }
   await mkdir(folder, { recursive: true });
-  // listed before they are written, so that the next export recognizes its files after an interruption
+  // update the index before the files, so that the next export recognizes them after an interruption
   if (changes.length > 0) await writeExportIndex(folder, new Map([...oldIndex, ...newIndex]));
   for (const [relativePath, text] of changes)
     await replaceFile(path.join(folder, relativePath), text, isSecret(relativePath) ? PRIVATE_MODE : undefined);
@@ -78,7 +78,7 @@ export async function syncExportFolder(
   return { files: files.size, changed: changes.length, removed, kept };
 }
 
-/** Ignores line endings, because Git may have changed them. */
+/** Hashes a file's content, ignoring line endings because Git may have converted them. */
 const contentHash = (text: string): string =>
   createHash("sha256").update(text.replaceAll("\r\n", "\n")).digest("hex").slice(0, 16);
 

@@ -42,7 +42,7 @@ export function toPortable(original: ApiObject, exists: (uid: string) => boolean
 
 const CLAIM = "/PersistentVolumeClaim";
 
-/** Owners are identified by name, because they get another uid. */
+/** Removes an owner reference's UID, which will differ in the target cluster. */
 const withoutUid = ({ uid: _, ...owner }: OwnerReference): OwnerReference => owner as OwnerReference;
 
 const isEmpty = (value: unknown): boolean =>
@@ -105,8 +105,8 @@ const SANITIZERS: Readonly<Record<string, KindHook<[object: SpecAndStatus, exist
       else delete spec.taints;
     },
     "/PersistentVolume": ({ spec }: PersistentVolume, exists) => {
-      // the claim gets a new uid and finds its volume by name. The uid of a deleted claim stays, so that no other claim
-      // takes the volume
+      // Drop the UID of an existing claim, which gets a new UID on import and binds by name. Keep the UID of a deleted
+      // claim, so that no other claim takes the volume.
       const claim = spec.claimRef;
       if (claim && exists(claim.uid ?? ""))
         spec.claimRef = {

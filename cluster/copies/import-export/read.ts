@@ -13,8 +13,8 @@ export interface ManifestObject {
 }
 
 /**
- * The objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin with a
- * dot are ignored.
+ * Reads the objects of a file, or of all `.yaml`, `.yml` and `.json` files in a folder and below it. Names that begin
+ * with a dot are ignored.
  */
 export async function readPath(inputPath: string): Promise<ManifestObject[]> {
   const files = await listManifestFiles(inputPath, new Set());

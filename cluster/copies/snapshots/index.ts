@@ -8,7 +8,7 @@ import { createMemorySnapshots } from "./memory.js";
 import { restore } from "./restore.js";
 import type { SnapshotSummary } from "./types.js";
 
-/** All methods reject with an `ApiError`. */
+/** Manages named snapshots. All methods reject with an `ApiError`. */
 export interface Snapshots {
   /** Lists the snapshots, oldest first. */
   list(): Promise<readonly SnapshotSummary[]>;
@@ -19,7 +19,7 @@ export interface Snapshots {
 
 const SNAPSHOTS = { group: "mockube.dev", resource: "snapshots" };
 
-/** The snapshots of a cluster with a state folder stay after it has stopped. */
+/** Creates the snapshot manager. Snapshots are persistent if the cluster has a state folder. */
 export function createSnapshots(plane: ControlPlane): Snapshots {
   const repository =
     plane.snapshots === undefined ? createMemorySnapshots(plane) : createDiskSnapshots(plane, plane.snapshots);

@@ -2,7 +2,7 @@ import type { ControlPlane } from "../../types.js";
 import { takeSnapshot } from "./take.js";
 import type { SnapshotContent, SnapshotRepository, SnapshotSummary } from "./types.js";
 
-/** Snapshots that live as long as their cluster, and share its data. */
+/** Creates snapshots that live as long as their cluster, and share its data. */
 export function createMemorySnapshots(plane: ControlPlane): SnapshotRepository {
   const snapshots = new Map<SnapshotSummary, SnapshotContent>();
   plane.shutdown.add(async () => {

@@ -14,7 +14,7 @@ interface SnapshotEntry {
   readonly kind: Kind;
 }
 
-/** All objects by their keys. */
+/** Indexes a store's objects by storage key. */
 const entriesByKey = ({ store, kinds }: StoredObjects): Map<string, SnapshotEntry> =>
   new Map(
     kinds.flatMap((kind) =>
@@ -34,7 +34,7 @@ const reencode =
 const isSame = (a: SnapshotEntry, b: SnapshotEntry): boolean =>
   a.entry === b.entry || sameContent(readWrittenObject(a.entry, a.kind), readWrittenObject(b.entry, b.kind));
 
-/** The changes that turn `current` into `desired`, by key. */
+/** Computes the changes that turn `current` into `desired`, by key. */
 export function diffObjects(current: StoredObjects, desired: StoredObjects): Map<string, WriteDecision> {
   const [currentEntries, desiredEntries] = [entriesByKey(current), entriesByKey(desired)];
   const changes = new Map<string, WriteDecision>();

@@ -31,8 +31,8 @@ async function restoreNow(plane: ControlPlane, snapshot: SnapshotContent): Promi
       })
     );
   } finally {
-    // In a halted cluster, the staging folder may have the only copy of some files. The folder of a stopped one may
-    // belong to the next process.
+    // Keep the staging folder if the cluster is halted, because it may hold the only copy of some files. Also keep it
+    // after a stop, because another process may own the state folder by now.
     if (!plane.halted && !childForks.isClosed)
       await removeStaging(folder, store).catch((error) =>
         config.log.warn({ error: String(error) }, "the staging folder of a restore was not removed"),

@@ -81,12 +81,15 @@ function move([part, name]: PodDataEntry, from: Location, to: Location): void {
   try {
     renameSync(source, path.join(to(part), name));
   } catch (error) {
-    // the files of a deleted pod are removed in another thread
+    // ignore a missing source, because another thread may be removing a deleted pod's files
     if (lstatSync(source, { throwIfNoEntry: false })) throw error;
   }
 }
 
-/** Creates the staging folders. Only a rename reveals a bind mount, because it has the same device number. */
+/**
+ * Creates the staging folders. A trial rename detects separate mounts, because device numbers do not reveal bind
+ * mounts.
+ */
 function createStaging(folder: string, id: string): void {
   const outer = stagingFolder(folder, id);
   mkdirSync(outer, { recursive: true });

@@ -14,7 +14,7 @@ import { ensureIngressClass, startIngressStatusUpdater, watchIngresses } from ".
 import { buildRoutingTable, type IngressHost } from "./table.js";
 import type { IngressPorts, IngressSettings } from "./types.js";
 
-/** Only for clients on this machine, even if the API server listens on other addresses. */
+/** Ingress ports accept only local clients, even if the API server listens on other addresses. */
 const HOST = "127.0.0.1";
 
 const listen = (server: Server, port: number): Promise<number> =>
@@ -26,7 +26,7 @@ const listen = (server: Server, port: number): Promise<number> =>
     });
   });
 
-/** Rejects with the system error if it cannot listen. */
+/** Starts serving Ingresses. Rejects with the system error if it cannot listen. */
 export async function openIngress(
   plane: ControlPlane,
   { port, tlsPort }: IngressSettings,

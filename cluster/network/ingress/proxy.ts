@@ -27,7 +27,10 @@ interface IngressRequest {
   readonly query: string;
 }
 
-/** The path as nginx compares it: unescaped, without `..` and double slashes. */
+/**
+ * Parses a request's host, path and query. As in nginx, the path is unescaped, and `..` and double slashes are
+ * resolved.
+ */
 function parseRequestTarget({ headers, url = "/" }: IncomingMessage): IngressRequest | undefined {
   const queryStart = url.indexOf("?");
   const [rawPath, query] = queryStart < 0 ? [url, ""] : [url.slice(0, queryStart), url.slice(queryStart)];
@@ -51,7 +54,7 @@ function sendErrorPage(response: ServerResponse, status: number, headers: Readon
 const LINGERING_MS = 30_000;
 
 /**
- * Responds immediately, but closes the connection only after the client stops sending. Otherwise it might miss the
+ * Sends a 413 immediately, but keeps the connection open until the upload ends, so that the client does not miss the
  * response.
  */
 function sendPayloadTooLarge(request: IncomingMessage, response: ServerResponse): void {

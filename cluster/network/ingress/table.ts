@@ -54,7 +54,10 @@ export const toWildcard = (host: string): string => host.replace(/^[^.]+/, "*");
 export const DEFAULT_MAX_BODY_BYTES = 2 ** 20;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
 
-/** 0 means no limit. An invalid value falls back to the default. Source: template.go isValidByteSize. */
+/**
+ * Parses a size such as `8m`, where 0 means no limit. An invalid value falls back to the default. Source: template.go
+ * isValidByteSize.
+ */
 function parseBodySize(size: string | undefined): number {
   const [, digits, unit = ""] = /^(\d+)([kmg]?)$/i.exec(size?.trim() ?? "") ?? [];
   if (digits === undefined) return DEFAULT_MAX_BODY_BYTES;
@@ -96,7 +99,7 @@ interface IngressHostBuilder {
   isRedirected: boolean;
 }
 
-/** The rules by host. If several Ingresses have the same path, the oldest wins. */
+/** Groups the Ingress rules by host. If several Ingresses have the same path, the oldest wins. */
 export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<string, IngressHost> {
   const sites = new Map<string, IngressHostBuilder>();
   const getOrAddHost = (host: string): IngressHostBuilder => {

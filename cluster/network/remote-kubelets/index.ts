@@ -19,7 +19,7 @@ import { execOverWebSocket, portForwardOverWebSocket } from "./streams.js";
 
 const DIAL_TIMEOUT_MS = 30_000;
 
-/** The kubelet endpoint in a Node's status. Host names are not resolved. */
+/** Returns the kubelet endpoint in a Node's status. Host names are not resolved. */
 function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
   const { addresses = [], daemonEndpoints } = node?.status ?? {};
   const address = addresses.find(
@@ -31,7 +31,7 @@ function kubeletAddress(node: Node | undefined): KubeletEndpoint | undefined {
 
 const unreachable = (): Error => Object.assign(new Error("connect: no route to host"), { code: "EHOSTUNREACH" });
 
-/** The parameters of `pods/log` as a kubelet takes them. */
+/** Encodes `pods/log` options as a query string for the kubelet. */
 function logQuery(options: PodLogOptions): string {
   const query = new URLSearchParams();
   for (const name of [
@@ -50,9 +50,15 @@ function logQuery(options: PodLogOptions): string {
   return query.size > 0 ? `?${query}` : "";
 }
 
-/** `identity` returns the client certificate that the API server presents to kubelets. */
+/**
+ * Creates the client for external kubelets. `identity` returns the client certificate that the API server presents to
+ * kubelets.
+ */
 export function createRemoteKubeletRuntime(informers: () => Informers, identity: () => KeyAndCert): StreamingRuntime {
-  /** Like kube-apiserver without `--kubelet-certificate-authority`, this does not verify the kubelet's certificate. */
+  /**
+   * Opens a TLS connection to a kubelet. Like kube-apiserver without `--kubelet-certificate-authority`, this does not
+   * verify the kubelet's certificate.
+   */
   const dial = async ({ address: host, port }: KubeletEndpoint): Promise<TLSSocket> => {
     const { key, cert } = identity();
     const socket = connectSafely({ host, port, key, cert, rejectUnauthorized: false, ALPNProtocols: ["http/1.1"] });

@@ -16,7 +16,7 @@ import type { NegotiatedWebSocket } from "../../../server/streams/websocket.js";
 const [STDIN, STDOUT, STDERR, ERROR, RESIZE, CHANNELS] = [0, 1, 2, 3, 4, 5];
 /** Only v5 can signal the end of stdin. */
 const PROTOCOLS = ["v5.channel.k8s.io", "v4.channel.k8s.io"];
-/** With v5, closes a channel. */
+/** The v5 protocol's signal for closing a channel. */
 const CLOSE = 255;
 
 /** The final Status on the error channel. Source: client-go tools/remotecommand errorstream.go, v4.go. */
@@ -63,7 +63,7 @@ async function openSocket(
   });
 }
 
-/** `path` includes the query parameters that select the streams. */
+/** Starts an exec or attach session. `path` includes the query parameters that select the streams. */
 export async function execOverWebSocket(
   connection: Duplex,
   path: string,
@@ -103,7 +103,7 @@ const [DATA, PORT_ERROR] = [0, 1];
 /** The first message on the data and error channels is the port number, in two bytes. */
 const PORT_BYTES = 2;
 
-/** `path` must name exactly one port in its query. */
+/** Opens a forwarded port. `path` must name exactly one port in its query. */
 export async function portForwardOverWebSocket(connection: Duplex, path: string): Promise<Duplex> {
   const opened = await openSocket(connection, path, PROTOCOLS.slice(1));
   const channels = new Channels(opened, 2, systemClock);
