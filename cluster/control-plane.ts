@@ -90,7 +90,7 @@ function createClusterAuthenticator(
       authenticate,
       bootstrapTokenAuthenticator(createObjectFinder(store), audiences, () => clock.now()),
     ],
-    onFailure: (reason) => log.warn({ error: reason }, "failed to authenticate a request"),
+    onFailure: (explain) => log.warn({ error: explain }, "failed to authenticate a request"),
   });
 }
 
@@ -211,7 +211,7 @@ export function createControlPlane(
     now: () => clock.now(),
     skipped: (uid, container) => pods?.kubelet.inside.skipped(uid, container) ?? [],
   };
-  const reason = createWhy({
+  const explain = createWhy({
     context: checkContext,
     client,
     still: time !== undefined && !isSkipping(clock),
@@ -292,7 +292,7 @@ export function createControlPlane(
       longestRetryMs: options.pace === "brisk" && !isManual(clock) ? BRISK_RETRY_MS : undefined,
     }),
     time,
-    why: (...args) => waitForComponents().then(() => reason(...args)),
+    why: (...args) => waitForComponents().then(() => explain(...args)),
     checkContext,
     volumesDir: path.join(folder, "volumes"),
     pods,

@@ -36,18 +36,18 @@ const MAX_LIVE_BYTES = 250 * 1024 * 1024;
 export function createIdleDetector(): (sample: IdleSample) => boolean {
   let idleSamples = 0;
   /** The heap size at the last attempt, or the smallest since. */
-  let settled = 0;
+  let baselineBytes = 0;
   return ({ busy, total, live }) => {
-    settled = Math.min(settled, total);
+    baselineBytes = Math.min(baselineBytes, total);
     idleSamples = busy < IDLE_UTILIZATION ? idleSamples + 1 : 0;
     if (
       idleSamples < MIN_IDLE_SAMPLES ||
       live > MAX_LIVE_BYTES ||
-      total - Math.max(settled, live) < MIN_RECLAIMABLE_BYTES
+      total - Math.max(baselineBytes, live) < MIN_RECLAIMABLE_BYTES
     )
       return false;
     // nothing more can be freed until the heap grows again
-    settled = total;
+    baselineBytes = total;
     idleSamples = 0;
     return true;
   };
@@ -55,14 +55,15 @@ export function createIdleDetector(): (sample: IdleSample) => boolean {
 
 /** Samples the process every second and releases memory when it is idle. Use it only in a dedicated server process. */
 export function releaseMemoryWhenIdle(): void {
-  const decide = createIdleDetector();
+  const shouldRelease = createIdleDetector();
   const live = trackLiveBytes();
   let last = performance.eventLoopUtilization();
   setInterval(() => {
     const now = performance.eventLoopUtilization();
     const { utilization } = performance.eventLoopUtilization(now, last);
     last = now;
-    if (decide({ busy: utilization, total: getHeapStatistics().total_heap_size, live: live() })) void releaseMemory();
+    if (shouldRelease({ busy: utilization, total: getHeapStatistics().total_heap_size, live: live() }))
+      void releaseMemory();
   }, SAMPLE_INTERVAL_MS).unref();
 }
 

@@ -110,7 +110,7 @@ export async function withCredentials(
       );
     return frontProxyCertificate;
   };
-  const own = {
+  const security = {
     credentials,
     hasOwnCa: !provided,
     clientCas,
@@ -120,7 +120,7 @@ export async function withCredentials(
     tlsTerminator: () => (tlsTerminator ??= createTlsTerminator(tls)),
     ports: new PortHistory(),
   };
-  return { config: { ...settings, ...own }, saved };
+  return { config: { ...settings, ...security }, saved };
 }
 
 /**

@@ -62,7 +62,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
   const { log, environment, ranges } = settings;
   const startObjects = await readStartObjects(options.from);
   const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
-  if (options.from !== undefined && startObjects.found.length === 0)
+  if (options.from !== undefined && startObjects.manifests.length === 0)
     onNotice(`${options.from} contains no objects, so nothing was imported`);
   const shutdown = createShutdownStack();
   let upgrade: Upgrade | undefined;
@@ -109,7 +109,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const { promise: whenReady, fulfill: markStarted } = createDeferred();
     // an import waits for controllers: for CRDs to be established, and for the ServiceAccounts of new namespaces
     const deferredStart =
-      isLargeCluster(store) && startObjects.found.length === 0
+      isLargeCluster(store) && startObjects.manifests.length === 0
         ? createDeferredStart(store, whenReady, shutdown)
         : undefined;
     const plane = createControlPlane(
@@ -149,7 +149,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
         clusterIPs: ranges.clusterIPs,
         clientCa: config.clientCas().pem,
         ownCa: config.hasOwnCa ? config.credentials.certificates.ca.cert : "",
-        first: isFirstStart,
+        isFirstStart: isFirstStart,
         corefile: defaultCorefile(DEFAULT_COREFILE),
         now: clock.now(),
       }),
@@ -173,7 +173,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const settle = async (): Promise<void> => {
       if (deferredStart) return;
       const idle = plane.context.activity.idle();
-      await (isFirstStart || startObjects.found.length > 0 ? idle : idleOrBusy(store, revision, idle));
+      await (isFirstStart || startObjects.manifests.length > 0 ? idle : idleOrBusy(store, revision, idle));
     };
     // wait for the controllers, so that a ready cluster has its default service account and schedulable nodes
     await settle();

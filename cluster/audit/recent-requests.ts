@@ -3,52 +3,52 @@ import type { AuditRecord } from "../../server/audit/event.js";
 /** The maximum total size of the buffered request bodies. Other fields are small and are not counted. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
-const size = ({ requestObject }: AuditRecord): number => requestObject?.length ?? 0;
+const bodySize = ({ requestObject }: AuditRecord): number => requestObject?.length ?? 0;
 
 /** A bounded buffer of audit events, oldest first. An event that is added twice keeps its position. */
 export class RecentRequests {
   private events: (AuditRecord | undefined)[] = [];
   /** The index of the first event that is not dropped. */
-  private first = 0;
+  private oldestIndex = 0;
   private bytes = 0;
   /**
    * The events of unfinished requests, such as watches, and their sizes. Each event is added again when its request
    * ends.
    */
-  private readonly open = new Map<AuditRecord, number>();
+  private readonly unfinishedSizes = new Map<AuditRecord, number>();
   dropped = 0;
 
   constructor(private readonly keep: number) {}
 
   add(event: AuditRecord): void {
-    const before = this.open.get(event);
-    if (before === undefined) {
+    const countedBytes = this.unfinishedSizes.get(event);
+    if (countedBytes === undefined) {
       this.events.push(event);
-      if (event.stage === "ResponseStarted") this.open.set(event, size(event));
-    } else this.open.delete(event);
-    this.bytes += size(event) - (before ?? 0);
-    while (this.events.length - this.first > this.keep || this.bytes > MAX_BYTES) this.drop();
+      if (event.stage === "ResponseStarted") this.unfinishedSizes.set(event, bodySize(event));
+    } else this.unfinishedSizes.delete(event);
+    this.bytes += bodySize(event) - (countedBytes ?? 0);
+    while (this.events.length - this.oldestIndex > this.keep || this.bytes > MAX_BYTES) this.dropOldest();
   }
 
   get all(): readonly AuditRecord[] {
-    return this.events.slice(this.first) as AuditRecord[];
+    return this.events.slice(this.oldestIndex) as AuditRecord[];
   }
 
   clear(): void {
     this.events = [];
-    this.first = this.bytes = this.dropped = 0;
-    this.open.clear();
+    this.oldestIndex = this.bytes = this.dropped = 0;
+    this.unfinishedSizes.clear();
   }
 
-  private drop(): void {
-    const oldest = this.events[this.first] as AuditRecord;
-    this.events[this.first++] = undefined;
-    this.bytes -= this.open.get(oldest) ?? size(oldest);
-    this.open.delete(oldest);
+  private dropOldest(): void {
+    const oldest = this.events[this.oldestIndex] as AuditRecord;
+    this.events[this.oldestIndex++] = undefined;
+    this.bytes -= this.unfinishedSizes.get(oldest) ?? bodySize(oldest);
+    this.unfinishedSizes.delete(oldest);
     this.dropped++;
     // compact only when half of the array is unused, for amortized constant time
-    if (this.first * 2 <= this.events.length) return;
-    this.events = this.events.slice(this.first);
-    this.first = 0;
+    if (this.oldestIndex * 2 <= this.events.length) return;
+    this.events = this.events.slice(this.oldestIndex);
+    this.oldestIndex = 0;
   }
 }

@@ -65,37 +65,37 @@ export function recordRequests(
   now: () => number,
 ): RequestRecorder {
   const { keep = DEFAULT_KEEP, objects = false, controllers = false } = settings || {};
-  const latest = new RecentRequests(keep);
+  const recentRequests = new RecentRequests(keep);
   const policy: AuditPolicy = {
     omitStages: ["RequestReceived"],
     rules: [{ level: objects ? "Request" : "Metadata", resources: [{ group: "*" }] }],
   };
   let recording = false;
-  const record = (): void => {
+  const startRecording = (): void => {
     if (!recording)
       (controllers ? all : externalAudit).subscribe({
-        ...createAuditSink(policy, now, [(event) => latest.add(event)]),
+        ...createAuditSink(policy, now, [(event) => recentRequests.add(event)]),
         readsLazily: true,
       });
     recording = true;
   };
-  if (settings !== false) record();
+  if (settings !== false) startRecording();
   const queryRequests = (selection: RequestSelection = {}): AuditEvent[] => {
     if (!recording)
       throw badRequest(
         "this cluster is not recording requests: to start, call clear() or POST /mockube/requests/recorded",
       );
     checkOptionNames(selection, SELECTION);
-    return latest.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);
+    return recentRequests.all.filter(createRequestFilter(selection, kinds)).map(toAuditEvent);
   };
   return Object.defineProperties(queryRequests as RequestRecorder, {
     clear: {
       value: () => {
-        latest.clear();
-        record();
+        recentRequests.clear();
+        startRecording();
       },
     },
-    dropped: { get: () => latest.dropped },
+    dropped: { get: () => recentRequests.dropped },
     isRecording: { get: () => recording },
   });
 }

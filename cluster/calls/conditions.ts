@@ -52,7 +52,7 @@ const describeCondition = ({ type, status, reason, message }: Partial<Condition>
  * Checks a status condition, ignoring case. A condition from an earlier generation does not count. Source:
  * ConditionalWait.checkCondition.
  */
-const condition =
+const checkCondition =
   (type: string, status = "True"): WaitCheck =>
   (object) => {
     const found = findCondition(object, type);
@@ -63,7 +63,7 @@ const condition =
     return found.status?.toLowerCase() === status.toLowerCase() || notYet(describeCondition(found));
   };
 
-const phase =
+const checkPhase =
   (...phases: readonly string[]): WaitCheck =>
   ({ status }) =>
     phases.includes(status?.phase ?? "") || notYet(status?.phase ? `it is ${status.phase}` : "it has no phase yet");
@@ -76,48 +76,53 @@ const requireCurrentGeneration =
       ? notYet("its controller has not seen the latest change yet")
       : check(object);
 
-const pods = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
+const checkPodCount = (actual: number | undefined, desired: number, state: string): WaitVerdict =>
   (actual ?? 0) >= desired || notYet(`${actual ?? 0} of ${desired} pods are ${state}`);
 /** Returns the first failing verdict, or true if all pass. */
 const firstFailure = (...verdicts: readonly WaitVerdict[]): WaitVerdict =>
   verdicts.find((verdict) => verdict !== true) ?? true;
 
-const deployment = requireCurrentGeneration<Deployment>((object) => {
+const checkDeployment = requireCurrentGeneration<Deployment>((object) => {
   const { spec, status = {} } = object;
   if (findCondition(object, "Progressing")?.reason === "ProgressDeadlineExceeded")
     return { because: "it exceeded its progress deadline", never: true };
   const { replicas = 0, updatedReplicas = 0, availableReplicas } = status;
   return firstFailure(
-    pods(updatedReplicas, spec.replicas ?? 1, "updated"),
+    checkPodCount(updatedReplicas, spec.replicas ?? 1, "updated"),
     replicas <= updatedReplicas || notYet(`${replicas - updatedReplicas} old pods are pending termination`),
-    pods(availableReplicas, updatedReplicas, "available"),
+    checkPodCount(availableReplicas, updatedReplicas, "available"),
   );
 });
 
-const statefulSet = requireCurrentGeneration<StatefulSet>(({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
-  const desired = spec.replicas ?? 1;
-  const ready = pods(status.readyReplicas, desired, "ready");
-  if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
-  const { partition = 0 } = spec.updateStrategy?.rollingUpdate ?? {};
-  if (partition > 0) return pods(status.updatedReplicas, desired - partition, "updated");
-  return status.updateRevision === status.currentRevision || pods(status.updatedReplicas, desired, "updated");
-});
+const checkStatefulSet = requireCurrentGeneration<StatefulSet>(
+  ({ spec, status = emptyStruct<StatefulSetStatus>() }) => {
+    const desired = spec.replicas ?? 1;
+    const ready = checkPodCount(status.readyReplicas, desired, "ready");
+    if (ready !== true || spec.updateStrategy?.type === "OnDelete") return ready;
+    const { partition = 0 } = spec.updateStrategy?.rollingUpdate ?? {};
+    if (partition > 0) return checkPodCount(status.updatedReplicas, desired - partition, "updated");
+    return (
+      status.updateRevision === status.currentRevision || checkPodCount(status.updatedReplicas, desired, "updated")
+    );
+  },
+);
 
-const daemonSet = requireCurrentGeneration<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
+const checkDaemonSet = requireCurrentGeneration<DaemonSet>(({ spec, status = emptyStruct<DaemonSetStatus>() }) => {
   const desired = status.desiredNumberScheduled ?? 0;
-  const updated = spec.updateStrategy?.type === "OnDelete" || pods(status.updatedNumberScheduled, desired, "updated");
-  return firstFailure(updated, pods(status.numberAvailable, desired, "available"));
+  const updated =
+    spec.updateStrategy?.type === "OnDelete" || checkPodCount(status.updatedNumberScheduled, desired, "updated");
+  return firstFailure(updated, checkPodCount(status.numberAvailable, desired, "available"));
 });
 
 const replicas = (field: "readyReplicas" | "availableReplicas", state: string): WaitCheck =>
   requireCurrentGeneration<StatefulSet | ReplicaSet | ReplicationController>(({ spec, status }) =>
-    pods(status?.[field], spec.replicas ?? 1, state),
+    checkPodCount(status?.[field], spec.replicas ?? 1, state),
   );
 
-const complete: WaitCheck<Job> = (job) => {
+const checkJobComplete: WaitCheck<Job> = (job) => {
   const failed = findCondition(job, "Failed");
   if (failed?.status === "True") return { because: `it failed (${failed.reason}): ${failed.message}`, never: true };
-  const verdict = condition("Complete")(job);
+  const verdict = checkCondition("Complete")(job);
   return (
     verdict === true || notYet(`${job.status?.succeeded ?? 0} of ${job.spec?.completions ?? 1} pods have succeeded`)
   );
@@ -126,10 +131,10 @@ const complete: WaitCheck<Job> = (job) => {
 const jobFailed: WaitCheck = (job) =>
   findCondition(job, "Complete")?.status === "True"
     ? notYet("it has completed successfully")
-    : condition("Failed")(job);
+    : checkCondition("Failed")(job);
 
 /** Source: ReadyChecker.serviceReady. */
-const service: WaitCheck<Service> = ({ spec, status }) => {
+const checkService: WaitCheck<Service> = ({ spec, status }) => {
   if (spec.type === "ExternalName" || spec.externalIPs?.length) return true;
   if (!spec.clusterIP) return notYet("it has no cluster IP");
   return (
@@ -143,31 +148,40 @@ const exists: WaitCheck = () => true;
 
 /** States that have a special meaning for a kind. */
 const CHECKS_BY_KIND: Readonly<Record<string, Readonly<Partial<Record<string, WaitCheck>>>>> = {
-  Pod: { ready: condition("Ready"), running: phase("Running"), complete: phase("Succeeded"), failed: phase("Failed") },
-  Deployment: { ready: deployment },
-  StatefulSet: { ready: statefulSet, available: replicas("availableReplicas", "available") },
-  DaemonSet: { ready: daemonSet, available: daemonSet },
+  Pod: {
+    ready: checkCondition("Ready"),
+    running: checkPhase("Running"),
+    complete: checkPhase("Succeeded"),
+    failed: checkPhase("Failed"),
+  },
+  Deployment: { ready: checkDeployment },
+  StatefulSet: { ready: checkStatefulSet, available: replicas("availableReplicas", "available") },
+  DaemonSet: { ready: checkDaemonSet, available: checkDaemonSet },
   ReplicaSet: { ready: replicas("readyReplicas", "ready"), available: replicas("availableReplicas", "available") },
   ReplicationController: {
     ready: replicas("readyReplicas", "ready"),
     available: replicas("availableReplicas", "available"),
   },
-  Job: { ready: complete, complete, failed: jobFailed },
-  PersistentVolumeClaim: { ready: phase("Bound"), bound: phase("Bound") },
-  PersistentVolume: { ready: phase("Available", "Bound"), available: phase("Available"), bound: phase("Bound") },
-  Service: { ready: service },
-  Namespace: { ready: phase("Active") },
-  CustomResourceDefinition: { ready: condition("Established") },
-  APIService: { ready: condition("Available") },
-  Node: { ready: condition("Ready") },
+  Job: { ready: checkJobComplete, complete: checkJobComplete, failed: jobFailed },
+  PersistentVolumeClaim: { ready: checkPhase("Bound"), bound: checkPhase("Bound") },
+  PersistentVolume: {
+    ready: checkPhase("Available", "Bound"),
+    available: checkPhase("Available"),
+    bound: checkPhase("Bound"),
+  },
+  Service: { ready: checkService },
+  Namespace: { ready: checkPhase("Active") },
+  CustomResourceDefinition: { ready: checkCondition("Established") },
+  APIService: { ready: checkCondition("Available") },
+  Node: { ready: checkCondition("Ready") },
 };
 
 /** States that every kind with conditions may have. */
 const GENERIC_CHECKS: Readonly<Record<string, WaitCheck>> = {
-  ready: condition("Ready"),
-  available: condition("Available"),
-  complete: condition("Complete"),
-  failed: condition("Failed"),
+  ready: checkCondition("Ready"),
+  available: checkCondition("Available"),
+  complete: checkCondition("Complete"),
+  failed: checkCondition("Failed"),
   created: exists,
   deleted: () => notYet("it still exists"),
 };
@@ -191,12 +205,12 @@ function checksForKind(kind: Kind): Readonly<Partial<Record<string, WaitCheck>>>
 /** Returns the check for a named state. Throws an error that lists the valid states if it is unknown. */
 export function createWaitCheck(kind: Kind, state: string): WaitCheck {
   const [head, type, status, ...rest] = state.split("=");
-  if (head.toLowerCase() === "condition" && type && rest.length === 0) return condition(type, status);
+  if (head.toLowerCase() === "condition" && type && rest.length === 0) return checkCondition(type, status);
   const checks = checksForKind(kind);
   const found = Object.hasOwn(checks, state.toLowerCase()) ? checks[state.toLowerCase()] : undefined;
   if (found) return found;
-  const known = [...Object.keys(checks), "condition=TYPE"];
+  const validStates = [...Object.keys(checks), "condition=TYPE"];
   throw badRequest(
-    `cannot wait for a ${kind.kind} to be ${JSON.stringify(state)}. Use ${known.join(", ")}, or a predicate function.${didYouMean(state, known)}`,
+    `cannot wait for a ${kind.kind} to be ${JSON.stringify(state)}. Use ${validStates.join(", ")}, or a predicate function.${didYouMean(state, validStates)}`,
   );
 }

@@ -28,10 +28,10 @@ const podRank = ({ status }: Pod): number =>
  */
 async function resolvePod(
   { kinds, client }: CallContext,
-  text: string | ObjectLike,
+  reference: string | ObjectLike,
   inNamespace: string | undefined,
 ): Promise<Pod> {
-  const target = resolveTarget(kinds, text, inNamespace);
+  const target = resolveTarget(kinds, reference, inNamespace);
   const { kind, namespace, name } = target;
   if (kind.kind === "Pod") return client.resource<Pod>(PODS).get(namespace, name);
   const selector = podSelectorOf(await client.resource(kind).get(namespace, name));
@@ -57,11 +57,11 @@ interface PodTarget {
 /** Returns the named container, or the one that kubectl would choose. */
 export async function findContainer(
   context: CallContext,
-  text: string | ObjectLike,
+  reference: string | ObjectLike,
   namespace: string | undefined,
   container: string | undefined,
 ): Promise<PodTarget> {
-  const pod = await resolvePod(context, text, namespace);
+  const pod = await resolvePod(context, reference, namespace);
   const { name = "", namespace: podNamespace = "", uid = "", annotations } = pod.metadata;
   const found = pod;
   const chosen = resolveContainer(found, container ?? annotations?.[DEFAULT_CONTAINER] ?? pod.spec.containers[0].name);

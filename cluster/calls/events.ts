@@ -15,9 +15,9 @@ const eventTimestamp = ({ series, lastTimestamp, eventTime, metadata }: Event): 
 
 export const createEventsCall =
   ({ kinds, client }: CallContext): Events =>
-  async (text, options) => {
+  async (reference, options) => {
     validateCallOptions("events", options, NAMESPACE_RULES);
-    const target = text === undefined ? undefined : resolveTarget(kinds, text, options?.namespace);
+    const target = reference === undefined ? undefined : resolveTarget(kinds, reference, options?.namespace);
     // Events about cluster-scoped objects are stored in the `default` namespace
     const { items } = await client.resource<Event>(EVENTS).list(target?.namespace || options?.namespace || "default");
     const matching = items.filter(

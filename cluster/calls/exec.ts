@@ -41,12 +41,12 @@ const STDIN: OptionRule = {
 };
 
 export const createExecCall = (context: CallContext): Exec =>
-  async function exec(text, command, options = {}) {
+  async function exec(reference, command, options = {}) {
     validateCallOptions("exec", options, { ...NAMESPACE_RULES, container: CONTAINER_RULE, stdin: STDIN });
     if (!Array.isArray(command) || command.length === 0)
       throw badRequest('exec: the command must be an array of strings: ["ls", "/"], or ["sh", "-c", "ls | wc -l"]');
     if (!context.pods) throw badRequest("exec: no kubelet runs in this cluster");
-    const { pod, target } = await findContainer(context, text, options.namespace, options.container);
+    const { pod, target } = await findContainer(context, reference, options.namespace, options.container);
     if (!isRunning(pod, target.container))
       throw badRequest(`container ${target.container} of pod ${target.pod} is not running`);
     const overflow = createDeferred();

@@ -24,8 +24,8 @@ function findBlocker({
   progress,
 }: WaitGoal): (CheckedObject & { readonly target: ObjectTarget }) | undefined {
   const unsatisfied = progress.objects.filter(({ verdict }) => verdict !== true);
-  const found = unsatisfied.find(({ verdict }) => verdict !== true && verdict.never) ?? unsatisfied.at(0);
-  return found && { ...found, target: { ...selection, name: found.object.metadata.name ?? "" } };
+  const blocker = unsatisfied.find(({ verdict }) => verdict !== true && verdict.never) ?? unsatisfied.at(0);
+  return blocker && { ...blocker, target: { ...selection, name: blocker.object.metadata.name ?? "" } };
 }
 
 /** Says why an object cannot reach the goal by itself. */

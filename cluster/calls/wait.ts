@@ -155,7 +155,7 @@ function watchUntil(
     const unsubscribe = context.childForks.onClose(() => finish(() => resolve("failed")));
     // a user-supplied predicate may throw
     const fail = (error: unknown): void => finish(() => reject(error));
-    const conclude = (): void => {
+    const finishIfDecided = (): void => {
       const { outcome } = progress;
       if (outcome) finish(() => resolve(outcome === "reached" ? progress.objects : outcome));
     };
@@ -163,24 +163,26 @@ function watchUntil(
     const observe = (object: ApiObject): void => {
       if (isFinished) return;
       try {
-        pendingCheck = progress.observe(object)?.then(conclude, fail) ?? pendingCheck;
+        pendingCheck = progress.observe(object)?.then(finishIfDecided, fail) ?? pendingCheck;
       } catch (error) {
         fail(error);
       }
     };
     // the timers do not keep the process alive
     const timeoutTimer = setTimeout(() => finish(() => resolve("timeout")), timeoutMs).unref();
-    const giveUp = async (): Promise<void> => {
+    const failIfBlocked = async (): Promise<void> => {
       if (await findPermanentBlocker(context, goal)) finish(() => resolve("failed"));
     };
-    const failFastTimer = failsFast ? setTimeout(() => giveUp().catch(fail), FAIL_FAST_DELAY_MS).unref() : undefined;
+    const failFastTimer = failsFast
+      ? setTimeout(() => failIfBlocked().catch(fail), FAIL_FAST_DELAY_MS).unref()
+      : undefined;
     for (const object of selectedObjects(context, selection)) observe(object);
-    conclude();
+    finishIfDecided();
     if (isFinished) return;
     const handler = (record: (object: ApiObject) => void) => (object: ApiObject) => {
       if (isFinished || (object.metadata.namespace ?? "") !== selection.namespace) return;
       record(object);
-      conclude();
+      finishIfDecided();
     };
     removeHandler = context.informers
       .informer(selection.kind)

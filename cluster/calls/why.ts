@@ -169,11 +169,13 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     const translate = await loadTranslator(language);
     const { kind, name, namespace: targetNamespace } = resolveTarget(kinds, reference, namespace);
     const object: NamedObject = { kind: kind.kind, ...(targetNamespace ? { namespace: targetNamespace } : {}), name };
-    const known = explain(object, (child) => journal.about(child));
-    const shouldProbePorts = refused && known.length === 0 && kind.kind === "Service" && kind.group === "";
-    const links = shouldProbePorts ? (await refused(object)).map((decision) => ({ ...decision, below: [] })) : known;
+    const recordedReasons = explain(object, (child) => journal.about(child));
+    const shouldProbePorts = refused && recordedReasons.length === 0 && kind.kind === "Service" && kind.group === "";
+    const links = shouldProbePorts
+      ? (await refused(object)).map((decision) => ({ ...decision, below: [] }))
+      : recordedReasons;
     // an object that does not exist yet may be known to the controller that will create it
-    const found = await client
+    const storedObject = await client
       .resource(kind)
       .get(targetNamespace, name)
       .catch((error: unknown) => {
@@ -181,22 +183,22 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
         throw error;
       });
     const currentTime = now();
-    const checked = found && hasRules(kind) ? { ref: object, object: found } : undefined;
-    const raw = checked
+    const checked = storedObject && hasRules(kind) ? { ref: object, object: storedObject } : undefined;
+    const rawFindings = checked
       ? [
           ...inspect(context, checked, translate),
           ...(await findFailingLivenessProbes(context, client, targetNamespace, checked)),
         ]
       : [];
-    const findings = raw.map((finding) => translateFinding(finding, translate));
+    const findings = rawFindings.map((finding) => translateFinding(finding, translate));
     const notes = findings.filter(({ code }) => code === NOT_RUN).map(({ message }) => message);
-    const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !raw[i].repeatsReasons);
+    const problems = findings.filter(({ code }, i) => code !== NOT_RUN && !rawFindings[i].repeatsReasons);
     const idleLines =
-      found && !problems.some(({ severity }) => severity === "error")
+      storedObject && !problems.some(({ severity }) => severity === "error")
         ? [
             translate(
               EXPLAINED_KINDS.has(kind.kind)
-                ? describeIdleObject(object, found)
+                ? describeIdleObject(object, storedObject)
                 : say`${subject(object)} waits for nothing that is known here`,
             ),
           ]
@@ -206,7 +208,7 @@ export function createWhy({ context, client, still = false, refused }: WhyDeps):
     return {
       apiVersion: "mockube.dev/v1",
       kind: "Explanation",
-      object: { apiVersion: apiVersionOf(kind), ...object, exists: found !== undefined },
+      object: { apiVersion: apiVersionOf(kind), ...object, exists: storedObject !== undefined },
       reasons: links.map((link) => toReason(link, currentTime, translate)),
       ...(notes.length > 0 ? { skipped: notes } : {}),
       ...(findings.length > 0 ? { findings } : {}),

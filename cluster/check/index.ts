@@ -59,16 +59,17 @@ export async function checkCluster(plane: ControlPlane, logs: LogsCall, options:
   if (namespace) await client.resource(NAMESPACES).get("", namespace);
   await settle(plane, options);
   const subjects = listSubjects(informers, namespace);
-  const found = await findFailingLivenessProbes(checkContext, client, namespace);
+  const rawFindings = await findFailingLivenessProbes(checkContext, client, namespace);
   for (const [i, subject] of subjects.entries()) {
-    found.push(...inspect(checkContext, subject, inEnglish));
+    rawFindings.push(...inspect(checkContext, subject, inEnglish));
     if ((i + 1) % BATCH_SIZE === 0) await nextTurn();
   }
   for (const { metadata } of informers.informer(NAMESPACES).list())
-    if (!namespace || metadata.name === namespace) found.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
+    if (!namespace || metadata.name === namespace)
+      rawFindings.push(...checkDeletedHooks(checkContext, metadata.name ?? ""));
   // several workloads can lead to the same finding, such as that of a Secret
   const unique = new Map<string, Finding>();
-  for (const raw of found) {
+  for (const raw of rawFindings) {
     const finding = translateFinding(raw, inEnglish);
     const log = await readLogTail(plane, logs, raw);
     unique.set(JSON.stringify(finding), log.length > 0 ? { ...finding, log } : finding);

@@ -76,7 +76,7 @@ export class SkipHistory implements SecretCreators, Controller {
   }
 
   forNamespace(namespace = ""): NamespaceHistory {
-    const uid = this.uidOf(namespace);
+    const uid = this.namespaceUid(namespace);
     if (!uid) return EMPTY;
     const history = this.cache.get(uid) ?? this.load(uid);
     this.cache.set(uid, history);
@@ -128,19 +128,19 @@ export class SkipHistory implements SecretCreators, Controller {
     if (hooks.some(isOutdated)) this.save(namespace, { hooks: hooks.filter((hook) => !isOutdated(hook)) });
   }
 
-  private uidOf(namespace: string): string | undefined {
+  private namespaceUid(namespace: string): string | undefined {
     return this.deps.informers.informer(NAMESPACES).get("", namespace)?.metadata.uid;
   }
 
   /** Returns a namespace's history folder. The UID is validated because the etcd API can store arbitrary UIDs. */
-  private folderOf(uid: string): string {
+  private historyFolder(uid: string): string {
     if (!isPodFolder(uid)) throw new Error(`${uid} is not a UUID`);
     return path.join(this.deps.folder, uid);
   }
 
   private load(uid: string): NamespaceHistory {
     try {
-      return { ...EMPTY, ...JSON.parse(readFileSync(path.join(this.folderOf(uid), FILE), "utf8")) };
+      return { ...EMPTY, ...JSON.parse(readFileSync(path.join(this.historyFolder(uid), FILE), "utf8")) };
     } catch {
       // most namespaces have no file
       return EMPTY;
@@ -148,7 +148,7 @@ export class SkipHistory implements SecretCreators, Controller {
   }
 
   private save(namespace: string, changes: Partial<NamespaceHistory>): void {
-    const uid = this.uidOf(namespace);
+    const uid = this.namespaceUid(namespace);
     if (!uid) return;
     const history = { ...this.forNamespace(namespace), ...changes };
     this.cache.set(uid, history);
@@ -168,7 +168,7 @@ export class SkipHistory implements SecretCreators, Controller {
   /** Modifies a history folder. Errors are only logged, so that a full disk cannot keep a container from starting. */
   private changeFolder(uid: string, change: (folder: string) => void): void {
     try {
-      change(this.folderOf(uid));
+      change(this.historyFolder(uid));
     } catch (error) {
       this.deps.log.warn({ error: String(error) }, "failed to update the record of skipped containers");
     }

@@ -40,7 +40,7 @@ interface BootstrapOptions {
    * Whether this is the first start. Only then are StorageClasses, nodes and DNS objects created, so deleted ones stay
    * deleted.
    */
-  readonly first: boolean;
+  readonly isFirstStart: boolean;
   /** The Corefile for the `coredns` ConfigMap. */
   readonly corefile: string;
   /** Milliseconds since the epoch. */
@@ -52,7 +52,12 @@ interface BootstrapOptions {
  * also gets classes, CSI drivers, snapshot CRDs, nodes and the DNS objects. Existing objects are left unchanged.
  */
 export async function bootstrap(client: Client, options: BootstrapOptions): Promise<void> {
-  const ensure = async (group: string, resource: string, namespace: string, object: ApiObject): Promise<void> => {
+  const createIfMissing = async (
+    group: string,
+    resource: string,
+    namespace: string,
+    object: ApiObject,
+  ): Promise<void> => {
     const resources = client.resource(ref(group, resource));
     // get first: creating an existing Service fails on its allocated cluster IP, not with AlreadyExists
     try {
@@ -68,40 +73,40 @@ export async function bootstrap(client: Client, options: BootstrapOptions): Prom
   ): readonly T[] => objects.filter(({ metadata }) => !options.isOverridden?.(kind, metadata.name ?? ""));
   // The default namespace marks the first start as complete. Create these objects before it, so that an interrupted
   // start is retried.
-  const defaultObjects = options.first
+  const defaultObjects = options.isFirstStart
     ? [
         ...withoutOverridden("StorageClass", storageClassesFor(options.environment)).map((c) =>
-          ensure("storage.k8s.io", "storageclasses", "", c),
+          createIfMissing("storage.k8s.io", "storageclasses", "", c),
         ),
         ...withoutOverridden("CSIDriver", csiDriversFor(options.environment)).map((d) =>
-          ensure("storage.k8s.io", "csidrivers", "", d),
+          createIfMissing("storage.k8s.io", "csidrivers", "", d),
         ),
         ...withoutOverridden("CustomResourceDefinition", snapshotDefinitionsFor(options.environment)).map((d) =>
-          ensure("apiextensions.k8s.io", "customresourcedefinitions", "", d),
+          createIfMissing("apiextensions.k8s.io", "customresourcedefinitions", "", d),
         ),
-        ...withoutOverridden("Node", initialNodes(options)).map((n) => ensure("", "nodes", "", n)),
+        ...withoutOverridden("Node", initialNodes(options)).map((n) => createIfMissing("", "nodes", "", n)),
       ]
     : [];
   // the ServiceCIDR must exist before the first Service can get a cluster IP
   await Promise.all([ensureDefaultServiceCIDR(client, [options.clusterIPs], options.now), ...defaultObjects]);
-  const namespace = (name: string): Promise<void> => ensure("", "namespaces", "", { metadata: { name } });
-  if (options.first && options.environment !== "none") {
+  const namespace = (name: string): Promise<void> => createIfMissing("", "namespaces", "", { metadata: { name } });
+  if (options.isFirstStart && options.environment !== "none") {
     await namespace("kube-system");
     await Promise.all([
-      ensure("", "services", "kube-system", dnsService(options.clusterIPs)),
-      ensure("", "configmaps", "kube-system", dnsConfig(options.corefile)),
+      createIfMissing("", "services", "kube-system", dnsService(options.clusterIPs)),
+      createIfMissing("", "configmaps", "kube-system", dnsConfig(options.corefile)),
       ...(options.metrics
-        ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => ensure(group, resource, "", object))
+        ? METRICS_SERVER_OBJECTS.map(({ group, resource, object }) => createIfMissing(group, resource, "", object))
         : []),
     ]);
   }
   await Promise.all(SYSTEM_NAMESPACES.map(namespace));
   await Promise.all([
-    ensure("", "services", "default", kubernetesService(options)),
+    createIfMissing("", "services", "default", kubernetesService(options)),
     reconcileApiEndpoints(client, options),
     publishClientCas(client, options.clientCa, options.ownCa, options.now),
     ...SYSTEM_PRIORITY_CLASSES.map(({ name, ...content }) =>
-      ensure("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content }),
+      createIfMissing("scheduling.k8s.io", "priorityclasses", "", { metadata: { name }, ...content }),
     ),
   ]);
 }

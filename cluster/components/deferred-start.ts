@@ -50,18 +50,18 @@ export function idleOrBusy(store: Store, revision: number, idle: Promise<void>):
 }
 
 function* preloadObjects({ store, server }: ControlPlane, resources: readonly string[]): Iterable<unknown> {
-  const isRead = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
-  for (const kind of server.services.kinds.stored.filter(isRead))
+  const shouldPreload = (kind: Kind): boolean => kind.schema.builtIn && resources.includes(kind.resource);
+  for (const kind of server.services.kinds.stored.filter(shouldPreload))
     for (const entry of store.list(storagePrefix(kind)).entries) yield decodeEntry(entry, kind);
 }
 
 /** `ready` resolves when the cluster has reported readiness. */
 export function createDeferredStart(store: Store, ready: Promise<void>, shutdown: ShutdownStack): DeferredStart {
   const initialSync = new DeferredInitialSync(store);
-  const [acting, finished] = [createDeferred(), createDeferred()];
+  const [acceptingWork, finished] = [createDeferred(), createDeferred()];
   let isStopped = false;
   const finish = (): void => {
-    acting.fulfill();
+    acceptingWork.fulfill();
     finished.fulfill();
   };
 
@@ -83,7 +83,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
     if (isStopped) return;
     const components = [...componentStartSteps(plane)];
     await startEach(components.filter(({ readsAll }) => !readsAll));
-    acting.fulfill();
+    acceptingWork.fulfill();
     if (isStopped) return;
     await new Promise<void>((resolve) => plane.context.activity.defer(resolve, MAX_DEFER_MS));
     await runInTimeSlices(preloadObjects(plane, PRELOADED_RESOURCES));
@@ -93,7 +93,7 @@ export function createDeferredStart(store: Store, ready: Promise<void>, shutdown
 
   return {
     initialSync,
-    acceptingWork: () => acting.promise,
+    acceptingWork: () => acceptingWork.promise,
     started: () => finished.promise,
     start(plane) {
       initialSync.markRevision();

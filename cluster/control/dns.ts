@@ -8,16 +8,16 @@ import { dnsQuery } from "./dns-query.js";
 
 /** The routes that report the DNS settings and run DNS queries. */
 export function dnsRoutes(plane: Pick<ControlPlane, "client" | "config" | "dns" | "ensureStarted">): ControlRoutes {
-  const running = async (): Promise<DnsResponder> => {
+  const requireDns = async (): Promise<DnsResponder> => {
     // the DNS of a fork may not have started
     await plane.ensureStarted?.();
     if (!plane.dns) throw badRequest("this cluster has no DNS");
     return plane.dns;
   };
   return {
-    "GET dns/query": async (query) => dnsQuery(query, await running(), plane.client, DEFAULT_COREFILE.domain),
+    "GET dns/query": async (query) => dnsQuery(query, await requireDns(), plane.client, DEFAULT_COREFILE.domain),
     async "GET dns"() {
-      const { port, grpcPort } = await running();
+      const { port, grpcPort } = await requireDns();
       return { address: toLocalHost(plane.config.host), port, grpcPort, domain: DEFAULT_COREFILE.domain };
     },
   };

@@ -15,16 +15,16 @@ export function routeForkRequests(server: Server, { forks }: Pick<ControlPlane, 
     server.removeAllListeners(event);
     server.on(event, (request: IncomingMessage, response: ServerResponse | Socket, ...rest: unknown[]) => {
       const { url = "" } = request;
-      const end = url.startsWith(FORK_PATH_PREFIX) ? url.indexOf("/", FORK_PATH_PREFIX.length) : -1;
-      const fork = end < 0 ? undefined : forks.get(url.slice(FORK_PATH_PREFIX.length, end));
+      const idEnd = url.startsWith(FORK_PATH_PREFIX) ? url.indexOf("/", FORK_PATH_PREFIX.length) : -1;
+      const fork = idEnd < 0 ? undefined : forks.get(url.slice(FORK_PATH_PREFIX.length, idEnd));
       if (!fork) {
         for (const listen of listeners) listen.call(server, request, response, ...rest);
         return;
       }
-      request.url = url.slice(end);
+      request.url = url.slice(idEnd);
       response.once("close", fork.hold());
       fork.server().then(
-        (found) => found.emit(event, request, response, ...rest),
+        (forkServer) => forkServer.emit(event, request, response, ...rest),
         () => response.destroy(),
       );
     });

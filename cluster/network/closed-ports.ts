@@ -48,13 +48,13 @@ export async function explainClosedPorts(
         if (podsByAddress.size < MAX_PROBED_ENDPOINTS) podsByAddress.set(address, targetRef?.name ?? address);
         endpointsByPort.set(port, podsByAddress);
       }
-  const found = [...endpointsByPort].map(async ([port, podsByAddress]): Promise<ControllerDecision[]> => {
-    const refusals = await Promise.all(
+  const decisions = [...endpointsByPort].map(async ([port, podsByAddress]): Promise<ControllerDecision[]> => {
+    const probeResults = await Promise.all(
       [...podsByAddress].map(async ([address, pod]) =>
         (await isConnectionRefused(connect, address, port)) ? [pod] : [],
       ),
     );
-    const pods = refusals.flat();
+    const pods = probeResults.flat();
     if (pods.length === 0) return [];
     return [
       {
@@ -68,5 +68,5 @@ export async function explainClosedPorts(
       },
     ];
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(decisions)).flat();
 }

@@ -63,7 +63,7 @@ interface NodePortPublisher {
 export function publishNodePorts({ informers, connect, bind, warn }: PublishOptions): NodePortPublisher {
   const nodes = informers.informer<Node>(NODES);
   const services = informers.informer<Service>(SERVICES);
-  const open = new Map<string, Promise<ListeningPort | undefined>>();
+  const listeners = new Map<string, Promise<ListeningPort | undefined>>();
 
   /** Connects through the first node that accepts: with externalTrafficPolicy Local, some nodes refuse. */
   const dialNodePort = async (port: number): Promise<Duplex> => {
@@ -94,7 +94,7 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     if (externalTrafficPolicy !== "Local") return [internalAddress(nodes.list()[0]) ?? "", nodePort];
     return [clusterIP, ports.find((port) => port.nodePort === nodePort && port.protocol === "UDP")?.port ?? 0];
   };
-  const flow = (
+  const createUdpFlow = (
     { metadata: { namespace = "", name = "" } }: Service,
     nodePort: number,
     reply: (message: Uint8Array) => void,
@@ -103,38 +103,38 @@ export function publishNodePorts({ informers, connect, bind, warn }: PublishOpti
     const target = udpTarget(services.get(namespace, name), nodePort);
     return { send: (message) => inner.send(message, ...target), close: () => inner.close() };
   };
-  const add = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
-    if (open.has(key)) return;
+  const openPort = (service: Service, key: string, { protocol, nodePort }: PublishedPort): void => {
+    if (listeners.has(key)) return;
     const { namespace, name } = service.metadata;
-    const failed = ({ code, message }: NodeJS.ErrnoException): undefined => {
+    const warnListenFailed = ({ code, message }: NodeJS.ErrnoException): undefined => {
       const reason = code === "EADDRINUSE" ? "it is in use by another program" : message;
       warn(`the node port ${nodePort} of service ${namespace}/${name} is not open on ${LOOPBACK}: ${reason}`);
     };
     const opening =
       protocol === "UDP"
-        ? listenUdp(LOOPBACK, nodePort, (reply) => flow(service, nodePort, reply))
+        ? listenUdp(LOOPBACK, nodePort, (reply) => createUdpFlow(service, nodePort, reply))
         : listenTcp(LOOPBACK, nodePort, (socket) => onConnection(socket, nodePort));
-    open.set(key, opening.catch(failed));
+    listeners.set(key, opening.catch(warnListenFailed));
   };
-  const remove = (key: string): void => {
-    void open.get(key)?.then((listener) => listener?.close());
-    open.delete(key);
+  const closePort = (key: string): void => {
+    void listeners.get(key)?.then((listener) => listener?.close());
+    listeners.delete(key);
   };
-  const change = (service: Service | undefined, old: Service | undefined): void => {
+  const syncPorts = (service: Service | undefined, old: Service | undefined): void => {
     const desired = nodePortsByKey(service);
-    for (const key of nodePortsByKey(old).keys()) if (!desired.has(key)) remove(key);
-    for (const [key, port] of desired) add(service as Service, key, port);
+    for (const key of nodePortsByKey(old).keys()) if (!desired.has(key)) closePort(key);
+    for (const [key, port] of desired) openPort(service as Service, key, port);
   };
   const removeHandler = services.handle({
-    add: (service) => change(service, undefined),
-    update: (service, old) => change(service, old),
-    delete: (service) => change(undefined, service),
+    add: (service) => syncPorts(service, undefined),
+    update: (service, old) => syncPorts(service, old),
+    delete: (service) => syncPorts(undefined, service),
   });
   return {
-    settled: async () => void (await Promise.all(open.values())),
+    settled: async () => void (await Promise.all(listeners.values())),
     stop() {
       removeHandler();
-      for (const key of [...open.keys()]) remove(key);
+      for (const key of [...listeners.keys()]) closePort(key);
     },
   };
 }

@@ -49,7 +49,7 @@ export function createNodeServers(
     };
   /** The servers by the names of their nodes. Each is created with its first connection. */
   const servers = new Map<string, KubeletServer>();
-  const hostOf = (name: string): KubeletHost | undefined => {
+  const buildKubeletHost = (name: string): KubeletHost | undefined => {
     const node = informers().informer<Node>(NODES).get("", name);
     if (!node) servers.delete(name);
     const pods = indexByNode(informers().informer<Pod>(PODS));
@@ -62,8 +62,8 @@ export function createNodeServers(
       }
     );
   };
-  const serverOf = (name: string): KubeletServer => {
-    const server = servers.get(name) ?? createKubeletServer(() => hostOf(name), options);
+  const getOrCreateServer = (name: string): KubeletServer => {
+    const server = servers.get(name) ?? createKubeletServer(() => buildKubeletHost(name), options);
     servers.set(name, server);
     return server;
   };
@@ -75,11 +75,11 @@ export function createNodeServers(
       );
       if (!node || isStopped(node)) return undefined;
       return (connection) => {
-        const server = serverOf(node.metadata.name ?? "");
+        const server = getOrCreateServer(node.metadata.name ?? "");
         if (connection.remoteAddress === API_ADDRESS) server.acceptTrusted(connection);
         else server.accept(connection);
       };
     },
-    forNode: serverOf,
+    forNode: getOrCreateServer,
   };
 }

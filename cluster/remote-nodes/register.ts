@@ -74,14 +74,14 @@ export async function registerNodes(
     spec: podCIDR === undefined ? spec : { ...spec, podCIDR, podCIDRs: [podCIDR] },
   });
 
-  const [first, ...others] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
-  if (first) {
-    await create(first);
+  const [firstNode, ...remainingNodes] = nodes.filter(({ metadata }) => !informer.get("", metadata.name ?? ""));
+  if (firstNode) {
+    await create(firstNode);
     // the first node shows whether the controller manager allocates pod CIDRs
-    const isAllocated = (): boolean => informer.get("", first.metadata.name ?? "")?.spec?.podCIDR !== undefined;
+    const isAllocated = (): boolean => informer.get("", firstNode.metadata.name ?? "")?.spec?.podCIDR !== undefined;
     for (let ms = 0; ms < ALLOCATION_MS && !isAllocated(); ms += POLL_INTERVAL_MS) await pause(POLL_INTERVAL_MS);
     const ownAllocations = isAllocated() ? undefined : podCIDRs();
-    await forEachConcurrently(others, (node) =>
+    await forEachConcurrently(remainingNodes, (node) =>
       create(withPodCIDR(node, ownAllocations?.get(node.metadata.name ?? ""))),
     );
     if (!ownAllocations) await waitForPodCIDRs(() => podCIDRs().size, pause);
@@ -89,5 +89,5 @@ export async function registerNodes(
   await forEachConcurrently([...podCIDRs()], async ([name, podCIDR]) => {
     await resource.modify("", name, (node) => (node.spec?.podCIDR ? undefined : withPodCIDR(node, podCIDR)));
   });
-  return first ? 1 + others.length : 0;
+  return firstNode ? 1 + remainingNodes.length : 0;
 }

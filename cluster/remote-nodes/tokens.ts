@@ -107,7 +107,7 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     entry.wake = undefined;
   };
 
-  const cached = (pod: Pod, audience: string | undefined, seconds: number): CachedToken => {
+  const getOrRequestToken = (pod: Pod, audience: string | undefined, seconds: number): CachedToken => {
     const key = `${pod.metadata.uid}/${seconds}/${audience ?? ""}`;
     const entry = cache.get(key) ?? { key, pod, audience, seconds, renewAt: 0 };
     cache.set(key, entry);
@@ -116,22 +116,26 @@ export function remoteTokens({ client, clock, log, isRunning }: RemoteTokensOpti
     return entry;
   };
 
-  const tokensOf = (pod: Pod): CachedToken[] =>
+  const getPodTokens = (pod: Pod): CachedToken[] =>
     (pod.spec.volumes ?? [])
       .flatMap(({ projected }) => projected?.sources ?? [])
       .flatMap(({ serviceAccountToken: projection }) =>
         projection
-          ? cached(pod, projection.audience || undefined, projection.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS)
+          ? getOrRequestToken(
+              pod,
+              projection.audience || undefined,
+              projection.expirationSeconds ?? DEFAULT_EXPIRATION_SECONDS,
+            )
           : [],
       );
 
   return {
-    issue: (pod, audience, seconds) => cached(pod, audience, seconds).token,
+    issue: (pod, audience, seconds) => getOrRequestToken(pod, audience, seconds).token,
     async prepare(pod) {
-      await Promise.all(tokensOf(pod).map(({ awaited }) => awaited));
+      await Promise.all(getPodTokens(pod).map(({ awaited }) => awaited));
     },
     has(pod, wake) {
-      const pending = tokensOf(pod).find(({ isSettled }) => !isSettled);
+      const pending = getPodTokens(pod).find(({ isSettled }) => !isSettled);
       if (pending) pending.wake = wake;
       return !pending;
     },

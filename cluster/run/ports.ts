@@ -23,26 +23,26 @@ export function watchClusterPorts(informers: Informers): ClusterPorts {
   const refCounts = new Map<number, number>();
   let sorted: readonly number[] | undefined;
 
-  function count(port: number, change: 1 | -1): void {
+  function adjustRefCount(port: number, change: 1 | -1): void {
     const refCount = (refCounts.get(port) ?? 0) + change;
     if (refCount === 0 || !refCounts.has(port)) sorted = undefined;
     if (refCount === 0) refCounts.delete(port);
     else refCounts.set(port, refCount);
   }
 
-  function set({ metadata: { uid = "" } }: ApiObject, entries: Ports): void {
+  function setObjectPorts({ metadata: { uid = "" } }: ApiObject, entries: Ports): void {
     const ports = (entries ?? []).flatMap(({ port }) => port ?? []);
-    for (const port of ports) count(port, 1);
-    for (const port of portsByUid.get(uid) ?? []) count(port, -1);
+    for (const port of ports) adjustRefCount(port, 1);
+    for (const port of portsByUid.get(uid) ?? []) adjustRefCount(port, -1);
     if (ports.length > 0) portsByUid.set(uid, ports);
     else portsByUid.delete(uid);
   }
 
   function watch<T extends ApiObject>(resource: ResourceRef, portsOf: (object: T) => Ports): () => void {
-    const changed = (object: T): void => set(object, portsOf(object));
+    const changed = (object: T): void => setObjectPorts(object, portsOf(object));
     return informers
       .informer<T>(resource)
-      .handle({ add: changed, update: changed, delete: (object) => set(object, []) });
+      .handle({ add: changed, update: changed, delete: (object) => setObjectPorts(object, []) });
   }
 
   const stops = [

@@ -9,8 +9,8 @@ const MAX_MESSAGE_LENGTH = 500;
 function describeRequest({ verb, objectRef = {}, user, impersonatedUser }: AuditEvent): string {
   const { resource, apiGroup, name, subresource, namespace } = objectRef;
   const path = [apiGroup ? `${resource}.${apiGroup}` : resource, name, subresource].filter(Boolean).join("/");
-  const by = (impersonatedUser ?? user).username ?? "an unauthenticated client";
-  return `${verb} ${path}${namespace ? ` in namespace ${namespace}` : ""} by ${by}`;
+  const username = (impersonatedUser ?? user).username ?? "an unauthenticated client";
+  return `${verb} ${path}${namespace ? ` in namespace ${namespace}` : ""} by ${username}`;
 }
 
 /** Errors that correct clients routinely get: from existence checks, idempotent creates and expired watches. */
@@ -21,18 +21,18 @@ const isRoutine = ({ verb, responseStatus }: AuditEvent): boolean =>
 
 /** Lists the recorded requests that failed. Repeated failures are merged and show the latest message. */
 export function describeRefusedRequests({ recordedRequests }: Pick<CallContext, "recordedRequests">): string[] {
-  const refusals = new Map<string, { readonly text: string; readonly times: number }>();
+  const failures = new Map<string, { readonly text: string; readonly times: number }>();
   for (const event of recordedRequests()) {
     const { code = 0, message = "" } = event.responseStatus ?? {};
     const request = describeRequest(event);
     // a conflict is resolved once the client's retry succeeds
-    if (code < 400) refusals.delete(`409 ${request}`);
+    if (code < 400) failures.delete(`409 ${request}`);
     if (code < 400 || isRoutine(event)) continue;
     const key = `${code} ${request}`;
     const fault = event.annotations?.[FAULT_ANNOTATION];
     const short = message.length > MAX_MESSAGE_LENGTH ? `${message.slice(0, MAX_MESSAGE_LENGTH)} …` : message;
     const text = `${fault ? ` (injected by ${fault})` : ""}${short && `: ${short}`}`;
-    refusals.set(key, { text, times: (refusals.get(key)?.times ?? 0) + 1 });
+    failures.set(key, { text, times: (failures.get(key)?.times ?? 0) + 1 });
   }
-  return [...refusals].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));
+  return [...failures].map(([key, { text, times }]) => oneLine(`${key}${times > 1 ? `, ${times} times` : ""}${text}`));
 }

@@ -25,17 +25,19 @@ function runsServer({ command = [], args = [] }: Container, { server }: Database
 }
 
 /** Returns the value of a container's environment variable, or "" if it is set to an unknown value. */
-function readVariable({ env = [], envFrom = [] }: Container, name: string, read: ReadConfig): string | undefined {
+function readVariable({ env = [], envFrom = [] }: Container, name: string, readConfig: ReadConfig): string | undefined {
   const variable = env.findLast((candidate) => candidate.name === name);
   const { configMapKeyRef: configMap, secretKeyRef: secret } = variable?.valueFrom ?? {};
-  if (configMap) return read("ConfigMap", configMap.name)[configMap.key] ?? "";
-  if (secret) return read("Secret", secret.name)[secret.key] ?? "";
+  if (configMap) return readConfig("ConfigMap", configMap.name)[configMap.key] ?? "";
+  if (secret) return readConfig("Secret", secret.name)[secret.key] ?? "";
   if (variable) return variable.value ?? "";
   return envFrom
     .filter(({ prefix = "" }) => name.startsWith(prefix))
     .map(
       ({ prefix = "", configMapRef, secretRef }) =>
-        (secretRef ? read("Secret", secretRef.name) : read("ConfigMap", configMapRef?.name))[name.slice(prefix.length)],
+        (secretRef ? readConfig("Secret", secretRef.name) : readConfig("ConfigMap", configMapRef?.name))[
+          name.slice(prefix.length)
+        ],
     )
     .findLast((value) => value !== undefined);
 }
@@ -45,18 +47,18 @@ function findDataDirectory(
   spec: PodSpec,
   container: Container,
   image: DatabaseImage,
-  read: ReadConfig,
+  readConfig: ReadConfig,
 ): string | undefined {
   // all of the pod's files count, because init containers often copy the configuration
   const files = configReferences(spec).flatMap(({ kind, name, volume }) =>
-    volume ? Object.values(read(kind, name)) : [],
+    volume ? Object.values(readConfig(kind, name)) : [],
   );
   const setting = new RegExp(`(?:${image.setting})[ =:"']+([^\\s"';]+)`, "m");
   const directory =
     [[...(container.command ?? []), ...(container.args ?? [])].join(" "), ...files]
       .map((text = "") => setting.exec(text.replace(/^[ \t]*#.*/gm, ""))?.[1])
       .find(Boolean) ??
-    (image.variable && readVariable(container, image.variable, read)) ??
+    (image.variable && readVariable(container, image.variable, readConfig)) ??
     (image.usesWorkingDir && container.workingDir) ??
     image.dataDirectory;
   return directory.startsWith("/") && !directory.includes("$") ? normalize(directory) : undefined;
@@ -66,7 +68,7 @@ function findMisplacedData(
   spec: PodSpec,
   container: Container,
   claims: readonly string[],
-  read: ReadConfig,
+  readConfig: ReadConfig,
 ): Pick<RawFinding, "message" | "fix"> | undefined {
   const image = findDatabaseImage(container.image ?? "");
   if (!image || !runsServer(container, image)) return undefined;
@@ -75,7 +77,7 @@ function findMisplacedData(
   const claim =
     claims.find((name) => mountsClaim(container, name)) ??
     claims.find((name) => !spec.containers.some((other) => mountsClaim(other, name)));
-  const directory = claim && findDataDirectory(spec, container, image, read);
+  const directory = claim && findDataDirectory(spec, container, image, readConfig);
   if (!directory) return undefined;
   const mount = container.volumeMounts
     ?.map(({ name, mountPath }) => ({ name, path: normalize(mountPath) }))
@@ -106,7 +108,7 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
     ...(spec.volumes ?? []).flatMap(({ name, persistentVolumeClaim }) => (persistentVolumeClaim ? [name] : [])),
   ];
   if (claims.length === 0) return [];
-  const read: ReadConfig = (kind, name = "") => {
+  const readConfig: ReadConfig = (kind, name = "") => {
     const { data = {} } = findConfig(informers, ref.namespace, { kind, name }) ?? {};
     if (kind === "ConfigMap") return data;
     return Object.fromEntries(
@@ -114,7 +116,7 @@ export const checkDataDirectories: Rule = ({ informers }, subject) => {
     );
   };
   return spec.containers.flatMap((container) => {
-    const problem = findMisplacedData(spec, container, claims, read);
+    const problem = findMisplacedData(spec, container, claims, readConfig);
     const field = podSpecField(ref, `containers[${container.name}].volumeMounts`);
     return problem ? { severity: "warning", code: "DataNotOnClaim", object: ref, field, ...problem } : [];
   });

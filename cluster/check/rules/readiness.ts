@@ -11,7 +11,7 @@ import type { CheckContext, Rule } from "../context.js";
 import { childrenOf, podSpecField, podsOf, type Subject, WORKLOADS } from "../workloads.js";
 import { findPodCause } from "./pod-causes.js";
 
-const reasonsOf = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
+const findWaitReasons = ({ journal }: CheckContext, { ref }: Subject): DecisionChain[] =>
   explain(ref, (object) => journal.about(object));
 
 /** Returns the object that determines readiness: a CronJob's latest Job, or otherwise the subject itself. */
@@ -30,19 +30,19 @@ function readinessSubject({ informers }: CheckContext, subject: Subject): Subjec
 const claimBlockers = (context: CheckContext, claim: Subject): DecisionChain[] =>
   claim.object.status?.phase === "Bound"
     ? []
-    : reasonsOf(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
+    : findWaitReasons(context, claim).filter(({ rule }) => rule !== "WaitForFirstConsumer");
 
 export function readinessOf(context: CheckContext, subject: Subject): WaitVerdict {
   if (subject.ref.kind === "PersistentVolumeClaim")
     return claimBlockers(context, subject).length === 0 || { because: "it is not bound" };
-  const judged = readinessSubject(context, subject);
-  const resource = judged && WORKLOADS.get(judged.ref.kind);
-  const kind = resource && context.kinds.findKind(resource.group, resource.version, judged.ref.kind);
+  const target = readinessSubject(context, subject);
+  const resource = target && WORKLOADS.get(target.ref.kind);
+  const kind = resource && context.kinds.findKind(resource.group, resource.version, target.ref.kind);
   if (!kind) return true;
-  const { spec, status } = judged.object;
+  const { spec, status } = target.object;
   if (status?.phase === "Succeeded" || spec?.suspend) return true;
   if (status?.phase === "Failed") return { because: "it has failed", never: true };
-  return createWaitCheck(kind, "ready")(judged.object);
+  return createWaitCheck(kind, "ready")(target.object);
 }
 
 /** Returns the fix for the root cause, which is the last reason in the chain. */
@@ -82,14 +82,14 @@ const isUnready = (pod: Pod): boolean => !isPodReady(pod) && !isTerminating(pod)
 
 export const checkReadiness: Rule = (context, subject, tell) => {
   const verdict = readinessOf(context, subject);
-  const judged = readinessSubject(context, subject);
-  if (verdict === true || !judged) return [];
+  const target = readinessSubject(context, subject);
+  if (verdict === true || !target) return [];
   const { ref } = subject;
   // the longest chain comes closest to the cause
-  const reason = reasonsOf(context, judged)
+  const reason = findWaitReasons(context, target)
     .sort((a, b) => chain(b).length - chain(a).length)
     .at(0);
-  const unready = podsOf(context.informers, judged).filter(isUnready);
+  const unready = podsOf(context.informers, target).filter(isUnready);
   const mentioned = reason && chain(reason).findLast(({ about }) => about.kind === "Pod")?.about.name;
   const pod = unready.find(({ metadata }) => metadata.name === mentioned) ?? unready.at(0);
   const cause = pod && findPodCause(context, pod);
@@ -102,7 +102,7 @@ export const checkReadiness: Rule = (context, subject, tell) => {
       field: ((!field || field === "volumes") && claimField(subject, reason)) || podSpecField(ref, field),
       message: cause?.message ?? verbatim(reason ? sentence(reason, context.now(), tell) : verdict.because),
       fix: cause?.fix ?? fixFromReason(reason),
-      repeatsReasons: !cause?.message && (judged === subject || !verdict.never),
+      repeatsReasons: !cause?.message && (target === subject || !verdict.never),
       failedContainer: cause?.failedContainer,
     },
   ];

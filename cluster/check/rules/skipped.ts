@@ -42,13 +42,13 @@ const toTestWarning = (skipped: SkippedContainer): RawFinding => ({
  * them.
  */
 export const checkSkipped: Rule = (context, subject) => {
-  const found = new Map<string, SkippedContainer>();
+  const skipsByCommand = new Map<string, SkippedContainer>();
   for (const { metadata, spec } of podsOf(context.informers, subject))
     for (const { name } of [...(spec.initContainers ?? []), ...spec.containers, ...(spec.ephemeralContainers ?? [])])
       for (const skip of context.skipped(metadata.uid ?? "", name)) {
         const key = `${name} ${skip.missing ?? skip.source}`;
-        if (found.has(key)) continue;
-        found.set(key, {
+        if (skipsByCommand.has(key)) continue;
+        skipsByCommand.set(key, {
           workload: subject.ref,
           pod: metadata.name ?? "",
           container: name,
@@ -56,7 +56,7 @@ export const checkSkipped: Rule = (context, subject) => {
           skip,
         });
       }
-  const skipped = [...found.values()];
+  const skipped = [...skipsByCommand.values()];
   const { object } = subject;
   const hasSucceeded = isKind(object, "Job", subject.ref.kind)
     ? object.status?.completionTime

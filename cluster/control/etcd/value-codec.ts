@@ -19,7 +19,7 @@ const PROTOBUF = Buffer.from("k8s\0");
 export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
   let cache: { readonly list: readonly Kind[]; readonly byPrefix: ReadonlyMap<string, Kind> } | undefined;
   /** Returns the kind stored at a key, or undefined if the key is not an object's. */
-  const kindAt = (key: string): Kind | undefined => {
+  const findKindForKey = (key: string): Kind | undefined => {
     const list = stored();
     if (cache?.list !== list)
       cache = { list, byPrefix: new Map(list.map((kind) => [storagePrefix(kind), storedKind(kind)])) };
@@ -30,13 +30,13 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
     }
     return undefined;
   };
-  const encoded = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): EncodedValue => ({
+  const encodeObject = (kind: Kind, object: Parameters<typeof encodeAt>[0], revision: number): EncodedValue => ({
     ...encodeAt(object, revision, kind.schema),
     ...(kind.uncached ? { seldomRead: true } : {}),
   });
   return {
     toEtcdValue(entry) {
-      const kind = kindAt(entry.key);
+      const kind = findKindForKey(entry.key);
       if (!kind) return entry.bytes;
       const { metadata, ...rest } = readWrittenObject(entry, kind);
       const { resourceVersion: _, ...storedMetadata } = metadata;
@@ -45,7 +45,7 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
       return Buffer.from(`${stringify(kind.schema.builtIn ? object : withSortedKeys(object))}\n`);
     },
     async fromEtcdValue(key, value) {
-      const kind = kindAt(key);
+      const kind = findKindForKey(key);
       if (!kind) return () => ({ bytes: value });
       const { object } = await decodeBody(value, expectKind(kind), {
         protobuf: value.subarray(0, PROTOBUF.length).equals(PROTOBUF),
@@ -57,11 +57,11 @@ export function createValueCodec(stored: () => readonly Kind[]): ValueCodec {
       const expectedKey = storageKey(kind, namespace, name);
       if (expectedKey !== key) throw invalidValue(key, `this object belongs to ${expectedKey}`);
       const stored = kind.schema.builtIn ? canonicalize(kind, object) : object;
-      return (revision) => encoded(kind, stored, revision);
+      return (revision) => encodeObject(kind, stored, revision);
     },
     tombstone(entry, revision) {
-      const kind = kindAt(entry.key);
-      return kind ? encoded(kind, readWrittenObject(entry, kind), revision) : { bytes: entry.bytes };
+      const kind = findKindForKey(entry.key);
+      return kind ? encodeObject(kind, readWrittenObject(entry, kind), revision) : { bytes: entry.bytes };
     },
   };
 }

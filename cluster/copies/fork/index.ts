@@ -54,7 +54,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   const shutdown = createShutdownStack();
   let starting: Promise<void> | undefined;
   let stopping: Promise<void> | undefined;
-  const stop = (): Promise<void> => (stopping ??= end());
+  const stop = (): Promise<void> => (stopping ??= shutDownFork());
   // a fork that is stopping must not start its components
   const ensureStarted = (): Promise<void> => (starting ??= stopping ? Promise.resolve() : startForkComponents());
   // copy the store and the files synchronously, so that the copies are consistent
@@ -80,7 +80,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
   childForks.add(stop);
   shutdown.add(() => childForks.delete(stop));
   const changes = store.watch({ prefix: "", after: store.revision, onEvents: () => void ensureStarted() });
-  const open = listenForFork(plane, shutdown).then(async (listener) => {
+  const listening = listenForFork(plane, shutdown).then(async (listener) => {
     url = adminConnection(config, listener.port).server;
     if (config.options.control) await listenControlGrpc(plane, 0, () => true, shutdown);
     return { ...listener, dnsPort: await openDnsPort(plane, shutdown) };
@@ -95,7 +95,7 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     // callers that wait until the fork is idle also wait for this start
     context.activity.begin();
     try {
-      const { port } = await open;
+      const { port } = await listening;
       const compaction = startCompaction(store, {
         clock,
         onError: (error) => log.error({ error: String(error) }, "compaction failed"),
@@ -112,17 +112,17 @@ export async function createFork(origin: ControlPlane, forkLease?: ForkLease): P
     }
   }
 
-  async function end(): Promise<void> {
+  async function shutDownFork(): Promise<void> {
     changes.stop();
     systemClock.clearTimeout(autoStartTimer);
     await plane.childForks.stopAll();
-    await open.catch(() => {});
+    await listening.catch(() => {});
     await starting;
     await shutdown.unwind();
   }
 
   try {
-    const { port, dnsPort, server } = await open;
+    const { port, dnsPort, server } = await listening;
     if (stopping) throw clusterStoppedError();
     // the fork inherits any unfinished work from its origin
     if (origin.context.activity.busy) void ensureStarted();

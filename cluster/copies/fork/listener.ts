@@ -20,7 +20,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
   const { config, clock, server, forkLease } = plane;
   let port = 0;
   let attached: ReturnType<typeof server.attachedHttp> | undefined;
-  const open = async (): ReturnType<typeof server.attachedHttp> => {
+  const createHttpServer = async (): ReturnType<typeof server.attachedHttp> => {
     const ready = (): boolean => true;
     const httpServer = await server.attachedHttp(httpServerOptions(plane, () => port, ready));
     if (isSkipping(clock)) clock.clientTracker.observe(httpServer.server, ready);
@@ -30,7 +30,7 @@ export async function listenForFork(plane: ControlPlane, shutdown: ShutdownStack
     return httpServer;
   };
   const getServer = async (): Promise<Server> => {
-    attached ??= open();
+    attached ??= createHttpServer();
     return (await attached).server;
   };
   const onConnection = async (socket: Socket): Promise<void> => {

@@ -29,10 +29,10 @@ const NO_CONTENT = /^\s*(?:#|$)|^%/;
 export function splitDocuments(text: string): SourceDocument[] {
   const documents: { lines: string[]; line: number }[] = [];
   let lines: string[] | undefined;
-  for (const [i, whole] of text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n").entries()) {
-    const isMarker = MARKER.test(whole);
+  for (const [i, rawLine] of text.replace(/\r\n?/g, "\n").replace(/\n$/, "").split("\n").entries()) {
+    const isMarker = MARKER.test(rawLine);
     if (isMarker) lines = undefined;
-    const line = isMarker ? whole.slice(3).trimStart() : whole;
+    const line = isMarker ? rawLine.slice(3).trimStart() : rawLine;
     if (!lines && !NO_CONTENT.test(line)) {
       lines = [];
       documents.push({ lines, line: i + 1 });

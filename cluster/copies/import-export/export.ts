@@ -41,8 +41,8 @@ export async function exportTo(
 ): Promise<ExportResult> {
   const { resources, unread } = await discoverPreferredResources(client);
   const exportable = resources.filter((resource) => shouldExport(resource, options));
-  const missing = [...unread];
-  const read = await Promise.all(
+  const readFailures = [...unread];
+  const objectsByResource = await Promise.all(
     exportable.map(async (resource): Promise<[ResourceDescription, ApiObject[]]> => {
       const lists = resource.namespaced && options.namespaces ? options.namespaces : [""];
       try {
@@ -53,14 +53,14 @@ export async function exportTo(
       } catch (error) {
         // the server does not answer at all, so further requests are useless
         if (!(error instanceof ApiResponseError)) throw error;
-        missing.push({ what: qualifiedResourceName(resource), why: error.message });
+        readFailures.push({ what: qualifiedResourceName(resource), why: error.message });
         return [resource, []];
       }
     }),
   );
-  const lookup = createClusterLookup(read.flatMap(([, objects]) => objects));
+  const lookup = createClusterLookup(objectsByResource.flatMap(([, objects]) => objects));
   const files = new Map<string, string>();
-  for (const [resource, objects] of read) {
+  for (const [resource, objects] of objectsByResource) {
     for (const object of objects) {
       // objects that are being deleted are left out
       if (object.metadata.deletionTimestamp || (!options.all && isExcludedFromExport(object, lookup))) continue;
@@ -69,13 +69,14 @@ export async function exportTo(
         files.set(exportFilePath(resource, clean), jsonToYaml(stringifyLossless(clean)));
     }
   }
-  const shouldKeep = (relativePath: string): boolean => missing.some(({ what }) => fileBelongsTo(what, relativePath));
+  const shouldKeep = (relativePath: string): boolean =>
+    readFailures.some(({ what }) => fileBelongsTo(what, relativePath));
   return {
     ...(await syncExportFolder(folder, files, {
       stays: shouldKeep,
       isSecret: (relativePath) => fileBelongsTo("secrets", relativePath),
     })),
-    unread: missing,
+    unread: readFailures,
   };
 }
 

@@ -90,7 +90,7 @@ class Importer {
   ) {}
 
   async importObject(manifest: ApiObject): Promise<void> {
-    const resource = await this.#resourceOf(manifest);
+    const resource = await this.#discoverResource(manifest);
     const namespace = resource.namespaced ? (manifest.metadata.namespace ?? this.namespace) : "";
     if (namespace) await this.#ensureNamespace(namespace);
     const ownerReferences = await this.#resolveOwners(manifest, namespace);
@@ -173,7 +173,7 @@ class Importer {
       .catch(ignoreNotFound);
   }
 
-  async #resourceOf({ apiVersion = "", kind }: ApiObject): Promise<ResourceDescription> {
+  async #discoverResource({ apiVersion = "", kind }: ApiObject): Promise<ResourceDescription> {
     const deadline = performance.now() + READY_TIMEOUT_MS;
     for (;;) {
       const resources =
@@ -212,20 +212,21 @@ class Importer {
     if (!metadata.ownerReferences) return undefined;
     const found = await Promise.all(
       metadata.ownerReferences.map(async (owner) => {
-        const uid = owner.uid || (await this.#uidOf(owner, namespace));
+        const uid = owner.uid || (await this.#findOwnerUid(owner, namespace));
         return uid ? [{ ...owner, uid }] : [];
       }),
     );
     return found.flat();
   }
 
-  async #uidOf(
+  async #findOwnerUid(
     owner: { apiVersion: string; kind: string; name: string },
     namespace: string,
   ): Promise<string | undefined> {
     const ownerStub = { ...owner, metadata: { name: owner.name } };
-    const known = this.#uids.get(objectIdentity(ownerStub, namespace)) ?? this.#uids.get(objectIdentity(ownerStub, ""));
-    if (known) return known;
+    const importedUid =
+      this.#uids.get(objectIdentity(ownerStub, namespace)) ?? this.#uids.get(objectIdentity(ownerStub, ""));
+    if (importedUid) return importedUid;
     const resource = (await discoverResources(this.client, owner.apiVersion).catch(ignoreNotFound))?.find(
       ({ kind }) => kind === owner.kind,
     );
@@ -256,10 +257,14 @@ function withFinalizersOf({ metadata: { finalizers: old = [] } }: ApiObject, obj
   };
 }
 
-function isSubset(part: unknown, whole: unknown): boolean {
-  if (typeof part !== "object" || part === null || typeof whole !== "object" || whole === null)
-    return part === whole || part === undefined;
-  if (Array.isArray(part))
-    return Array.isArray(whole) && part.length === whole.length && part.every((item, i) => isSubset(item, whole[i]));
-  return Object.entries(part).every(([key, item]) => isSubset(item, (whole as Record<string, unknown>)[key]));
+function isSubset(subset: unknown, superset: unknown): boolean {
+  if (typeof subset !== "object" || subset === null || typeof superset !== "object" || superset === null)
+    return subset === superset || subset === undefined;
+  if (Array.isArray(subset))
+    return (
+      Array.isArray(superset) &&
+      subset.length === superset.length &&
+      subset.every((item, i) => isSubset(item, superset[i]))
+    );
+  return Object.entries(subset).every(([key, item]) => isSubset(item, (superset as Record<string, unknown>)[key]));
 }

@@ -9,14 +9,14 @@ import { type ManifestObject, readPath } from "./read.js";
 
 /** The imported objects that a cluster starts with. */
 interface StartObjects {
-  readonly found: readonly ManifestObject[];
+  readonly manifests: readonly ManifestObject[];
   /** Whether the files replace this node, class or driver of a new cluster. An export replaces all of them. */
   readonly isOverridden: (kind: string, name: string) => boolean;
 }
 
 /** Reads the files before the cluster starts. Throws the errors of `readPath`. */
 export async function readStartObjects(inputPath: string | undefined): Promise<StartObjects> {
-  if (inputPath === undefined) return { found: [], isOverridden: () => false };
+  if (inputPath === undefined) return { manifests: [], isOverridden: () => false };
   const found = await readPath(inputPath);
   const isExport = await stat(path.join(inputPath, EXPORT_INDEX_FILE)).then(
     () => true,
@@ -25,11 +25,11 @@ export async function readStartObjects(inputPath: string | undefined): Promise<S
   const names = new Set(
     found.flatMap(({ object }) => [`${object.kind}/${object.metadata.name}`, ...(isExport ? [`${object.kind}/`] : [])]),
   );
-  return { found, isOverridden: (kind, name) => names.has(`${kind}/${name}`) || names.has(`${kind}/`) };
+  return { manifests: found, isOverridden: (kind, name) => names.has(`${kind}/${name}`) || names.has(`${kind}/`) };
 }
 
 /** Imports the objects. Throws one error that lists all rejected objects. */
-export async function importStartObjects({ found }: StartObjects, access: ServerAccess): Promise<void> {
+export async function importStartObjects({ manifests: found }: StartObjects, access: ServerAccess): Promise<void> {
   if (found.length === 0) return;
   const client = createJsonApiClient(access);
   try {

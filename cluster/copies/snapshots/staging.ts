@@ -37,9 +37,9 @@ const ADDED = "added.json";
 
 const stagingFolder = (folder: string, id: string): string => path.join(folder, FOLDER_PREFIX + id);
 export const isStagingFolder = (name: string): boolean => name.startsWith(FOLDER_PREFIX);
-const namesIn = (folder: string): string[] => (existsSync(folder) ? readdirSync(folder) : []);
+const listNames = (folder: string): string[] => (existsSync(folder) ? readdirSync(folder) : []);
 const stagingIds = (folder: string): string[] =>
-  namesIn(folder)
+  listNames(folder)
     .filter(isStagingFolder)
     .map((name) => name.slice(FOLDER_PREFIX.length));
 
@@ -72,8 +72,8 @@ const staged =
     return path.join(existsSync(inner) ? inner : stagingFolder(folder, id), side, part);
   };
 
-const entriesIn = (location: Location): PodDataEntry[] =>
-  POD_DATA_FOLDERS.flatMap((part) => namesIn(location(part)).map((name) => [part, name] as const));
+const listEntries = (location: Location): PodDataEntry[] =>
+  POD_DATA_FOLDERS.flatMap((part) => listNames(location(part)).map((name) => [part, name] as const));
 
 function move([part, name]: PodDataEntry, from: Location, to: Location): void {
   const source = path.join(from(part), name);
@@ -109,7 +109,7 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
   const id = randomUUID();
   const current = inPlace(cluster.folder);
   const fresh = staged(cluster.folder, id, "new");
-  const list = path.join(stagingFolder(cluster.folder, id), ADDED);
+  const addedListFile = path.join(stagingFolder(cluster.folder, id), ADDED);
   assertFolderOwned(cluster.store);
   createStaging(cluster.folder, id);
   copyPodData(snapshot.folder, fresh);
@@ -119,11 +119,11 @@ export function stageFiles(cluster: FilesAndStore, snapshot: FilesAndStore): Sta
       assertFolderOwned(cluster.store);
       const rules = [cluster, snapshot].map(({ folder, store }) => entryRules(folder, store));
       const belongsToCluster = ([part, name]: PodDataEntry): boolean => rules.some((rule) => rule.get(part)?.(name));
-      for (const entry of entriesIn(current).filter(belongsToCluster))
+      for (const entry of listEntries(current).filter(belongsToCluster))
         move(entry, current, staged(cluster.folder, id, "old"));
-      const added = entriesIn(fresh).filter(belongsToCluster);
-      writeFileSync(`${list}.partial`, JSON.stringify(added));
-      renameSync(`${list}.partial`, list);
+      const added = listEntries(fresh).filter(belongsToCluster);
+      writeFileSync(`${addedListFile}.partial`, JSON.stringify(added));
+      renameSync(`${addedListFile}.partial`, addedListFile);
       for (const entry of added) move(entry, fresh, current);
     },
   };
@@ -134,15 +134,15 @@ export function rollBackFiles(folder: string, store: Store): void {
   assertFolderOwned(store);
   for (const id of stagingIds(folder)) {
     if (store.get(KEY_PREFIX + id)) continue;
-    const list = path.join(stagingFolder(folder, id), ADDED);
-    if (existsSync(list)) {
-      const added: PodDataEntry[] = JSON.parse(readFileSync(list, "utf8"));
+    const addedListFile = path.join(stagingFolder(folder, id), ADDED);
+    if (existsSync(addedListFile)) {
+      const added: PodDataEntry[] = JSON.parse(readFileSync(addedListFile, "utf8"));
       for (const entry of added) rmSync(path.join(folder, ...entry), { recursive: true, force: true });
       // remove the list before restoring the old files, or a retry would delete them
-      rmSync(list);
+      rmSync(addedListFile);
     }
     const old = staged(folder, id, "old");
-    for (const entry of entriesIn(old)) move(entry, old, inPlace(folder));
+    for (const entry of listEntries(old)) move(entry, old, inPlace(folder));
   }
 }
 

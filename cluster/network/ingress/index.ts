@@ -42,17 +42,17 @@ export async function openIngress(
       sites = undefined;
     }),
   );
-  const table = (): ReadonlyMap<string, IngressHost> =>
+  const getRoutingTable = (): ReadonlyMap<string, IngressHost> =>
     (sites ??= buildRoutingTable(watched.ingresses.list().filter(watched.isOurs)));
   let securePort: number | undefined;
   const gateway = createGateway({
-    sites: table,
+    sites: getRoutingTable,
     endpoints: createEndpointResolver(informers),
     connect: (address, portNumber) =>
       pods?.serving.connect(address, portNumber) ?? Promise.reject(new Error("no pod runs here")),
     securePort: () => securePort,
   });
-  const open = async (
+  const startServer = async (
     create: (serve: RequestListener) => Server,
     portNumber: number,
     isSecure: boolean,
@@ -70,8 +70,8 @@ export async function openIngress(
     return boundPort;
   };
   /** Returns the Ingress certificate for a host, or undefined to use the cluster's certificate. */
-  const certificateOf = (host: string): SecureContext | undefined => {
-    const [namespace = "", name = ""] = matchHost(table(), host.toLowerCase())?.secret?.split("/") ?? [];
+  const findCertificate = (host: string): SecureContext | undefined => {
+    const [namespace = "", name = ""] = matchHost(getRoutingTable(), host.toLowerCase())?.secret?.split("/") ?? [];
     const data = informers.informer(SECRETS).get(namespace, name)?.data ?? {};
     const [cert, key] = ["tls.crt", "tls.key"].map((field) => Buffer.from(data[field] ?? "", "base64"));
     return cert?.length && key?.length ? createSecureContext({ cert, key }) : undefined;
@@ -80,13 +80,13 @@ export async function openIngress(
     const { cert, key } = config.credentials.certificates.server;
     const SNICallback = (host: string, done: (error: Error | null, context?: SecureContext) => void): void => {
       try {
-        done(null, certificateOf(host));
+        done(null, findCertificate(host));
       } catch {
         // the Secret does not contain a valid certificate and key
         done(null);
       }
     };
-    securePort = await open((serve) => createSecureServer({ cert, key, SNICallback }, serve), tlsPort, true);
+    securePort = await startServer((serve) => createSecureServer({ cert, key, SNICallback }, serve), tlsPort, true);
   }
-  return { port: await open(createServer, port, false), tlsPort: securePort };
+  return { port: await startServer(createServer, port, false), tlsPort: securePort };
 }

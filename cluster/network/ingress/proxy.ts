@@ -84,8 +84,8 @@ function upstreamHeaders(
   if (headers["transfer-encoding"]) result.set("Transfer-Encoding", ["chunked"]);
   const client = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, "") ?? "";
   const scheme = isSecure ? "https" : "http";
-  const before = result.get("X-Forwarded-For");
-  if (before) result.set("X-Original-Forwarded-For", before);
+  const forwardedFor = result.get("X-Forwarded-For");
+  if (forwardedFor) result.set("X-Original-Forwarded-For", forwardedFor);
   const forwardedHeaders = {
     "X-Request-Id": headers["x-request-id"]?.toString() ?? randomBytes(16).toString("hex"),
     "X-Real-Ip": client,
@@ -134,15 +134,15 @@ export function createGateway({ sites, endpoints, connect, securePort }: Gateway
     response.once("close", () => upstream.request.destroy());
     request.on("error", () => upstream.request.destroy());
     let size = 0;
-    const count = (chunk: Buffer): void => {
+    const enforceBodyLimit = (chunk: Buffer): void => {
       size += chunk.length;
       if (size <= route.maxBodyBytes) return;
-      request.off("data", count).unpipe();
+      request.off("data", enforceBodyLimit).unpipe();
       upstream.request.destroy();
       if (response.headersSent) response.destroy();
     };
     if (upgrade) upstream.request.end();
-    else request.on("data", count).pipe(upstream.request);
+    else request.on("data", enforceBodyLimit).pipe(upstream.request);
     const upstreamResponse = await upstream.answer.catch(() => undefined);
     if (size > route.maxBodyBytes) return sendPayloadTooLarge(request, response);
     if (!upstreamResponse) return sendErrorPage(response, 502);
@@ -181,13 +181,13 @@ function completeUpgrade(
   response: ServerResponse,
   { socket, head }: UpgradeConnection,
   connection: Duplex,
-  first: Buffer,
+  upstreamHead: Buffer,
   headers: ProxyHeaders,
 ): void {
   const lines = [...headers].flatMap(([name, values]) => values.map((value) => `${name}: ${value}\r\n`));
   response.detachSocket(socket);
   socket.write(
-    Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), first]),
+    Buffer.concat([Buffer.from(`HTTP/1.1 101 Switching Protocols\r\n${lines.join("")}\r\n`, "latin1"), upstreamHead]),
   );
   socket.on("close", () => connection.destroy());
   pipeConnections(socket, head, connection);

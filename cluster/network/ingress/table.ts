@@ -70,10 +70,10 @@ interface FoundPath extends Omit<IngressPath, "matches"> {
 }
 
 /** Sorts paths in nginx's match order: exact paths come first, then the longest ones. */
-function sortLocations(found: readonly FoundPath[]): IngressPath[] {
-  if (!found.some(({ isPattern }) => isPattern)) {
+function sortLocations(paths: readonly FoundPath[]): IngressPath[] {
+  if (!paths.some(({ isPattern }) => isPattern)) {
     const rank = ({ matches, path }: IngressPath): number => (matches === "exact" ? 1e6 : 0) + path.length;
-    return found
+    return paths
       .map(({ type, isPattern: _, ...rest }) => ({ ...rest, matches: MATCHES[type] }))
       .sort((a, b) => rank(b) - rank(a));
   }
@@ -83,8 +83,8 @@ function sortLocations(found: readonly FoundPath[]): IngressPath[] {
     type === "Prefix" &&
     !isPattern &&
     !path.endsWith("/") &&
-    found.some((entry) => entry.type === "Exact" && entry.path === path);
-  return found
+    paths.some((entry) => entry.type === "Exact" && entry.path === path);
+  return paths
     .toSorted((a, b) => b.path.length - a.path.length || (a.path < b.path ? 1 : a.path > b.path ? -1 : 0))
     .map((entry) => {
       const { type: _, isPattern: __, ...rest } = entry;
@@ -93,7 +93,7 @@ function sortLocations(found: readonly FoundPath[]): IngressPath[] {
 }
 
 interface IngressHostBuilder {
-  found: FoundPath[];
+  paths: FoundPath[];
   fallback?: IngressHost["fallback"];
   secret?: string;
   isRedirected: boolean;
@@ -103,7 +103,7 @@ interface IngressHostBuilder {
 export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<string, IngressHost> {
   const sites = new Map<string, IngressHostBuilder>();
   const getOrAddHost = (host: string): IngressHostBuilder => {
-    const site = sites.get(host) ?? { found: [], isRedirected: false };
+    const site = sites.get(host) ?? { paths: [], isRedirected: false };
     sites.set(host, site);
     return site;
   };
@@ -118,17 +118,17 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
     for (const { host = ANY_HOST, http } of rules) {
       const site = getOrAddHost(host);
       if (fallback) site.fallback ??= fallback;
-      const secure = tls.find(
+      const tlsEntry = tls.find(
         ({ hosts = [] }) => hosts.length === 0 || hosts.includes(host) || hosts.includes(toWildcard(host)),
       );
-      if (secure?.secretName) site.secret ??= `${ingress.metadata.namespace}/${secure.secretName}`;
-      if (secure) site.isRedirected ||= annotation("ssl-redirect") !== "false";
+      if (tlsEntry?.secretName) site.secret ??= `${ingress.metadata.namespace}/${tlsEntry.secretName}`;
+      if (tlsEntry) site.isRedirected ||= annotation("ssl-redirect") !== "false";
       for (const { path = "/", pathType, backend } of http?.paths ?? []) {
         const type = pathType as keyof typeof MATCHES;
-        if (site.found.some((entry) => entry.path === path && entry.type === type)) continue;
+        if (site.paths.some((entry) => entry.path === path && entry.type === type)) continue;
         const isRewritten = (target || path) !== path;
         const isPattern = isRewritten || annotation("use-regex") === "true";
-        site.found.push({
+        site.paths.push({
           path,
           type,
           isPattern,
@@ -139,5 +139,5 @@ export function buildRoutingTable(ingresses: readonly Ingress[]): ReadonlyMap<st
       }
     }
   }
-  return new Map([...sites].map(([host, { found, ...site }]) => [host, { ...site, locations: sortLocations(found) }]));
+  return new Map([...sites].map(([host, { paths, ...site }]) => [host, { ...site, locations: sortLocations(paths) }]));
 }
