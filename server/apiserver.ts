@@ -90,7 +90,7 @@ export type HttpOptions = Pick<AppOptions, "clock" | "pods" | "audit" | "faults"
  * An API server over a store: its kinds, its admission, and its own background work. It does not know the controllers.
  */
 export interface ApiServer {
-  /** The data and functions that the verbs use. The catalogue of kinds in it is live. */
+  /** The dependencies of the request handlers. Their kind catalogue is updated as CRDs change. */
   readonly services: Services;
   /** Authenticates requests that do not come over HTTP. */
   readonly authenticator: Authenticator;

@@ -15,8 +15,8 @@ interface ServedDefinition {
 }
 
 /**
- * Upstream checks both conditions: an established kind is served even when its names are no longer accepted. Source:
- * customresource_handler.go ServeHTTP.
+ * Whether a CRD's kinds are served. As upstream, an established CRD stays served even if its names are no longer
+ * accepted. Source: customresource_handler.go ServeHTTP.
  */
 const isServed = (definition: CustomResourceDefinition): boolean =>
   isConditionTrue(definition, "NamesAccepted") || isConditionTrue(definition, "Established");

@@ -79,7 +79,7 @@ const statusDetails = (r: GroupResource, name: string): StatusDetails => {
 
 export const notFound = (r: GroupResource, name: string): ApiError =>
   statusError(404, "NotFound", `${qualifiedResource(r)} ${quote(name)} not found`, statusDetails(r, name));
-/** An unknown resource in a known group: the details are empty. */
+/** The 404 for an unknown resource in a known group. */
 export const unknownResource = (): ApiError =>
   statusError(404, "NotFound", "the server could not find the requested resource", {});
 export const alreadyExists = (r: GroupResource, name: string): ApiError =>
@@ -107,7 +107,7 @@ export const forbidden = (r: GroupResource, name: string, reason: string): ApiEr
   );
 export const badRequest = (message: string): ApiError => statusError(400, "BadRequest", message);
 export const unauthorized = (): ApiError => statusError(401, "Unauthorized", "Unauthorized");
-/** A known resource that does not serve the HTTP method. */
+/** The 405 for an HTTP method that a resource does not support. */
 export const methodNotSupported = (): ApiError =>
   statusError(405, "MethodNotAllowed", "the server does not allow this method on the requested resource", {});
 /**
@@ -129,7 +129,7 @@ export const unsupportedMediaType = (accepted: readonly string[]): ApiError =>
     "UnsupportedMediaType",
     `the body of the request was in an unknown format - accepted media types include: ${accepted.join(", ")}`,
   );
-/** A read of a compacted revision; `metadata.continue` may contain a new token. */
+/** The 410 for reading a compacted revision, optionally with a new continue token. */
 export const expired = (message: string, freshContinue?: string): ApiError => {
   const e = statusError(410, "Expired", message);
   if (freshContinue !== undefined) e.status.metadata.continue = freshContinue;
@@ -142,7 +142,7 @@ export const internalError = (reason: string): ApiError =>
 export const bareError = (message: string): ApiError => statusError(500, "", message);
 export const timeout = (message: string, retryAfterSeconds = 0): ApiError =>
   statusError(504, "Timeout", `Timeout: ${message}`, retryAfterSeconds ? { retryAfterSeconds } : {});
-/** A list or get requests a revision that does not exist yet. */
+/** The 504 for reading a revision that does not exist yet. */
 export const tooLargeResourceVersion = (requested: number | bigint, current: number): ApiError =>
   statusError(504, "Timeout", `Timeout: Too large resource version: ${requested}, current: ${current}`, {
     causes: [{ reason: "ResourceVersionTooLarge", message: "Too large resource version" }],

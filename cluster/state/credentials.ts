@@ -20,7 +20,7 @@ export interface Credentials {
   readonly certificates: Certificates;
   /** The admin's bearer token. */
   readonly token: string;
-  /** The key that signs service account tokens, in PEM. Folders of earlier versions get a new one. */
+  /** The key that signs service account tokens, in PEM. It is generated on load if an older state folder lacks it. */
   readonly serviceAccountKey: string;
 }
 
@@ -37,9 +37,11 @@ interface LoadedCredentials {
 }
 
 /**
- * Reads the credentials in a state folder, or generates and saves new ones. Without a folder they live as long as the
- * process. The certificate authority and the token stay the same; the server's certificate is renewed when a name is
- * missing or it expires soon. Throws if the file is damaged.
+ * Loads the credentials from a state folder, or generates and saves new ones. Without a folder, they are kept only in
+ * memory. Throws if the file is damaged.
+ *
+ * The admin token and the CA's key never change. The CA and server certificates are renewed if they expire soon or are
+ * not yet valid. The server certificate is also reissued if the CA was renewed or a required name is missing.
  */
 export async function loadCredentials(
   folder: string | undefined,
@@ -56,13 +58,13 @@ export async function loadCredentials(
   return { credentials, saved };
 }
 
-/** The credentials of a server that got its certificate as an option and signs nothing. They are not saved. */
+/** Builds the credentials of a server that got its certificate as an option and signs nothing. They are not saved. */
 export const credentialsFromCertificate = (certificate: KeyAndCert): LoadedCredentials => ({
   credentials: { certificates: { ca: certificate, server: certificate }, token: newToken(), serviceAccountKey: "" },
   saved: Promise.resolve(),
 });
 
-/** What a client needs to reach the cluster of a state folder. Undefined before its first start. */
+/** Reads the CA certificate and admin token from a state folder. Returns undefined before the cluster's first start. */
 export async function readAdminCredentials(folder: string): Promise<{ ca: string; token: string } | undefined> {
   const { credentials } = (await readCredentialsFile(path.join(folder, FILE))) ?? {};
   return credentials && { ca: credentials.certificates.ca.cert, token: credentials.token };

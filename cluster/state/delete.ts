@@ -31,7 +31,7 @@ export async function deleteCluster(folder: string, kubeconfigs: readonly string
   let cleaned: ClusterDeletion["kubeconfigs"];
   try {
     cleaned = await removeAllButStore(folder, [...(await rememberedKubeconfigs(folder)), ...kubeconfigs]);
-    // after the store is closed, because Windows cannot remove a file that SQLite has open
+    // remove the store's files after closing it, because Windows cannot remove a file that SQLite has open
     removeStoreFiles(folder, readdirSync(folder));
   } finally {
     release();

@@ -15,7 +15,7 @@ export interface ProcessRecord {
   readonly url?: string;
 }
 
-/** Call this only while this process holds the lock on the store. */
+/** Records this process's ID and URL. Call this only while this process holds the lock on the store. */
 export function writeProcessFile(folder: string, url?: string): void {
   try {
     writeFileSync(path.join(folder, PROCESS_FILE), `${JSON.stringify({ pid: process.pid, url })}\n`);

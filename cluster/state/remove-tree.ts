@@ -10,7 +10,7 @@ export async function removeTree(tree: string): Promise<void> {
   });
 }
 
-/** A user may have made directories in a volume read-only, and only root can empty those. */
+/** Makes a directory tree writable, because only root can empty read-only directories. */
 async function makeWritable(directory: string): Promise<void> {
   // the removal that follows reports what is still in the way
   await chmod(directory, 0o700).catch(() => {});

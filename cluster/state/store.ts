@@ -16,7 +16,7 @@ import { describeLockHolder, removeProcessFile, writeProcessFile } from "./proce
 /** How often an idle cluster checks that it still has its folder. Every write checks that, too. */
 const CHECK_INTERVAL_MS = 500;
 
-/** Without a folder, the store is in memory. */
+/** Opens the store in the state folder, or in memory if there is no folder. */
 export function openClusterStore(
   folder: string | undefined,
   options: Pick<StoreOptions, "fsync" | "onNotice" | "onLost">,

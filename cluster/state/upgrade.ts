@@ -18,7 +18,7 @@ export interface Upgrade {
   rollBack(): Promise<void>;
 }
 
-/** Call this before the version in the folder changes from `previous`. */
+/** Saves the store's state for a rollback. Call it before updating the folder's version file. */
 export function beginUpgrade(folder: string, opened: Store, previous: KubernetesVersion): Upgrade {
   const before = opened.fork();
   return {

@@ -1,6 +1,6 @@
 import type { Store, Watcher } from "../../storage/index.js";
 
-/** Leases and Events: no component reacts when they change. */
+/** Matches the keys of Leases and Events, whose changes trigger no component. */
 const IGNORED_KEYS = /^\/registry\/(leases|events)\//;
 
 /** Calls `onChange` after each commit that a component may react to, until it is stopped. */

@@ -27,7 +27,7 @@ export interface ManualTime {
 /** How far `settle` moves the clock by default: an hour. */
 const SETTLE_WITHIN_MS = 3_600_000;
 
-/** An invalid number would make the cluster's time invalid. */
+/** Throws unless `ms` is a finite number. Any other value would corrupt the cluster's time. */
 function checkMs(call: string, ms: unknown): void {
   if (!Number.isFinite(ms))
     throw new TypeError(`time.${call} takes milliseconds, such as 3_600_000 for an hour, not ${formatOptionValue(ms)}`);
@@ -39,8 +39,8 @@ const QUIET_MS = 20_000;
 const FINAL_STEPPING_MS = 120_000;
 
 /**
- * The time to which the clock may leap directly, without running periodic timers. Undefined if it must step to the next
- * timer.
+ * Returns the time to which the clock may leap directly, without running periodic timers. Undefined if it must step to
+ * the next timer.
  */
 export function nextLeapTarget(
   now: number,

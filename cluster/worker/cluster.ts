@@ -45,7 +45,7 @@ export function createThreadClusterProxy(
   const { id, isTimed, ...plain } = description;
   thread.retain();
 
-  /** An error whose stack begins at the caller, not inside this module. */
+  /** Creates an error whose stack begins at the caller, not inside this module. */
   // biome-ignore lint/complexity/noBannedTypes: any function will do for V8
   const captureCallSite = (below: Function): Error => {
     const caller = new Error();

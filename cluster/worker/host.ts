@@ -127,7 +127,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     },
   };
 
-  /** A proxy for a function in the main thread, because functions cannot be sent here. */
+  /** Creates a proxy for a function in the main thread, because functions cannot be sent here. */
   const createCallbackProxy = (callbackId: number) => (object: unknown) =>
     new Promise<boolean>((resolve, reject) => {
       const id = ++lastId;

@@ -15,7 +15,7 @@ import {
   type ThreadReply,
 } from "./messages.js";
 
-/** In the bundle, this module and the thread's script are in neighbouring folders of dist. */
+/** The worker script's path, relative to this module in the `dist` bundle. */
 const MAIN = "../cluster/thread.js";
 /** How long a blocking call waits. The worker thread never takes this long, unless it has ended without notice. */
 const SYNC_CALL_TIMEOUT_MS = 30_000;
@@ -76,7 +76,7 @@ export class WorkerThread {
         void removeFolder(this.#folder).then(resolve, resolve);
       });
     });
-    // it keeps the process alive only while a caller waits for an answer
+    // the worker keeps the process alive only while a call is pending
     this.#worker.unref();
     this.#port.unref();
   }

@@ -16,8 +16,8 @@ export type { ClientIdentity as Identity } from "../webhooks/trust.js";
 export type BackendResolver = (spec: APIServiceSpec, user: UserInfo) => ProxyTransport;
 
 /**
- * Sets the headers with the user's name and groups. The client's own headers of these names are removed before. Source:
- * transport SetAuthProxyHeaders.
+ * Sets the X-Remote-* headers that identify the user. Any client-supplied values must already have been removed.
+ * Source: transport SetAuthProxyHeaders.
  */
 function setAuthProxyHeaders(headers: ProxyHeaders, { name = "", uid, groups, extra = {} }: UserInfo): void {
   headers.set("X-Remote-User", [name]);

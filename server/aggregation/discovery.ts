@@ -66,7 +66,10 @@ function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[
     });
 }
 
-/** Throws when the server does not answer, or when its response cannot be read. */
+/**
+ * Fetches the resources of a group version, falling back to legacy discovery. Throws if the server does not respond or
+ * the response is invalid.
+ */
 export async function discover(
   getTransport: () => ProxyTransport,
   group: string,

@@ -38,7 +38,7 @@ const controllerUser = (name: string): UserInfo => ({
 });
 const NAMESPACE_CONTROLLER = controllerUser("namespace-controller");
 const AUTOSCALER = controllerUser("horizontal-pod-autoscaler");
-/** Upstream's number of attempts: one of several pods may be down. */
+/** How many times to check availability, as upstream. Retries help when one of several pods is down. */
 const ATTEMPTS = 5;
 
 interface AggregatorOptions {
@@ -116,7 +116,7 @@ export class Aggregator {
     const path = escapePath(decodeURIComponent(pathname));
     const query = encodedQuery(request.url);
     const connection = getUpgradeConnection(request.raw);
-    // every client asks for the resources of a version before anything else
+    // time out discovery requests quickly, because every client sends them first
     if (pathname.split("/").filter(Boolean).length === 3) transport = { ...transport, timeoutMs: DISCOVERY_MS };
     try {
       await (connection
@@ -174,7 +174,7 @@ export class Aggregator {
     return failure;
   }
 
-  /** The available aggregated APIs, in the order of their APIServices. */
+  /** Returns the available aggregated APIs, in the order of their APIServices. */
   private availableServices(): readonly (APIServiceSpec & { readonly group: string; readonly version: string })[] {
     return this.options.store.list(storagePrefix(apiService)).entries.flatMap((entry) => {
       const { metadata, spec, status = {} } = decodeEntry(entry, apiService);
@@ -185,7 +185,9 @@ export class Aggregator {
     });
   }
 
-  /** The OpenAPI documents of the available servers. The promises stay the same until a server is checked again. */
+  /**
+   * Returns the OpenAPI documents of the available servers. The promises stay the same until a server is checked again.
+   */
   openApiDocuments(): readonly Promise<AggregatedOpenApi>[] {
     return this.availableServices().map((spec) => {
       const name = `${spec.version}.${spec.group}`;
@@ -227,7 +229,7 @@ export class Aggregator {
           ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json")
           : emptyResponse(503);
       } catch {
-        // the API server gives its clients the same status
+        // report 503, as a proxied request would
         return emptyResponse(503);
       }
     };

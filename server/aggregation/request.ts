@@ -16,7 +16,7 @@ export interface AggregatedResponse {
  * pkg/apiserver/handler_discovery.go.
  */
 const TIMEOUT_MS = 5000;
-/** The OpenAPI documents of large servers have several megabytes. */
+/** The response size limit. It must allow for OpenAPI documents of several megabytes. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
 async function read(response: IncomingMessage): Promise<Buffer> {

@@ -15,7 +15,7 @@ export type RequestAudit = Pick<
   | "level"
 >;
 
-/** The current receivers of audit events, each with its own policy. Without receivers, nothing is recorded. */
+/** Sends audit events to all subscribed sinks, each of which has its own policy. Without sinks, nothing is recorded. */
 export class AuditBroadcaster {
   private readonly sinks = new Set<AuditSink>();
 
@@ -26,13 +26,13 @@ export class AuditBroadcaster {
     return this.sinks.size === 0 && this.parent?.isEmpty !== false;
   }
 
-  /** Returns a function that removes the receiver. */
+  /** Adds a sink, and returns a function that removes it. */
   subscribe(sink: AuditSink): () => void {
     this.sinks.add(sink);
     return () => void this.sinks.delete(sink);
   }
 
-  /** Begins the record of a request. Receivers that join later get none of its events. */
+  /** Starts auditing a request. Sinks that subscribe later get none of its events. */
   record(request: AuditRequest): RequestAudit {
     const recorders = [...(this.parent?.sinks ?? []), ...this.sinks].map((sink) => new AuditRecorder(sink, request));
     return recorders.length === 1 ? recorders[0] : combineRecorders(recorders);

@@ -46,7 +46,7 @@ export const FORMATS = {
 
 export type AuditFormat = keyof typeof FORMATS;
 
-/** The event as an object, for receivers that read its fields. */
+/** Converts an audit record to a plain Event object. */
 export const toAuditEvent = (event: AuditRecord): Event => JSON.parse(FORMATS.json(event));
 
 const member = (name: string, text: string | undefined): string => (text === undefined ? "" : `,"${name}":${text}`);
@@ -83,12 +83,12 @@ export function toAuditUser(user: UserInfo): AuditUser {
   return auditUser;
 }
 
-/** A map with sorted keys, as Go writes it. */
+/** Sorts a map's keys, as Go's JSON encoder does. */
 export const sorted = <T>(map: Readonly<Record<string, T>>): Record<string, T> =>
   Object.fromEntries(Object.entries(map).sort(([a], [b]) => (a < b ? -1 : 1)));
 
 /**
- * An object, a list or a Table without the managedFields of its objects. Source: pkg/audit request.go
+ * Removes managedFields from the JSON of an object, list or Table. Source: pkg/audit request.go
  * copyWithoutManagedFields.
  */
 export function withoutManagedFields(text: string): string {

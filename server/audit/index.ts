@@ -10,7 +10,7 @@ export { checkPolicy, readPolicy } from "./policy-file.js";
 export type { AuditSink } from "./recorder.js";
 
 /**
- * `listeners` get an event in the turn in which it happens, before the client gets its response. They must not throw.
+ * Creates an audit sink. Listeners are called synchronously, before the client gets its response, and must not throw.
  */
 export function createAuditSink(
   policy: AuditPolicy,

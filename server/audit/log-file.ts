@@ -5,9 +5,11 @@ import { escapeJsonControls } from "../../api/kinds/text.js";
 export interface LogFileOptions {
   /** `-` is standard output. */
   readonly path: string;
-  /** batch: requests do not wait for the disk. blocking: a line is in the file before its request is answered. */
+  /**
+   * In "batch" mode, requests do not wait for the disk. In "blocking" mode, each line is written before the response.
+   */
   readonly mode: "batch" | "blocking";
-  /** The size in megabytes at which a new file begins; 0: never. */
+  /** The size in megabytes at which the file is rotated. 0 disables rotation. */
   readonly maxSize: number;
   /** How many old files are kept, and for how many days; 0: no limit. */
   readonly maxBackup: number;
@@ -41,7 +43,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     size = (await handle.stat()).size;
     await handle.close();
   }
-  // pino's own writer, sonic-boom, writes once at a time and joins the lines that arrive in between
+  // pino's writer, sonic-boom, keeps one write in flight and batches the lines that arrive meanwhile
   const { destination } = (await import("pino")).default;
   const stream = destination({
     dest: isFile ? file : 1,
@@ -57,7 +59,7 @@ export async function openLogFile(options: LogFileOptions): Promise<LogFile> {
     failed = true;
   };
   stream.on("error", (error) => {
-    // the other writers to standard output handle the error when its reader has closed it
+    // let stdout's existing listeners handle errors such as a closed pipe
     if (!isFile && process.stdout.listenerCount("error") > 0) process.stdout.emit("error", error);
     else fail(error);
   });

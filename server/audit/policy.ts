@@ -50,7 +50,7 @@ export function createPolicyEvaluator({
   return (request) => verdicts.find(({ rule }) => ruleMatches(rule, request))?.verdict ?? otherwise;
 }
 
-/** An empty list matches everything. */
+/** Whether a rule's list restricts anything. An empty list matches every request. */
 const isNonEmpty = (list: readonly unknown[] | undefined): list is readonly unknown[] =>
   list !== undefined && list.length > 0;
 

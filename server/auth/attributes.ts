@@ -15,9 +15,8 @@ const VERBS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both always
- * agree.
- * Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters GetAuthorizerAttributes.
+ * Computes the attributes of a request for authorizers. They come from the same path that the dispatcher uses, so both
+ * always agree. Source: apiserver pkg/endpoints/request NewRequestInfo, pkg/endpoints/filters GetAuthorizerAttributes.
  */
 export function getAuthorizerAttributes(
   user: UserInfo,
@@ -48,7 +47,10 @@ function unescaped(pathname: string): string {
   }
 }
 
-/** A list or watch with a field selector for one name is allowed by a permission on that name. */
+/**
+ * Extracts the name from a `metadata.name` field selector, so that a permission on that name authorizes the list or
+ * watch.
+ */
 function nameFromFieldSelector(query: URLSearchParams): string {
   const text = query.get("fieldSelector");
   if (!text) return "";

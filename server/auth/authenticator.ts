@@ -25,7 +25,7 @@ export interface TokenAuthResult {
   readonly audiences: readonly string[];
 }
 
-/** Synchronous where possible, so that most requests need not wait. */
+/** A value or a promise of it. Returning values directly saves most requests an `await`. */
 export type MaybePromise<T> = T | Promise<T>;
 
 export interface Authenticator {
@@ -67,13 +67,13 @@ export const DEFAULT_AUDIENCES: readonly string[] = ["https://kubernetes.default
 interface AuthenticatorConfig {
   /** The default audiences of tokens: the API server itself. */
   readonly audiences: readonly string[];
-  /** Used before tokens, in this order: front proxies, certificates. */
+  /** Request authenticators, which run before the token authenticators: front proxy first, then client certificates. */
   readonly requests?: readonly RequestAuthenticator[];
-  /** In this order: static tokens, service accounts, others. */
+  /** Token authenticators, in order: static tokens, service account tokens, then any others. */
   readonly tokens: readonly TokenAuthenticator[];
   /** Whether a request without credentials is anonymous instead of refused. Default: true. */
   readonly anonymous?: boolean;
-  /** Gets the reason of a refusal, which the response does not contain. */
+  /** Called with the reason for a failed authentication, which is not sent to the client. */
   onFailure?(reason: string): void;
 }
 
@@ -93,7 +93,7 @@ export function createAuthenticator({
       firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate)),
       (owner) => owner?.user ?? rejectToken(),
     );
-  // every request of a connection has the same header
+  // cache the last parsed header, because a connection's requests all repeat it
   let last: { readonly header: string; readonly token: string | undefined } | undefined;
   const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
     if (!header) return undefined;
@@ -136,8 +136,8 @@ export function createAuthenticator({
 
 const rejectToken = (): never => reject("invalid bearer token");
 /**
- * The token of the API server's own client is never sent to others; in reviews it counts as invalid. Source: apiserver
- * pkg/server AuthorizeClientBearerToken.
+ * Mirrors upstream's loopback token authenticator. That token is never shared, so this step fails in every TokenReview.
+ * Source: apiserver pkg/server AuthorizeClientBearerToken.
  */
 const rejectLoopbackToken: TokenAuthenticator = rejectToken;
 
@@ -155,7 +155,7 @@ function then<A, B>(value: MaybePromise<A>, next: (value: A) => B): MaybePromise
   return value instanceof Promise ? value.then(next) : next(value);
 }
 
-/** Returns undefined instead of throwing InvalidCredentialsError. */
+/** Calls `run`, and returns undefined if it throws InvalidCredentialsError. */
 function catchInvalidCredentials<T>(
   run: () => MaybePromise<T>,
   onError: (reason: string) => void = () => {},

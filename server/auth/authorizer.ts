@@ -38,7 +38,7 @@ export interface UserRules {
 /** Decides what users may do. Source: apiserver pkg/authorization/authorizer. */
 export interface Authorizer {
   authorize(attributes: AuthorizationAttributes): AuthorizationDecision;
-  /** The rules for a user in a namespace, cluster-wide ones included. */
+  /** Returns the rules for a user in a namespace, cluster-wide ones included. */
   rulesFor(user: UserInfo, namespace: string): UserRules;
   /** Returns an authorizer that reads roles from `view`. Absent if roles do not matter. */
   on?(view: StoreView): Authorizer;

@@ -33,7 +33,7 @@ const COMMON_NAME = "2.5.4.3";
 const KEY_ID = "2.5.29.14";
 const subjectWithCommonName = (name: string) => subjectOf(new Map([[COMMON_NAME, [name]]]));
 
-/** Creates a new authority, and a server certificate for these names and addresses. `now` in milliseconds. */
+/** Creates a new authority, and a server certificate for these names and addresses. `now` is in milliseconds. */
 export function generateCertificates(
   names: readonly string[],
   addresses: readonly string[],
@@ -62,7 +62,7 @@ export const renewAuthority = (ca: KeyAndCert, now: number): KeyAndCert => ({
   cert: createAuthorityCertificate(createPrivateKey(ca.key), parseIssuer(ca), now),
 });
 
-/** A new key and certificate for the server, from an existing authority. */
+/** Issues a new key and certificate for the server, from an existing authority. */
 export function issueServerCertificate(
   ca: KeyAndCert,
   names: readonly string[],

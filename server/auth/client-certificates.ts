@@ -89,7 +89,7 @@ function verifyClientCertificate(
     purpose: CLIENT_AUTH,
     now,
   });
-  // a certificate can become valid later
+  // cache the failure only briefly, because the certificate may become valid later
   if ("fault" in verdict) return { fault: verdict.fault, authorities, from: now, until: now + FAILURE_CACHE_MS };
   const { chain } = verdict;
   const [from, until] = [
@@ -101,7 +101,10 @@ function verifyClientCertificate(
 
 const UID = "1.3.6.1.4.1.57683.2";
 
-/** The user in a certificate; undefined without a common name. Source: CommonNameUserConversion. */
+/**
+ * Extracts the user from a certificate, or returns undefined if it has no common name. Source:
+ * CommonNameUserConversion.
+ */
 function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undefined {
   const { commonName, organization } = subjectOf(attributes);
   if (commonName === "") return undefined;

@@ -2,11 +2,11 @@ import { quote } from "../../api/machinery/field.js";
 import { ApiError, forbidden } from "../errors.js";
 import { type AuthorizationAttributes, isNonResourceRequest } from "./authorizer.js";
 
-/** Error texts must not look like HTML. */
+/** HTML escapes for error messages, which must not be mistaken for markup. */
 const HTML: Readonly<Record<string, string>> = { "&": "&amp;", "<": "&lt;", ">": "&gt;" };
 export const NO_SNIFF = { "x-content-type-options": "nosniff" } as const;
 
-/** The 403 for a request that an authorizer refused. Source: apiserver responsewriters.ForbiddenStatusError. */
+/** Builds the 403 for a request that an authorizer refused. Source: apiserver responsewriters.ForbiddenStatusError. */
 export function forbiddenStatusError(a: AuthorizationAttributes, reason: string): ApiError {
   const message = forbiddenMessage(a).replace(/[&<>]/g, (c) => HTML[c]);
   const about = isNonResourceRequest(a) ? { group: "", resource: "" } : { group: a.group, resource: a.resource };

@@ -66,7 +66,7 @@ function unescaped(key: string): string {
   }
 }
 
-/** A user in Go's %#v. */
+/** Formats a user like Go's `%#v`. */
 function goUser(uid: string, groups: readonly string[], extra: UserExtra | undefined): string {
   const list = (values: readonly string[]): string =>
     values.length ? `[]string{${values.map(quote).join(", ")}}` : "[]string(nil)";
@@ -108,8 +108,8 @@ interface ImpersonatedUser {
 }
 
 /**
- * The impersonation filter of one server. As upstream, it tries the mode that last succeeded for a user first, which
- * matters because the first of several refusals is returned.
+ * Creates the impersonation filter of one server. As upstream, it tries the mode that last succeeded for a user first,
+ * which matters because the first of several refusals is returned.
  */
 export function createImpersonation(
   authorizer: Authorizer,
@@ -156,7 +156,7 @@ function authorizeImpersonation(
     name,
     ...more,
   });
-  // in the older mode, users, groups and accounts are in the legacy group
+  // legacy impersonation looks up users, groups and service accounts in the core API group
   const legacy = mode ? {} : { group: "" };
 
   const account = splitServiceAccountUsername(target.name);
@@ -256,7 +256,7 @@ function parseNodeUsername(username: string): string | undefined {
   return name && isDNS1123Subdomain(name).length === 0 ? name : undefined;
 }
 
-/** A service account's token may be bound to the node of its pod. */
+/** Whether the requestor is a service account whose token is bound to the node that `username` names. */
 function isOwnNode(requestor: UserInfo, username: string): boolean {
   const bound = requestor.extra?.[NODE_KEY];
   return (

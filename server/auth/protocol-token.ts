@@ -9,8 +9,9 @@ interface ProtocolToken {
 }
 
 /**
- * The bearer token that a browser's WebSocket sends as a protocol, because it cannot set headers. undefined: there is
- * none; "malformed": the request must be refused. Source: apiserver pkg/authentication/request/websocket.
+ * Extracts a bearer token from the WebSocket subprotocols, which browsers use because they cannot set headers. Returns
+ * undefined if there is no token, or "malformed" if the request must be rejected. Source: apiserver
+ * pkg/authentication/request/websocket.
  */
 export function protocolToken(header: string | undefined): ProtocolToken | "malformed" | undefined {
   const protocols = (header ?? "").split(",").map((protocol) => protocol.trim());

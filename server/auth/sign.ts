@@ -37,7 +37,7 @@ const KEY_USAGES: Readonly<Record<string, number>> = {
   "decipher only": 256,
 };
 
-/** In the order in which they are written. */
+/** The OIDs of extended key usages, in encoding order. */
 const EXTENDED_USAGES: readonly (readonly [usages: readonly string[], identifier: string])[] = [
   [["any"], "2.5.29.37.0"],
   [["server auth"], "1.3.6.1.5.5.7.3.1"],
@@ -59,7 +59,7 @@ export const BASIC_CONSTRAINTS = "2.5.29.19";
 const AUTHORITY_KEY_ID = "2.5.29.35";
 const NO_SUBJECT = sequence([]);
 
-/** A named bit list, which has no trailing zeros. */
+/** Encodes key usages as a DER named bit list, without trailing zeros. */
 function keyUsage(bits: number): Buffer {
   const reversed = Array.from({ length: 16 }, (_, i) => (bits >> i) & 1);
   const last = reversed.lastIndexOf(1);
@@ -67,7 +67,7 @@ function keyUsage(bits: number): Buffer {
   return bitString(Buffer.from(bytes.slice(0, last < 8 ? 1 : 2)), 7 - (last % 8));
 }
 
-/** The extensions for the usages of a certificate. */
+/** Builds the extensions for the usages of a certificate. */
 export function usagesExtensions(usages: readonly string[]): CertificateExtension[] {
   const bits = usages.reduce((all, usage) => all | (KEY_USAGES[usage] ?? 0), 0);
   const extended = EXTENDED_USAGES.filter(([names]) => names.some((name) => usages.includes(name))).map(

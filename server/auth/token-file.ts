@@ -5,8 +5,8 @@ import type { UserInfo } from "../pipeline/types.js";
 const FIELD = /(?:"((?:[^"]|"")*)"|([^",\r\n]*))(,|\r\n?|\n|$)/y;
 
 /**
- * The users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's message.
- * Source: apiserver pkg/authentication/token/tokenfile NewCSV.
+ * Parses the users in a file for `--token-auth-file`: `token,user,uid,"group1,group2"`. Throws errors with upstream's
+ * message. Source: apiserver pkg/authentication/token/tokenfile NewCSV.
  */
 export function readTokenFile(content: string | Uint8Array, file: string): Map<string, UserInfo> {
   const text = typeof content === "string" ? content : textOfFile(content, file);
@@ -22,7 +22,7 @@ export function readTokenFile(content: string | Uint8Array, file: string): Map<s
   return tokens;
 }
 
-/** Empty lines are skipped. */
+/** Parses CSV records, skipping empty lines. */
 function* parseCsvRecords(text: string, file: string): Generator<readonly string[]> {
   let record: string[] = [];
   FIELD.lastIndex = 0;

@@ -35,8 +35,8 @@ export function staticTokenAuthenticator(
 }
 
 /**
- * The text after `Bearer ` up to the next space; undefined after two spaces. Source: apiserver
- * pkg/authentication/request/bearertoken.
+ * Extracts the token from a `Bearer` header. As upstream, two spaces after the scheme mean that there is no token.
+ * Source: apiserver pkg/authentication/request/bearertoken.
  */
 export function parseBearerToken(header: string): string | undefined {
   const [scheme = "", token = ""] = header.trim().split(" ", 2);

@@ -39,7 +39,7 @@ export function registerCustomKinds(
 ): { settled(): Promise<void>; stop(): void } {
   const { kinds, store } = services;
   let work: Promise<void> = Promise.resolve();
-  // one after the other, so that each uses the current catalogue
+  // run syncs sequentially, so that each sees the current kind catalogue
   const enqueueSync = (group: string, version: string): void => {
     if (group === apiService.group || builtInPriority(group, version)) return;
     work = work.then(() => syncAPIService(services, group, version)).catch(onError);

@@ -24,8 +24,8 @@ const CONSUMER = "api-priority-and-fairness-config-consumer-v1";
 const CONDITION = 'f:status f:conditions k:{"type":"Dangling"}';
 
 /**
- * The flow schemas and priority levels of a new cluster, with the status that their controller would write. Source:
- * pkg/registry/flowcontrol/rest.
+ * Creates the flow schemas and priority levels of a new cluster, with the status that their controller would write.
+ * Source: pkg/registry/flowcontrol/rest.
  */
 export async function ensureFlowControl(services: Services): Promise<void> {
   const write = (kind: Kind, objects: Readonly<Record<string, FlowControlSpec>>): Promise<unknown>[] =>
@@ -44,7 +44,7 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 function managedFieldPaths(value: unknown, at: string, structs: readonly string[]): string[] {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return [at];
   const members = Object.entries(value).flatMap(([field, v]) => managedFieldPaths(v, `${at} f:${field}`, structs));
-  // an optional struct is owned itself, too
+  // an optional struct also gets a "." entry, which marks ownership of the struct itself
   return structs.some((field) => at.endsWith(` f:${field}`)) ? [`${at} .`, ...members] : members;
 }
 const OPTIONAL_STRUCTS = ["distinguisherMethod", "limited", "exempt", "limitResponse", "queuing"];

@@ -243,7 +243,10 @@ function resolveSchema(gvk: GroupVersionKind, expected: ExpectedType): KindSchem
   );
 }
 
-/** Kinds can be converted when they share the internal type: the same group (or its successor) and name. */
+/**
+ * Throws unless the body's kind can be converted to the expected kind. They must share an internal type, which means
+ * the same name in the same group or its successor.
+ */
 function checkConvertible(gvk: GroupVersionKind, expected: ExpectedType): void {
   const from = internalPackage(gvk.group);
   // each group once had a Scale of its own

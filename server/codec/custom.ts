@@ -50,7 +50,7 @@ export function decodeCustomText(
   return { object, strictErrors: [...duplicates, ...strictErrors] };
 }
 
-/** The object in its stored form. `kept` are parts that are canonical already. */
+/** Canonicalizes a custom object for storage. Values in `kept` are already canonical. */
 export function canonicalCustom(_schema: CustomSchema, object: ApiObject, kept: ReadonlySet<unknown>): ApiObject {
   const { metadata } = object;
   return metadata === undefined || kept.has(metadata)
@@ -58,7 +58,7 @@ export function canonicalCustom(_schema: CustomSchema, object: ApiObject, kept: 
     : { ...object, metadata: decodeMetadata(metadata).metadata };
 }
 
-/** Drops empty lists and maps of the metadata, as Go does when it writes the struct. */
+/** Decodes ObjectMeta, dropping empty lists and maps as Go's encoder does. */
 function decodeMetadata(
   input: unknown,
   path = "metadata",

@@ -80,13 +80,13 @@ export class JsonText {
       : Object.entries(this.value as Record<string, ExactJson>);
   }
 
-  /** The value as plain JSON; of duplicate keys the last one counts. */
+  /** Returns the value as plain JSON. For duplicate keys, the last value wins. */
   plain(): unknown {
     return this.keys >= 0 ? this.value : toPlainJson(this.value);
   }
 }
 
-/** The value of a free-form field. Throws DecodeError. */
+/** Parses the JSON of a free-form field. Throws DecodeError. */
 export function rawJson(text: string): unknown {
   let value: unknown;
   try {

@@ -9,11 +9,11 @@ import type { Decoded } from "./run.js";
 interface ConfigDocument {
   /** Its apiVersion and kind; "" for missing ones. */
   readonly gvk: GroupVersionKind;
-  /** Throws DecodeError; unknown and duplicate fields are in `strictErrors`. */
+  /** Decodes the document, reporting unknown and duplicate fields in `strictErrors`. Throws DecodeError. */
   decode(schema: BuiltInSchema): Decoded;
 }
 
-/** Throws DecodeError. */
+/** Parses a JSON or YAML configuration file. Throws DecodeError. */
 export async function readDocument(text: string): Promise<ConfigDocument> {
   const source = text.trimStart().startsWith("{") ? jsonSource(Buffer.from(text)) : await yamlSource(Buffer.from(text));
   const gvk = source.gvk(EMPTY_GVK);
@@ -26,7 +26,7 @@ export async function readDocument(text: string): Promise<ConfigDocument> {
   };
 }
 
-/** The error for an unknown type. Source: apimachinery runtime notRegisteredErr. */
+/** Builds the error for an unknown type. Source: apimachinery runtime notRegisteredErr. */
 export const createNotRegisteredError = (gvk: GroupVersionKind): DecodeError =>
   new DecodeError(
     `no kind ${quote(gvk.kind)} is registered for version ${quote(apiVersionText(gvk))} in scheme "pkg/runtime/scheme.go:111"`,

@@ -7,7 +7,7 @@ export { indented, stringify };
 /** A trailing space marks stored text that JSON.parse would not read exactly. Clients ignore it. */
 const INEXACT = 0x20;
 
-/** The JSON text to store. */
+/** Serializes a value for storage, adding the `INEXACT` marker if needed. */
 export function storedText(value: unknown): string {
   const { text, lossy } = jsonText(value);
   return lossy ? `${escaped(text)} ` : escaped(text);
@@ -17,7 +17,7 @@ export function storedText(value: unknown): string {
 export const isInexact = (stored: Buffer | string): boolean =>
   (typeof stored === "string" ? stored.charCodeAt(stored.length - 1) : stored[stored.length - 1]) === INEXACT;
 
-/** The stored bytes of an object, without kind and apiVersion, which depend on the request's path. */
+/** Encodes an object for storage. It omits kind and apiVersion, which depend on the request path. */
 export function encodeStored(object: object): Buffer {
   const { kind: _kind, apiVersion: _apiVersion, ...rest } = object as { kind?: unknown; apiVersion?: unknown };
   return Buffer.from(storedText(rest));
@@ -38,8 +38,8 @@ function typeMetaPrefix(apiVersion: string, kind: string): Buffer {
 }
 
 /**
- * Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. Custom objects have these fields
- * in the order of maps.
+ * Puts `{"kind":"Pod","apiVersion":"v1",` before the stored bytes of built-in kinds. It does not apply to custom
+ * objects, whose keys are all sorted.
  */
 export function withTypeMeta(bytes: Buffer, apiVersion: string, kind: string): Buffer {
   const prefix = typeMetaPrefix(apiVersion, kind);

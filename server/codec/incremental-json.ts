@@ -56,7 +56,7 @@ export class IncrementalJsonParser {
       return this.#root.value;
     } catch {
       this.#root = new ParsedValueNode();
-      // white space, nesting that is too deep for this reader, or no JSON
+      // fall back for whitespace, very deep nesting or invalid JSON
       return JSON.parse(bytes.toString());
     }
   }

@@ -35,7 +35,7 @@ export const MAX_PARSED_DEPTH = 500;
 
 const isDigit = (c: number): boolean => c >= 48 && c <= 57;
 
-/** The index of the closing quote of a string that begins at `i`. The text is valid. */
+/** Returns the index of the closing quote of a string that begins at `i`. The text is valid. */
 function endOfString(text: string, i: number): number {
   for (let at = i; ; ) {
     at = text.indexOf('"', at + 1);
@@ -46,8 +46,8 @@ function endOfString(text: string, i: number): number {
 }
 
 /**
- * Counts the keys in valid JSON text; -1 when a part of it needs `parseExactly`.
- * If the parsed value has fewer keys than the text, there are duplicates.
+ * Counts the keys in valid JSON, or returns -1 if the text needs `parseExactly`. Callers detect duplicates by comparing
+ * the count with that of the parsed value.
  */
 export function countJsonKeys(text: string): number {
   let keys = 0;
@@ -305,7 +305,7 @@ export function parsePatch(text: string): unknown {
     : parseJson(text);
 }
 
-/** The first number in a patch that is too large for a float; Go refuses it for a value of any type. */
+/** Finds the first number in a patch that is too large for a float; Go refuses it for a value of any type. */
 export function findFloatOverflow(value: unknown): string | undefined {
   if (value instanceof NumberText) return Number.isFinite(value.value) ? undefined : value.text;
   if (typeof value !== "object" || value === null || value instanceof RawText) return undefined;
@@ -350,7 +350,7 @@ function tooDeep(text: string): boolean {
 
 const INT64 = 2n ** 63n;
 
-/** A number as Go's `interface{}` holds it: an exact int64 if it is one, otherwise a float. */
+/** Converts a number as Go does for `interface{}`: to an exact int64 if possible, otherwise to a float. */
 function toGoNumber({ value, whole }: NumberText): number | bigint {
   return whole === undefined || Number.isSafeInteger(value) || whole < -INT64 || whole >= INT64 ? value : whole;
 }
@@ -370,7 +370,7 @@ export function toPlainJson(value: ExactJson, keep?: (number: NumberText) => boo
   return out;
 }
 
-/** The number of keys at all levels of a value. */
+/** Returns the number of keys at all levels of a value. */
 export function countKeysDeep(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
   let count = 0;
@@ -405,5 +405,5 @@ export function duplicateFields(text: string, value?: unknown): string[] {
   return [...found].slice(0, MAX_STRICT_ERRORS);
 }
 
-/** Go collects no more errors than this. */
+/** Go's limit on the number of strict decoding errors. */
 const MAX_STRICT_ERRORS = 100;

@@ -28,7 +28,7 @@ function attempt<T>(read: () => T): () => T {
   }
 }
 
-/** The parsed patch. Throws DecodeError. */
+/** Parses a patch body. Throws DecodeError. */
 export const parsePatchBody = memoizeByBody((text) => parsePatch(text));
 
 /** The duplicate fields of a patch. Throws DecodeError. */

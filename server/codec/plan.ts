@@ -156,8 +156,8 @@ export function structDecoder(name: string): Decoder {
 }
 
 /**
- * Empty lists and maps stay until the object is stored, because defaults, validation, errors and field managers
- * distinguish them from missing ones. Storage drops them, unless it `keepsEmpty`.
+ * Compiles a type's decoder. Empty lists and maps are preserved, because defaulting, validation, errors and field
+ * managers distinguish them from missing values. They are dropped when storing, unless `keepsEmpty` is set.
  */
 function compileDecoder(type: TypeRef, keepsEmpty: boolean): Decoder {
   switch (type.k) {
@@ -309,7 +309,10 @@ function ascending(keys: readonly string[]): boolean {
   return true;
 }
 
-/** Go sorts map keys by bytes; the order of UTF-16 differs only for surrogates, which do not occur in real keys. */
+/**
+ * Compares map keys. Go sorts by bytes, which differs from this UTF-16 order only for surrogates, and real keys have
+ * none.
+ */
 export const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 function countKeys(value: unknown): void {

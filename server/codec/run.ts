@@ -11,7 +11,7 @@ export interface Decoded {
   readonly strictErrors: readonly string[];
 }
 
-/** Decodes slowly and records all errors. `path` is that of the value. */
+/** Decodes with error tracking, which is slower. `path` is the value's field path. */
 export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""): Decoded {
   const tracker = new DecodeTracker();
   tracker.path = path;
@@ -20,7 +20,7 @@ export function decodeWithErrors(decoder: Decoder, value: ExactJson, path = ""):
   return { object: (object ?? decoder({}, undefined)) as ApiObject, strictErrors: tracker.strict };
 }
 
-/** Decodes in fast mode; undefined when a tracked run is needed. */
+/** Decodes in fast mode. Returns undefined if the caller must retry with error tracking. */
 export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean): unknown {
   fastDecodeState.counting = counting;
   fastDecodeState.keys = 0;

@@ -13,7 +13,7 @@ export class InvalidSpecialValue {
   constructor(readonly reason: string | TypeMismatch) {}
 }
 
-/** Go's name for the JSON type of a value; numbers with their text where Go prints it. */
+/** Returns Go's name for a value's JSON type. `withNumber` appends a number's literal, as some Go errors do. */
 export function jsonTypeName(value: unknown, withNumber = false): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
@@ -63,7 +63,7 @@ export function sortedDeep(value: unknown): unknown {
   return out;
 }
 
-/** The value of an own property, because keys may have any name: inherited ones such as "constructor" do not count. */
+/** Reads an own property, so that user-supplied keys such as "constructor" do not match inherited properties. */
 export function getOwnValue(object: Readonly<Record<string, unknown>> | undefined, key: string): unknown {
   const value = object?.[key];
   return value === undefined || Object.hasOwn(object as object, key) ? value : undefined;
@@ -76,7 +76,7 @@ function isPlain(value: ExactJson): boolean {
   return Array.isArray(value) ? value.every(isPlain) : Object.values(value).every(isPlain);
 }
 
-/** The unchanged value of a free-form field. */
+/** Decodes a free-form field losslessly. */
 const decodeRaw = (value: ExactJson): unknown =>
   isPlain(value) ? value : value instanceof RawText ? value : new RawText(stringifyLossless(value));
 
@@ -112,7 +112,7 @@ export const READERS: Readonly<Record<Exclude<GoSpecial, `JSONSchemaProps${strin
   JSON: (value) => sortedDeep(toPlainJson(value)),
 };
 
-/** The written form of an unset value. */
+/** The serialized zero value of each special type. */
 export const SPECIAL_ZERO: Readonly<Record<GoSpecial, unknown>> = {
   Time: null,
   MicroTime: null,

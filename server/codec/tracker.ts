@@ -20,7 +20,7 @@ export class TypeMismatchError extends DecodeError {
   }
 }
 
-/** Go collects no more errors than this. */
+/** Go's limit on the number of strict decoding errors. */
 const MAX_STRICT = 100;
 
 /**

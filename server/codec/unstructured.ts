@@ -34,7 +34,7 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
   return { object: decodeLoosely(schema, converted), strictErrors: unknown.sort((a, b) => (a < b ? -1 : 1)) };
 }
 
-/** Go's kind of an untyped value. */
+/** Returns go's kind of an untyped value. */
 function kindOf(value: unknown): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
@@ -44,7 +44,7 @@ function kindOf(value: unknown): string {
   return Array.isArray(value) || (value instanceof RawText && value.isArray) ? "slice" : "map";
 }
 
-/** A number as Go holds it: an int64 as a bigint, a float as a number. */
+/** Converts a number to a bigint if it is an int64, otherwise to a float. */
 const toInt64OrFloat = ({ whole: exact, value }: NumberText): bigint | number =>
   exact !== undefined && BigInt.asIntN(64, exact) === exact ? exact : value;
 
@@ -96,10 +96,10 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
 
 const BITS: Readonly<Record<string, number>> = { int32: 32, int64: 64, uint32: 32, uint8: 8 };
 
-/** Go's conversion of an integer to a smaller type drops the upper bits. */
+/** Truncates an integer to a Go type by dropping the upper bits, as Go's conversions do. */
 function truncateInteger(value: number | bigint, type: string): number | bigint {
   const bits = BITS[type];
-  // a float beyond int64 becomes the smallest one
+  // a float outside the int64 range becomes the minimum int64
   const all = typeof value === "number" && Math.abs(value) >= 2 ** 63 ? -(2n ** 63n) : BigInt(value);
   const kept = type.startsWith("u") ? BigInt.asUintN(bits, all) : BigInt.asIntN(bits, all);
   return Number.isSafeInteger(Number(kept)) ? Number(kept) : kept;

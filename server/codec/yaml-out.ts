@@ -305,7 +305,7 @@ function plainText(value: unknown): string {
 const isLetter = (c: string): boolean => /\p{L}/u.test(c);
 const isDigit = (c: string | undefined): boolean => c !== undefined && /\p{Nd}/u.test(c);
 
-/** The natural order of keys: runs of digits by their value, letters after all other characters. */
+/** Compares keys in natural order: digit runs compare numerically, and letters sort after other characters. */
 export function compareNaturally(a: string, b: string): number {
   const x = [...a];
   const y = [...b];
@@ -335,7 +335,7 @@ export function compareNaturally(a: string, b: string): number {
   return x.length - y.length;
 }
 
-/** A value of JSON.parse or parseExactly as a YAML document. */
+/** Serializes a parsed JSON value as a YAML document. */
 export function emitYaml(value: unknown): string {
   const emitter = new Emitter();
   emitter.node(value, { indent: -2 });

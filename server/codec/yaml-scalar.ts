@@ -5,7 +5,7 @@ for (const w of ["y", "Y", "yes", "Yes", "YES", "true", "True", "TRUE", "on", "O
 for (const w of ["n", "N", "no", "No", "NO", "false", "False", "FALSE", "off", "Off", "OFF"]) WORDS.set(w, false);
 for (const w of ["", "~", "null", "Null", "NULL"]) WORDS.set(w, null);
 
-/** The boolean or null that a word means; undefined for other words. */
+/** Parses a YAML boolean or null keyword. Returns undefined for other strings. */
 export const parseKeyword = (text: string): boolean | null | undefined => WORDS.get(text);
 
 const INT64 = 2n ** 63n;
@@ -60,7 +60,7 @@ export function needsQuoting(text: string): boolean {
   return text.includes(":") && /^[-+]?[0-9][0-9_]*(?::[0-5]?[0-9])+(?:\.[0-9_]*)?$/.test(text);
 }
 
-/** A float as strconv.FormatFloat(f, 'g', -1, 64) prints it. */
+/** Formats a float like strconv.FormatFloat(f, 'g', -1, 64). */
 export function goFloat(value: number): string {
   if (value === 0) return Object.is(value, -0) ? "-0" : "0";
   const [mantissa = "", exponent = "0"] = value.toExponential().split("e");

@@ -64,7 +64,7 @@ function hasRaw(value: unknown): boolean {
   return items.some(hasRaw);
 }
 
-/** JSON text as YAML text. Values that are nested too deep stay JSON, which is valid YAML. */
+/** Converts JSON to YAML. Values that are nested too deep stay JSON, which is valid YAML. */
 export function jsonToYaml(json: string): string {
   const value = countJsonKeys(json) < 0 ? parseExactly(json) : (JSON.parse(json) as ExactJson);
   return hasRaw(value) ? `${json}\n` : emitYaml(value);

@@ -23,7 +23,7 @@ const stripBrackets = (host: string): string => host.replace(/^\[|\]$/g, "");
 const hostPort = ({ host, port }: { readonly host: string; readonly port: number }): string =>
   `${host.includes(":") ? `[${host}]` : host}:${port}`;
 
-/** The proxy's address in errors, without the password. */
+/** Formats a proxy's address for error messages, omitting credentials. */
 const proxyText = ({ protocol, host }: URL): string => `${protocol}//${host}`;
 
 /**
@@ -33,7 +33,7 @@ const proxyText = ({ protocol, host }: URL): string => `${protocol}//${host}`;
 export const isForwarded = (proxy: URL | undefined, { protocol }: Pick<EgressTarget, "protocol">): boolean =>
   proxy !== undefined && protocol === "http:" && !isSocks(proxy);
 
-/** The header that authenticates mockube to a proxy. */
+/** Builds the header that authenticates mockube to a proxy. */
 export function proxyHeaders({ username, password }: URL): { "proxy-authorization"?: string } {
   if (username === "" && password === "") return {};
   return {

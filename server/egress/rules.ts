@@ -78,6 +78,6 @@ const parseHostAddress = (host: string): ParsedIP | undefined => {
 const isLoopback = ({ bytes, is4 }: ParsedIP): boolean =>
   is4 ? bytes[12] === 127 : bytes.every((byte, i) => byte === (i === 15 ? 1 : 0));
 
-/** Names in other scripts are compared in their DNS form. */
+/** Converts an internationalized host name to Punycode for comparison. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: all of ASCII is meant
 const ascii = (name: string): string => (/^[\x00-\x7f]*$/.test(name) ? name : domainToASCII(name) || name);

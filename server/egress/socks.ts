@@ -42,7 +42,7 @@ export async function socksHandshake(
   const [replyVersion, status = 0, , kind = 0] = await reader.take(4);
   check(replyVersion);
   if (status !== 0) throw new Error(`unknown error ${REPLY_ERRORS[status - 1] ?? `unknown code: ${status}`}`);
-  // the address and port from which the proxy connects
+  // skip the proxy's bound address and port
   const sizes: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
   const size = kind === NAME ? (await reader.take(1))[0] : sizes[kind];
   if (size === undefined) throw new Error(`unknown address type ${kind}`);

@@ -22,7 +22,7 @@ export const invalidFault = (what: string): Error => badRequest(what);
 export const oneOf = (list: readonly string[]): string =>
   list.length > 1 ? `${list.slice(0, -1).join(", ")} or ${list.at(-1)}` : (list[0] ?? "");
 
-/** The options that are set. Throws for an unknown one. */
+/** Throws for an unknown option name. Returns the options without undefined values. */
 export function checkOptionNames(options: object, allowed: readonly string[]): Readonly<Record<string, unknown>> {
   const input = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
   for (const name of Object.keys(input))

@@ -40,7 +40,7 @@ const REASONS: Readonly<Record<number, string>> = {
   504: "Timeout",
 };
 
-/** The error for the client. */
+/** Builds the error for the client. */
 export function createFaultError(
   { error: code, reason, message, retryAfter }: ErrorFault,
   request: Selectable,

@@ -59,7 +59,7 @@ export class Faults<Target, Effect> {
     return entry;
   }
 
-  /** Returns false when there is no such fault, or it was removed before. */
+  /** Removes a fault, and returns whether it existed. */
   remove(id: string): boolean {
     const entry = this.entries.get(id);
     if (entry && !isExhausted(entry)) this.active--;

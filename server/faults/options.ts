@@ -177,7 +177,7 @@ export function withoutUnits<F extends object>(fault: F): F {
   return options as F;
 }
 
-/** Throws a 400 with the error and the allowed values. */
+/** Validates a request fault. Throws a 400 that lists the allowed values. */
 export function checkFault(fault: RequestFault, resources: ServedKinds): void {
   const options = checkOptionNames(fault, ALL_OPTIONS);
   const effects = typesOf(fault);
@@ -208,7 +208,7 @@ export function checkFault(fault: RequestFault, resources: ServedKinds): void {
     if (!possible.includes(verb)) throw invalidFault(`this fault can hit ${oneOf(possible)}, and not ${verb}`);
 }
 
-/** Returns milliseconds. */
+/** Parses a delay into milliseconds. Throws a 400 if it is invalid. */
 export function parseDelay(delay: number | string): number {
   let ms = Number.NaN;
   try {
@@ -221,7 +221,7 @@ export function parseDelay(delay: number | string): number {
   return ms;
 }
 
-/** The types that a fault has: one, and possibly `delay`. */
+/** Returns the types that a fault has: one, and possibly `delay`. */
 export const typesOf = (fault: RequestFault): FaultTypeName[] =>
   REQUEST_FAULT_TYPES.filter((name) => fault[name] !== undefined);
 
@@ -231,6 +231,9 @@ function possibleVerbs(fault: RequestFault): readonly RequestVerb[] {
   return fault.committed ? WRITES : VERBS;
 }
 
-/** The verbs that are hit by default. A conflict is possible only for verbs that change an object. */
+/**
+ * Returns the verbs that a fault applies to. By default, a 409 applies only to updates and patches, because only they
+ * can conflict.
+ */
 export const defaultVerbs = (fault: RequestFault): RequestSelection["verb"] =>
   fault.verb ?? (fault.error === 409 && fault.message === undefined ? ["update", "patch"] : possibleVerbs(fault));

@@ -71,7 +71,10 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
   ...[...views, ...connect].map(({ name }) => name),
 ];
 
-/** The built-in kind that the fault's author probably meant. Undefined if it may be a kind that is defined later. */
+/**
+ * Suggests the built-in kind that a misspelt name refers to. Returns undefined if the name could be a custom kind that
+ * is defined later.
+ */
 function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
   const own = all.filter(({ schema }) => schema.builtIn);
   const [first, qualifier] = splitGroup(word.toLowerCase());

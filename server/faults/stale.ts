@@ -13,8 +13,8 @@ interface StaleStore extends Store {
 }
 
 /**
- * A store whose reads and watches stay at a revision, or at the oldest one that is available. Writes go to the current
- * state.
+ * Creates a store whose reads and watches stay at a revision, or at the oldest one that is available. Writes go to the
+ * current state.
  */
 export function createStaleStore(store: Store, revision: number): StaleStore {
   const waiting = new Set<() => void>();

@@ -41,7 +41,7 @@ interface FlowObject<S> {
   readonly spec: S;
 }
 
-/** The objects of a kind. Mandatory ones are included even if they are not stored. */
+/** Decodes the stored objects of a kind, and adds any missing mandatory objects. */
 function objectsOf<S>(
   entries: readonly KeyValue[],
   kind: Kind<ApiObject & { spec: S }>,
@@ -93,7 +93,7 @@ function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[])
   return { schemas: sorted, levels, idle: computeSeats(levels, new Map()) };
 }
 
-/** Cached by the first entry, so that forks with unchanged entries share the result. */
+/** Caches compiled configurations by their first store entry, so that forks with unchanged entries share them. */
 const configCache = new WeakMap<KeyValue, { readonly entries: readonly KeyValue[]; readonly config: FlowConfig }>();
 
 export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly KeyValue[]): FlowConfig {

@@ -42,7 +42,10 @@ export class FlowControl {
     private readonly clock: StreamClock,
   ) {}
 
-  /** The flow schema of a request. `getAttributes` is called only if needed: most schemas match all requests of a user. */
+  /**
+   * Finds the flow schema of a request. `getAttributes` is called only if needed: most schemas match all requests of a
+   * user.
+   */
   classify(user: UserInfo, getAttributes: () => AuthorizationAttributes): FlowSchemaConfig {
     const { schemas } = this.config;
     for (const { schema, rule } of this.rulesFor(user, schemas))
@@ -60,7 +63,7 @@ export class FlowControl {
     return level;
   }
 
-  /** All levels by name, including deleted ones that still have requests. */
+  /** Returns all levels by name, including deleted ones that still have requests. */
   get all(): readonly PriorityLevel[] {
     for (const level of this.config.levels.values()) this.getLevel(level);
     return [...this.levels.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -75,7 +78,7 @@ export class FlowControl {
     return this.config.levels.has(name);
   }
 
-  /** The rules that can match a user's requests, in order. They are cached until flow schemas change. */
+  /** Returns the rules that can match a user's requests, in order. They are cached until flow schemas change. */
   private rulesFor(user: UserInfo, schemas: readonly FlowSchemaConfig[]): readonly FlowCandidate[] {
     const { name, groups } = user;
     const cached = this.users.get(name);

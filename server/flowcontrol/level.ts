@@ -101,7 +101,7 @@ export class PriorityLevel {
     return this.limit;
   }
 
-  /** The number of waiting requests by flow schema; `executing` has those with a seat. */
+  /** The number of queued requests per flow schema. */
   get inQueue(): ReadonlyMap<string, number> {
     return bySchema(this.allocatedQueues.flatMap(({ waiting }) => waiting));
   }

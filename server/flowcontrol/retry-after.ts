@@ -19,7 +19,7 @@ export class RetryAfter {
     if (isNew) this.adjust(second);
   }
 
-  /** Doubles the time after many refusals, and reduces it by a second after few. */
+  /** Doubles the retry delay after many rejections, and reduces it by a second after few. */
   private adjust(second: number): void {
     let recent = 0;
     for (const [at, count] of this.rejectionsBySecond) {

@@ -19,7 +19,7 @@ export interface FlowRule extends PolicyRulesWithSubjects {
   readonly isForAll: boolean;
 }
 
-/** Validation ensures that a wildcard is the only item. */
+/** Whether a list is `["*"]`. Validation forbids combining a wildcard with other items. */
 const isWildcard = (list: readonly string[] | null | undefined): boolean => list?.length === 1 && list[0] === "*";
 const has = (list: readonly string[] | null | undefined, value: string): boolean =>
   isWildcard(list) || list?.includes(value) === true;

@@ -18,7 +18,7 @@ export interface SeatBounds {
 
 /** The seats that a level needed recently. */
 export interface SeatDemand {
-  /** The maximum at one time. */
+  /** The highest number of seats needed at once. */
   readonly peak: number;
   /** An average that falls slowly. */
   readonly smoothed: number;

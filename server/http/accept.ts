@@ -41,7 +41,7 @@ export function parseAccept(header: string): AcceptClause[] {
  * Source: go-restful Route.matchesAccept.
  */
 export function routeAccepts(header: string | undefined, produces: readonly string[]): boolean {
-  // client-go accepts all types after its favourite
+  // fast path for client-go, whose Accept header ends with a wildcard
   if (!header || header.endsWith(", */*")) return true;
   return header.split(",").some((part) => {
     const type = trim(part.split(";")[0] ?? "");

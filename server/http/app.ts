@@ -77,7 +77,7 @@ export interface AppOptions {
 export const HTTP_SERVER_OPTIONS = { maxHeaderSize: MAX_REQUEST_HEADER_BYTES };
 export const KEEP_ALIVE_MS = 180_000;
 const NO_QUERY = {};
-/** The route has no schema. Without this replacement, Fastify would load its schema compilers anyway. */
+/** A stub for Fastify's schema compilers, which would otherwise be loaded even though no route has a schema. */
 const noSchemas = (): never => {
   throw new Error("a route has a schema, and nothing that compiles it");
 };
@@ -328,7 +328,7 @@ async function routeRequest(
   return faults?.isEmpty === false ? serveWithFaults(faults, server, apiRequest, run) : run(server);
 }
 
-/** The stored entry of the object that a path names. */
+/** Finds the stored entry of the object that a path names. */
 function findStoredEntry(
   { kinds, store }: Services,
   { group, version, resource, namespace, name }: ResourcePath,

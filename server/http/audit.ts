@@ -24,11 +24,11 @@ declare module "fastify" {
   }
 }
 
-/** The client may supply the audit ID. Source: endpoints/filters audit_init.go. */
+/** Returns the client-supplied audit ID, or generates one. Source: endpoints/filters audit_init.go. */
 export const auditId = ({ headers }: FastifyRequest): string =>
   (headers["audit-id"] as string | undefined) || randomUUID();
 
-/** Node reads the bytes of headers as Latin 1. */
+/** Re-decodes a header as UTF-8, because Node decodes headers as Latin-1. */
 const utf8 = (header: string): string =>
   /[\x80-\xff]/.test(header) ? Buffer.from(header, "latin1").toString("utf8") : header;
 

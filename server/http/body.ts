@@ -91,7 +91,7 @@ export async function decodeBody(
   return object;
 }
 
-/** The options in the body of a DELETE, undefined without one. */
+/** Decodes the DeleteOptions in a request body. Returns undefined if the body is empty. */
 export async function decodeDeleteOptions(request: FastifyRequest): Promise<Record<string, unknown> | undefined> {
   const bytes = bodyBytes(request);
   if (bytes.length === 0) return undefined;

@@ -12,7 +12,10 @@ export const acceptsGzip = (header: string | string[] | undefined): boolean =>
     .split(",")
     .some((token) => token.trim() === "gzip");
 
-/** Level 1, the fastest, as upstream. It runs in Node's thread pool, so the event loop can serve other requests. */
+/**
+ * Gzips at level 1, the fastest, as upstream does. Compression runs in Node's thread pool, so it does not block other
+ * requests.
+ */
 export const compress = (bytes: Buffer): Promise<Buffer> =>
   new Promise((resolve, reject) =>
     gzip(bytes, { level: 1, chunkSize: Math.max(64 * 1024, bytes.length >> 2) }, (error, compressed) =>

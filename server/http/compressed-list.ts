@@ -18,13 +18,13 @@ export interface ListParts extends ListFrame {
   item(entry: KeyValue): Buffer;
 }
 
-/** The items' bytes with the separators. */
+/** Encodes list items, interleaved with separators. */
 const encodeItems = ({ separator, item }: ListParts, entries: readonly KeyValue[]): Buffer[] =>
   separator.length === 0
     ? entries.map(item)
     : entries.flatMap((entry, i) => (i > 0 ? [separator, item(entry)] : [item(entry)]));
 
-/** The whole list, uncompressed. */
+/** Encodes a list into one uncompressed buffer. */
 export const joinList = (list: ListParts): Buffer =>
   Buffer.concat([list.head, ...encodeItems(list, list.entries), list.tail]);
 
@@ -84,7 +84,7 @@ function endsGroup({ key }: KeyValue): boolean {
   return ((hash ^ (hash >>> 16)) & MASK) === 0;
 }
 
-/** The list as one gzip stream. */
+/** Compresses a list into a single gzip stream. */
 export async function compressList(list: ListParts): Promise<Buffer> {
   const pending: Promise<GzipPart>[] = [];
   const { entries } = list;

@@ -3,8 +3,8 @@ import type { BuiltInSchema } from "../../api/kinds/schema/schema.js";
 import { booleanParameter } from "./query.js";
 
 /**
- * The options of a connection, such as PodExecOptions: each field is a query parameter, except for `path`, which is the
- * path after the subresource. Source: handlers.getRequestOptions.
+ * Parses the options of a connection, such as PodExecOptions: each field is a query parameter, except for `path`, which
+ * is the path after the subresource. Source: handlers.getRequestOptions.
  */
 export function connectOptions({ name }: BuiltInSchema, query: URLSearchParams, path: string): Record<string, unknown> {
   const options: Record<string, unknown> = {};

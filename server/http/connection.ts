@@ -14,8 +14,7 @@ export function handleClientError(error: Error, socket: Socket): void {
   const { code } = error as { code?: string };
   // each further piece of data causes this error again
   if (code === "ECONNRESET" || socket.destroyed || socket.writableEnded) return;
-  // Clients open connections that they may never use. They would take any data on such a connection for the response to
-  // their next request.
+  // Close idle connections silently. A client would mistake an error message for the response to its next request.
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
     socket.destroy();
     return;
@@ -46,8 +45,8 @@ const leaveRunning = (): void => {};
 
 /**
  * Keeps the HTTP parser running while a response is being sent. Node would pause it, but a paused TLS socket still
- * delivers decrypted data, which a paused parser refuses with a 400 (HPE_PAUSED). `opened`: the event after which HTTP
- * uses the connection.
+ * delivers decrypted data, which a paused parser refuses with a 400 (HPE_PAUSED). `opened` names the event after which
+ * HTTP uses the connection.
  */
 export function keepParsing(server: Server, opened: "secureConnection" | "connection" = "secureConnection"): void {
   server.on(opened, (socket: { parser?: { pause?: () => void } }) => {

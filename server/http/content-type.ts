@@ -1,6 +1,6 @@
 import type { FastifyRequest } from "fastify";
 
-/** The Content-Type header as the client sent it; "" without one. */
+/** Returns the Content-Type header as the client sent it; "" without one. */
 export const getContentType = ({ headers }: FastifyRequest): string => headers["content-type"] ?? "";
 
 const TOKEN = "[!#$%&'*+\\-.^_`|~0-9A-Za-z]+";
@@ -8,7 +8,8 @@ const TYPE = new RegExp(`^${TOKEN}(?:/${TOKEN})?$`);
 const PARAMETER = new RegExp(`^\\s*;\\s*(${TOKEN})\\s*=\\s*(?:${TOKEN}|"(?:[^"\\\\]|\\\\.)*")`);
 
 /**
- * The media type in a Content-Type header, in lower case; undefined when it is invalid. Source: mime.ParseMediaType.
+ * Parses a Content-Type header into a lowercase media type. Returns undefined if the header is invalid. Source:
+ * mime.ParseMediaType.
  */
 export function parseMediaType(header: string): string | undefined {
   const [base = ""] = header.split(";");

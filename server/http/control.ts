@@ -50,7 +50,7 @@ export async function serveControl(routes: ControlRoutes, call: NonResourceReque
   throw unknownResource();
 }
 
-/** A required argument. Throws a 400 when it is missing. */
+/** Returns a query parameter, or throws a 400 if it is missing. */
 export function requiredParameter(query: URLSearchParams, name: string): string {
   const value = query.get(name);
   if (!value) throw badRequest(`parameter ${name} is required`);

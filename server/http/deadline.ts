@@ -19,7 +19,7 @@ const TIMEOUT_STATUS = {
   code: 504,
 } as unknown as Status;
 
-/** Expects the `timeout` parameter to be validated already. 0 selects the default. */
+/** Computes a request's deadline from its already validated `timeout` parameter. 0 selects the default. */
 export function getRequestDeadline(query: URLSearchParams): RequestDeadline {
   const input = query.get("timeout");
   const ms = (input && parseDuration(input)) || Number.POSITIVE_INFINITY;

@@ -30,7 +30,7 @@ const sortByResource = (kinds: readonly Kind[]): Kind[] =>
   [...kinds].sort((a, b) => (a.resource < b.resource ? -1 : 1));
 const verbsOf = (kind: Kind): readonly string[] => kind.verbs ?? ALL_VERBS;
 
-/** A hash of the storage version, which aggregators compare. Source: discovery.StorageVersionHash. */
+/** Computes a hash of the storage version, which aggregators compare. Source: discovery.StorageVersionHash. */
 const storageVersionHash = (kind: Kind): string => {
   const { group, version, storageVersion = version, kind: name } = storedKind(kind);
   return createHash("sha256").update(`${group}/${storageVersion}/${name}`).digest().subarray(0, 8).toString("base64");

@@ -65,7 +65,7 @@ function findHandler(call: ResourceCall): ResourceHandler {
   return view ? HANDLERS[checkVerb(call, verb, view.verbs)] : connectObject;
 }
 
-/** A collection of all namespaces can only be read. */
+/** Resolves the verb of a collection request. Writes across all namespaces are rejected. */
 function findCollectionVerb(call: ResourceCall): Verb {
   const { kind, path, routing } = call;
   const verb = checkVerb(call, routing.collectionVerb(call.method), kind.verbs);
@@ -74,7 +74,7 @@ function findCollectionVerb(call: ResourceCall): Verb {
   return verb;
 }
 
-/** The verb, if it is one of `verbs`. Throws 405 otherwise. */
+/** Returns the verb if it is supported, and throws a 405 otherwise. */
 function checkVerb(call: ResourceCall, verb: Verb | undefined, verbs: readonly Verb[] = ALL_VERBS): Verb {
   if (!verb || !verbs.includes(verb)) throw call.routing.methodError(call);
   return verb;

@@ -73,7 +73,10 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
   warn: () => {},
 };
 
-/** The name in the body of a create. The object is audited here, because a fault may keep the handler from running. */
+/**
+ * Reads the object's name from the body of a create request. The object is audited here, because a fault may keep the
+ * handler from running.
+ */
 async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
   try {
     return (
@@ -85,7 +88,7 @@ async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
   }
 }
 
-/** The attributes of a request that faults are matched against. */
+/** Builds the attributes of a request that faults are matched against. */
 export function getFaultTarget({ user, path, query, request }: ResourceRequest): FaultTarget {
   const attributes = getAuthorizerAttributes(
     user,
@@ -197,7 +200,7 @@ async function bufferResponse(
   };
 }
 
-/** Returns false if the client disconnects first. The request is then cancelled, as upstream. */
+/** Delays a request. Returns false if the client disconnects first. The request is then cancelled, as upstream. */
 async function pause(clock: StreamClock, ms: number, { raw }: FastifyReply): Promise<boolean> {
   if (raw.destroyed) return false;
   return new Promise((resolve) => {

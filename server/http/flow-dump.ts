@@ -18,7 +18,7 @@ const REQUESTS =
   "PriorityLevelName FlowSchemaName QueueIndex RequestIndexInQueue FlowDistingsher ArriveTime InitialSeats FinalSeats AdditionalLatency StartTime";
 const DETAILS = "UserName Verb APIPath Namespace Name APIVersion Resource SubResource";
 
-/** The layout of Go's tabwriter. */
+/** Aligns rows in columns, like Go's tabwriter. */
 function formatTable(rows: readonly DumpRow[]): string {
   const cells = rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? `${cell},` : String(cell))));
   const widths = (cells[0] ?? []).map((_, at) => Math.max(8, ...cells.map((row) => row[at].length + 1)));

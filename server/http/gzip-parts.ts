@@ -37,7 +37,7 @@ export function storedPart(bytes: Buffer, last = false): GzipPart {
 /** The gzip header: magic number, deflate, no flags, no mtime, fastest compression, unknown OS. */
 const HEADER = Buffer.from([0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 4, 255]);
 
-/** The stream of these parts; the last of them must be `storedPart(…, true)`. */
+/** Joins parts into a gzip stream. The last part must be `storedPart(…, true)`. */
 export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
   let crc = 0;
   let length = 0;
@@ -54,7 +54,7 @@ export function joinGzipParts(parts: readonly GzipPart[]): Buffer {
 /** The polynomial of CRC-32, bits reversed. */
 const POLYNOMIAL = 0xedb88320;
 
-/** The product of two polynomials over GF(2), modulo the CRC's. */
+/** Computes the product of two polynomials over GF(2), modulo the CRC's. */
 function multiply(a: number, b: number): number {
   let product = 0;
   let factor = b;

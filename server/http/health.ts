@@ -46,20 +46,20 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
   readyz: ["ping", "log", "etcd", "etcd-readiness", "informer-sync", ...COMMON, "shutdown"],
 };
 
-/** Hooks for the objects that a cluster creates at its start; until then these checks fail. */
+/** The post-start hooks whose checks fail until the cluster has created its default objects. */
 const BOOTSTRAP_HOOKS = new Set(
   ["rbac/bootstrap-roles", "scheduling/bootstrap-system-priority-classes", "bootstrap-controller"].map(
     (name) => `poststarthook/${name}`,
   ),
 );
 
-/** All paths of the checks, for the list at `/`. */
+/** Returns all paths of the checks, for the list at `/`. */
 export const healthPaths = (): string[] =>
   Object.entries(CHECKS).flatMap(([type, names]) => [`/${type}`, ...names.map((name) => `/${type}/${name}`)]);
 
 /** The health of one server. */
 export class ServerHealth {
-  /** Results by `name type`, with the number of each. */
+  /** Each check's latest result and counters, keyed by check name and endpoint. */
   private readonly results = new Map<string, { last: boolean; success: number; error: number }>();
 
   constructor(
@@ -114,7 +114,7 @@ export class ServerHealth {
     this.results.set(key, result);
   }
 
-  /** `/metrics/slis`; DELETE resets the counts. Source: component-base metrics/prometheus/slis. */
+  /** Serves `/metrics/slis`. A DELETE request resets the counters. Source: component-base metrics/prometheus/slis. */
   metrics({ request, reply }: NonResourceRequest): void {
     if (request.method === "DELETE") {
       this.results.clear();

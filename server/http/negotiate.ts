@@ -79,7 +79,7 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
   return accepted;
 }
 
-/** The first supported type that a clause matches. */
+/** Returns the supported media types that an Accept clause matches. */
 function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
   if (type === "*" && subtype === "*") return MEDIA;
   return MEDIA.filter((media) => {
@@ -112,9 +112,8 @@ function find(
 }
 
 /**
- * The form of the aggregated discovery document that a client prefers; undefined when it prefers the plain document or
- * an unknown form. v2beta1 no longer exists (AggregatedDiscoveryRemoveBetaType). Source: apiserver
- * pkg/endpoints/discovery/aggregated WrappedHandler.
+ * Negotiates the media type for aggregated discovery. Returns undefined unless the client accepts v2, because v2beta1
+ * was removed (AggregatedDiscoveryRemoveBetaType). Source: apiserver pkg/endpoints/discovery/aggregated WrappedHandler.
  */
 export function negotiateAggregated(header: string | undefined): NegotiatedMediaType | undefined {
   if (!header?.includes("APIGroupDiscoveryList")) return undefined;

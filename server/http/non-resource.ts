@@ -201,7 +201,7 @@ async function serveDiscovery(
   return sendValue(reply, resourceList(group.name, version, own), negotiate(accept, { transforms: false }));
 }
 
-/** The resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
+/** Fetches the resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
 async function discoverAggregated(
   aggregator: Aggregator,
   kinds: KindCatalogue,
@@ -221,8 +221,8 @@ async function discoverAggregated(
 }
 
 /**
- * The ETag is the hash of the JSON that Go would write, for every form of the response. Source: apiserver
- * pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
+ * Sends an aggregated discovery document. Its ETag is the hash of Go's JSON encoding, whatever the response's media
+ * type. Source: apiserver pkg/endpoints/discovery/aggregated ServeHTTPWithETag.
  */
 async function sendAggregated(
   { request, reply }: NonResourceRequest,

@@ -24,7 +24,7 @@ const isLongRunning = (parsed: ParsedPath, pathname: string): boolean =>
 const DEADLINE_MS = 60_000;
 
 /**
- * A client waits in a queue for at most a quarter of its timeout. `timeout` is valid already. Source:
+ * Returns the maximum queue wait, which is a quarter of the request's already validated timeout. Source:
  * getRequestWaitContext.
  */
 function maxQueueWaitMs(query: URLSearchParams): number {
@@ -55,7 +55,7 @@ class PrioritizedRequest {
     private readonly apiRequest: ApiRequest,
   ) {}
 
-  /** Throws TooManyRequests. */
+  /** Acquires a seat, queuing if necessary. Throws TooManyRequests. */
   acquireSeat(): Promise<FlowSeat> {
     const { reply, query } = this.apiRequest;
     this.seat ??= this.level.take(this.flow, maxQueueWaitMs(query), (giveUp) => reply.raw.once("close", giveUp));

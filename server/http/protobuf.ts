@@ -7,7 +7,7 @@ import type { MediaType } from "./negotiate.js";
  */
 export type ProtobufResponseEncoder = typeof import("../codec/protobuf/response.js");
 
-/** The encoder, if the client gets its response in protobuf. */
+/** Loads the protobuf encoder. Returns undefined for other media types. */
 export const getProtobufEncoder = (
   mediaType: MediaType,
 ): ProtobufResponseEncoder | Promise<ProtobufResponseEncoder> | undefined =>

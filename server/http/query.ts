@@ -13,8 +13,8 @@ const throwIfInvalid = (kind: string, errors: readonly FieldError[]): void => {
 };
 
 /**
- * The parameters of a URL. Pairs with a malformed escape or a semicolon are dropped, as in Go's url.ParseQuery when its
- * error is ignored.
+ * Parses the parameters of a URL. Pairs with a malformed escape or a semicolon are dropped, as in Go's url.ParseQuery
+ * when its error is ignored.
  */
 export function parseQuery(text: string): URLSearchParams {
   if (!text.includes("%") && !text.includes(";")) return new URLSearchParams(text);
@@ -23,7 +23,7 @@ export function parseQuery(text: string): URLSearchParams {
 }
 
 /**
- * A boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source:
+ * Parses a boolean parameter, as Go converts it: true if it is present and not "false" or "0". Source:
  * runtime.Convert_Slice_string_To_bool.
  */
 export function booleanParameter(query: URLSearchParams, name: string): boolean | undefined {
@@ -32,7 +32,7 @@ export function booleanParameter(query: URLSearchParams, name: string): boolean 
   return value.toLowerCase() !== "false" && value !== "0";
 }
 
-/** An integer parameter. Throws a 400 with Go's message when it is invalid. Source: strconv.ParseInt. */
+/** Parses an integer parameter. Throws a 400 with Go's message when it is invalid. Source: strconv.ParseInt. */
 export function integerParameter(query: URLSearchParams, name: string): number | undefined {
   const text = query.get(name);
   if (text === null) return undefined;
@@ -42,7 +42,7 @@ export function integerParameter(query: URLSearchParams, name: string): number |
   return Number(text);
 }
 
-/** An int64 beyond 2^53 is a bigint, as in decoded bodies. */
+/** Converts an integer beyond 2^53 to a bigint, as body decoding does. */
 const exact = (value: number | undefined, text: string | null): number | bigint | undefined =>
   value === undefined || text === null || Number.isSafeInteger(value) ? value : BigInt(text.replace("+", ""));
 
@@ -56,7 +56,10 @@ export interface ListQuery extends ListParameters {
   readonly sendInitialEvents: boolean | undefined;
 }
 
-/** Source: metav1.ListOptions, internalversion defaults and validation. `forceWatch` on the legacy watch paths. */
+/**
+ * Parses and validates ListOptions. `forceWatch` is set for the legacy watch paths. Source: metav1.ListOptions,
+ * internalversion defaults and validation.
+ */
 export function parseListQuery(query: URLSearchParams, forceWatch = false, release = NEWEST): ListQuery {
   const hasWatchList = !lacks(release, "WatchList");
   const watch = booleanParameter(query, "watch") === true;
@@ -155,7 +158,7 @@ export interface WriteQuery {
 }
 
 /**
- * CreateOptions, UpdateOptions or PatchOptions from the URL. With `applying` the field manager is required. Source:
+ * Parses CreateOptions, UpdateOptions or PatchOptions from the URL. If `applying`, a field manager is required. Source:
  * meta/v1/validation.
  */
 export function parseWriteQuery(
@@ -192,13 +195,15 @@ export function parseWriteQuery(
   };
 }
 
-/** Preconditions in the URL of a DELETE without a body. Source: meta/v1 Convert_url_Values_To_v1_DeleteOptions. */
+/**
+ * Parses preconditions in the URL of a DELETE without a body. Source: meta/v1 Convert_url_Values_To_v1_DeleteOptions.
+ */
 function parsePreconditions(query: URLSearchParams): DeleteParameters["preconditions"] {
   const [uid, resourceVersion] = [query.get("uid") || undefined, query.get("resourceVersion") || undefined];
   return uid === undefined && resourceVersion === undefined ? undefined : { uid, resourceVersion };
 }
 
-/** DeleteOptions from the decoded body or, without a body, from the URL. */
+/** Parses deleteOptions from the decoded body or, without a body, from the URL. */
 export function parseDeleteQuery(
   query: URLSearchParams,
   body: Readonly<Record<string, unknown>> | undefined,

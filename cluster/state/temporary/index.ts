@@ -60,7 +60,7 @@ export function temporaryFolder(prefix = processPrefix()): string {
   return folder;
 }
 
-/** A folder that stays until the process ends, even if clusters stop. */
+/** Returns a folder that stays until the process ends, even if clusters stop. */
 export function processTempFolder(): string {
   const existing = getProcessTempFolder();
   if (existing !== undefined) return existing;
@@ -77,7 +77,7 @@ let sharedParent: string | undefined;
 const reservedPaths = new Set<string>();
 let count = 0;
 
-/** A path at which the caller can make a folder when it is needed. */
+/** Reserves a temporary path without creating the folder. */
 export function reserveTempPath(): string {
   sharedParent ??= temporaryFolder();
   const reservedPath = path.join(sharedParent, String(++count));

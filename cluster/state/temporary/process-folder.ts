@@ -8,8 +8,8 @@ const FOLDER_KEY = Symbol.for("mockube.lasting");
 const processGlobals = realProcess as { [FOLDER_KEY]?: string };
 
 /**
- * Compiled in the main context, because a closure from this module would retain everything that Jest loaded for the
- * test file.
+ * Registers an exit handler that removes the folder. Compiled in the main context, because a closure from this module
+ * would retain everything that Jest loaded for the test file.
  */
 const removeOnExit: (remove: typeof rmSync, folder: string) => void = runInThisContext(
   '(remove, folder) => void process.once("exit", () => remove(folder, { recursive: true, force: true }))',

@@ -29,14 +29,14 @@ const WAIT_PATH = /^\/mockube\/wait\b/;
 const BACKGROUND_PATH = /^\/(apis\/coordination\.k8s\.io\/|healthz|livez|readyz|metrics|mockube\/)/;
 
 /**
- * A client that deletes a pod by name waits until it is gone. kubectl sends two more requests before it watches, and
- * would wait forever if a pod with the same name appeared in between.
+ * Matches the path of a single pod. After deleting a pod, kubectl sends two more requests before it watches. Skipping
+ * must pause meanwhile, or a replacement with the same name could appear and kubectl would wait forever.
  */
 const NAMED_POD = /\/pods\/[^/?]+(\?|$)/;
 const WATCH = /[?&]watch=(1|true)\b/;
 const POD_DELETE_HOLD_MS = 500;
 
-/** `onChange` is called with each request and each response. */
+/** Creates the tracker. `onChange` is called with each request and each response. */
 export function createClientTracker(onChange: () => void): ClientTracker {
   const pendingResponses = new Set<ServerResponse>();
   const containerStreams = new Set<Socket>();
@@ -69,7 +69,7 @@ export function createClientTracker(onChange: () => void): ClientTracker {
         connections++;
         socket.once("close", () => connections--);
       });
-      // before the server's own listener, which may answer at once
+      // prepend the listener, because the server's handler may respond synchronously
       server.prependListener("request", ({ method, url = "", socket }: IncomingMessage, response: ServerResponse) => {
         if (method === "DELETE" && NAMED_POD.test(url))
           podDeleteHolds.set(socket, performance.now() + POD_DELETE_HOLD_MS);

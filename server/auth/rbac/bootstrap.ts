@@ -82,7 +82,10 @@ function writeNew(services: Services, key: string, object: RbacObject, aggregate
   return seed(services, key, stored);
 }
 
-/** The managed fields, as if the server had posted the object and the aggregation controller had applied the rules. */
+/**
+ * Builds the managed fields, as if the server had posted the object and the aggregation controller had applied the
+ * rules.
+ */
 function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boolean): ManagedFieldsEntry[] {
   const names = (map: Readonly<Record<string, string>> = {}) => ({
     ".": {},

@@ -56,7 +56,7 @@ export function rbacAuthorizer(store: Store): Authorizer {
         ? [clusterWide, cached(`${namespace} ${userKey}`, () => namespaceRules(store, user, namespace))]
         : [clusterWide];
     },
-    // for a write the rules are not cached: its view may have roles that are not committed yet
+    // bypass the cache during a write, whose store view may contain uncommitted roles
     (view) =>
       createRuleAuthorizer((user, namespace) => [
         clusterRules(view, user),

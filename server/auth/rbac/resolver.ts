@@ -24,11 +24,11 @@ export type ResolvedRule =
 
 const ACCOUNT = "system:serviceaccount:";
 
-/** The rules of all ClusterRoleBindings, sorted by name. */
+/** Returns the rules of all ClusterRoleBindings, sorted by name. */
 export const clusterRules = (store: StoreView, user: UserInfo): ResolvedRule[] =>
   resolveBindings(store, clusterRoleBinding, user, "");
 
-/** The rules of all RoleBindings in a namespace. */
+/** Returns the rules of all RoleBindings in a namespace. */
 export const namespaceRules = (store: StoreView, user: UserInfo, namespace: string): ResolvedRule[] =>
   resolveBindings(store, roleBinding, user, namespace);
 
@@ -61,7 +61,7 @@ function appliesTo(subject: Subject, user: UserInfo, namespace: string): boolean
   }
 }
 
-/** The rules of the role that a binding in `namespace` ("" for a ClusterRoleBinding) refers to. */
+/** Returns the rules of the role that a binding in `namespace` ("" for a ClusterRoleBinding) refers to. */
 export function getRoleReferenceRules(
   store: StoreView,
   { kind, name }: RoleRef,

@@ -11,7 +11,7 @@ interface TokenReference {
   readonly uid?: string;
 }
 
-/** Times are in seconds since the epoch. Keys are sorted, as Go writes them. */
+/** The JWT claims of a bound token. Times are in seconds since the epoch. Keys are sorted, as Go writes them. */
 export interface TokenClaims {
   readonly aud: readonly string[];
   readonly exp?: number;
@@ -90,7 +90,7 @@ export interface TokenObjects {
   nodes: Node;
 }
 
-/** The current object; undefined when it does not exist. */
+/** Looks up a stored object, and returns undefined if it does not exist. */
 export type ObjectFinder = <R extends keyof TokenObjects>(
   resource: R,
   namespace: string,
@@ -108,8 +108,8 @@ function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
 }
 
 /**
- * The user of a token whose signature is valid. Throws InvalidCredentialsError when the token has expired, or when an
- * object that it is bound to does not exist any more. Source: validator.Validate.
+ * Validates the claims of a verified token, and returns its user. Throws InvalidCredentialsError when the token has
+ * expired, or when an object that it is bound to does not exist any more. Source: validator.Validate.
  */
 export function validateClaims(claims: TokenClaims, find: ObjectFinder, now: number): UserInfo {
   checkTime(claims, now);
@@ -161,7 +161,7 @@ function userFromClaims({
   return { ...serviceAccountUser(namespace, serviceaccount?.name), uid: serviceaccount?.uid, extra };
 }
 
-/** The user name of a service account, and its groups. */
+/** Returns the user name of a service account, and its groups. */
 export const serviceAccountUser = (namespace = "", name = ""): Pick<UserInfo, "name" | "groups"> => ({
   name: `system:serviceaccount:${namespace}:${name}`,
   groups: ["system:serviceaccounts", `system:serviceaccounts:${namespace}`],

@@ -18,7 +18,7 @@ interface OpenIdOptions {
   readonly keys: readonly PublicKey[];
 }
 
-/** Members have the order of go-jose's rawJSONWebKey. */
+/** Converts a public key to a JWK, with the field order of go-jose's rawJSONWebKey. */
 function toJsonWebKey({ id: kid, algorithm: alg, key }: PublicKey): object {
   const { kty, crv, x, y, n, e } = key.export({ format: "jwk" });
   return { use: "sig", kty, kid, ...(crv ? { crv } : {}), alg, ...(kty === "EC" ? { x, y } : { n, e }) };

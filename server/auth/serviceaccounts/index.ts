@@ -1,4 +1,4 @@
-/** The tokens of a cluster's service accounts: makes them, verifies them, and publishes their keys. */
+/** Issues and verifies service account tokens, and publishes their public keys. */
 import { randomUUID } from "node:crypto";
 import { node } from "../../../api/kinds/core/node/index.js";
 import { pod } from "../../../api/kinds/core/pod/index.js";
@@ -26,7 +26,7 @@ export interface TokenOptions {
   readonly issuers: readonly [string, ...string[]];
   /** The default audiences of tokens: the API server itself. */
   readonly audiences: readonly string[];
-  /** Read when the first token is made or verified. */
+  /** Key getters, which are first called when a token is issued or verified. */
   readonly keys: { signing(): SigningKey; public(): readonly PublicKey[] };
   readonly jwksUri?: string;
   readonly track?: TokenTracker;
@@ -53,9 +53,11 @@ export interface TokenIssuer {
 export interface ServiceAccountTokens extends TokenIssuer {
   readonly issuers: readonly string[];
   readonly authenticate: TokenAuthenticator;
-  /** A token for a pod, as its kubelet requests it; undefined when the pod or its account does not exist any more. */
+  /**
+   * Issues a pod-bound token, as a kubelet requests it. Returns undefined if the pod or its service account is gone.
+   */
   forPod(pod: ApiObject, audience: string | undefined, seconds: number): string | undefined;
-  /** The token of an account for this Secret. */
+  /** Issues a legacy token to store in a Secret. */
   forSecret(account: ApiObject, secret: ApiObject): string;
   /** The OpenID discovery documents for the server at `address`. Undefined unless the issuer is an https URL. */
   documents(address: string): OpenIdDocuments | undefined;
@@ -95,7 +97,7 @@ export function createTokens({
   track,
 }: TokenOptions): ServiceAccountTokens {
   const find = createObjectFinder(store);
-  // signed synchronously, which no library does: a program that reads its token file cannot wait
+  // sign by hand, because JWT libraries are async and a program reads its token file synchronously
   const signToken = (claims: object): string => {
     const key = keys.signing();
     const text = `${encoded({ alg: key.algorithm, kid: key.id })}.${encoded(claims)}`;

@@ -35,7 +35,7 @@ export const generateSigningKey = (): string =>
     publicKeyEncoding: { type: "spki", format: "pem" },
   }).privateKey;
 
-/** Throws when the key's curve cannot sign tokens. */
+/** Derives a key's ID and signing algorithm. Throws for an unsupported curve. */
 function publicKey(key: KeyObject): PublicKey {
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = key;
   const algorithm = type === "rsa" ? "RS256" : CURVES[details?.namedCurve ?? ""];
@@ -49,7 +49,7 @@ interface KeyBlock {
   readonly pem: string;
 }
 
-/** The blocks of a PEM text; other text is ignored. */
+/** Extracts the PEM blocks from a string, ignoring the text between them. */
 function parsePemBlocks(text: string): KeyBlock[] {
   return text
     .split("-----BEGIN ")
@@ -73,7 +73,7 @@ function parsed(read: () => KeyObject): KeyObject | undefined {
 const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
 
 /**
- * The first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source:
+ * Parses the first private key in a PEM text. Throws when there is none, or when it cannot sign tokens. Source:
  * keyutil.ParsePrivateKeyPEM.
  */
 export function signingKey(text: string): SigningKey {
@@ -90,7 +90,7 @@ export function signingKey(text: string): SigningKey {
 }
 
 /**
- * All keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source:
+ * Parses all keys in a PEM text: from public keys, certificates and private keys. Throws when there are none. Source:
  * keyutil.ParsePublicKeysPEM.
  */
 export function publicKeys(text: string): PublicKey[] {

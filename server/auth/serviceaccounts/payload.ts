@@ -33,7 +33,7 @@ const readers = {
     }),
 } as const;
 
-/** Reads only these fields. null counts as absent. */
+/** Decodes the listed fields of an object, treating null as absent. */
 function decodeStruct(
   value: unknown,
   type: string,

@@ -8,7 +8,7 @@ import { type ObjectFinder, serviceAccountUser } from "./claims.js";
 /** The fixed issuer of Secret-based tokens. */
 export const SECRET_ISSUER = "kubernetes/serviceaccount";
 
-/** Keys are sorted, as Go writes them. */
+/** The claims of a legacy token. Keys are sorted, as Go writes them. */
 export interface SecretClaims {
   readonly iss?: string;
   readonly "kubernetes.io/serviceaccount/namespace"?: string;

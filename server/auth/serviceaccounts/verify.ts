@@ -27,7 +27,7 @@ interface TokenVerifierOptions extends SecretTokenOptions {
 
 const jose = loadOnce(() => import("jose"));
 
-/** Enough for all tokens that are in use at a time; each costs about a kilobyte. */
+/** The maximum number of cached tokens, meant to cover all that are in use at once. Each takes about a kilobyte. */
 const TOKEN_CACHE_SIZE = 1024;
 const RSA = ["RS256", "RS384", "RS512", "PS256", "PS384", "PS512"];
 
@@ -50,7 +50,7 @@ interface SignedToken {
   owner(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
-/** The JSON object in a part of a token; undefined if there is none. */
+/** Decodes a JWT segment. Returns undefined unless it is a base64url-encoded JSON object. */
 function decodeSegment(text: string): Readonly<Record<string, unknown>> | undefined {
   if (!/^[\w-]+$/.test(text) || text.length % 4 === 1) return undefined;
   try {
@@ -157,7 +157,7 @@ export function serviceAccountTokenAuthenticator({
     }
     const parsed = parseToken(token);
     if (!parsed) return undefined;
-    // the cluster's own issuer may have the same name
+    // a configured issuer may equal the legacy issuer, in which case the claims determine the token type
     const isKnownIssuer = issuers.includes(parsed.issuer);
     const isSecretToken = parsed.issuer === SECRET_ISSUER && !(isKnownIssuer && parsed.isBound);
     if (!isKnownIssuer && !isSecretToken) return undefined;

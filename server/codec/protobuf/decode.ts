@@ -95,7 +95,7 @@ function readScalar(reader: ProtobufCursor, name: GoScalar): unknown {
   }
 }
 
-/** A number if a double can hold the integer, otherwise a bigint. */
+/** Converts an integer to a number if that is lossless, otherwise to a bigint. */
 function exactInt(value: bigint | string | number): number | bigint {
   const number = Number(value);
   return Number.isSafeInteger(number) ? number : BigInt(value);

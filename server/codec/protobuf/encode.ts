@@ -19,7 +19,7 @@ const writers = new Map<string, Write>();
 
 const EMPTY_STRUCT: EncodedFields = Object.freeze({});
 
-/** The writer for a struct's content. */
+/** Returns the writer for a struct's content. */
 function structWriter(struct: string): Write {
   let write = writers.get(struct);
   if (!write) {
@@ -46,7 +46,7 @@ function messageWriter(message: ProtobufMessage): Write {
   };
 }
 
-/** From this number of optional fields on, it is faster to visit the fields that a value has than to check each one. */
+/** With at least this many optional fields, iterating over a value's keys is faster than checking every field. */
 const SPARSE = 8;
 /** The number of fields that fit into the bits of a number. */
 const BITS = 32;
@@ -60,7 +60,8 @@ const isOptional = (field: MessageField): boolean =>
     (field.type.k === "scalar" && field.type.name === "bytes"));
 
 /**
- * Visits only the fields that a value has, and those that are always written: a volume has only one of thirty sources.
+ * Creates a writer that visits only set or required fields. This speeds up types such as Volume, which sets one of
+ * about 30 fields.
  */
 function sparseWriter(message: ProtobufMessage, fields: readonly FieldWrite[]): Write {
   let always = 0;

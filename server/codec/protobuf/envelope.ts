@@ -47,7 +47,7 @@ function envelopeHeader(apiVersion: string, kind: string): Uint8Array {
   return bytes;
 }
 
-/** The length of an envelope with a message of this length. */
+/** Returns the length of an envelope with a message of this length. */
 export const wrappedLength = (apiVersion: string, kind: string, message: number): number =>
   // an empty message also has a tag and a length
   wrap(apiVersion, kind, EMPTY_BUFFER).length - 2 + fieldLength(message);
@@ -85,7 +85,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   return found;
 }
 
-/** The length of a varint. */
+/** Returns the length of a varint. */
 function varintLength(value: number): number {
   let length = 1;
   for (let rest = value; rest > 0x7f; rest = Math.floor(rest / 128)) length++;
@@ -99,7 +99,7 @@ export function listItem(message: Uint8Array): Buffer {
   return out;
 }
 
-/** The length of `listItem` for a message of this length. */
+/** Returns the length of `listItem` for a message of this length. */
 const fieldLength = (length: number): number => 1 + varintLength(length) + length;
 
 /** Writes the tag and the length of a field; returns the offset of its content. */

@@ -62,7 +62,7 @@ export function encodeMessage(struct: string, object: object, isStored = false):
   return message;
 }
 
-/** The length of a struct's message, without keeping its bytes. Members must not be modified afterwards. */
+/** Computes the length of a struct's message, without keeping its bytes. Members must not be modified afterwards. */
 export function measureMessage(struct: string, object: object): number {
   let total = 0;
   for (const { field, write } of writersOf(struct)) {

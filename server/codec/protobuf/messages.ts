@@ -32,7 +32,10 @@ export interface ProtobufMessage {
 
 const messages = new Map<string, ProtobufMessage>();
 
-/** The message of a struct; undefined when it has none (Table). Throws on unknown names. */
+/**
+ * Returns a struct's message descriptor, or undefined for types without protobuf support, such as Table. Throws for an
+ * unknown struct.
+ */
 export function getMessageDescriptor(struct: string): ProtobufMessage | undefined {
   let message = messages.get(struct);
   if (!message) {
@@ -56,8 +59,8 @@ function buildDescriptor(name: string, facts: readonly FieldFact[], depth: numbe
     else embedded.set(within, [...(embedded.get(within) ?? []), fact]);
   }
   for (const [no, inner] of embedded) {
-    // a struct that is embedded once has no inlineGo; where there are several, some of the facts may be at a deeper
-    // level than others
+    // Find the embedded struct's Go name. Singly embedded fields lack `inlineGo`, so `inlineOf` is used, but only from
+    // fields at exactly this depth.
     const go =
       inner
         .map(

@@ -25,7 +25,10 @@ function entryMessage(entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): B
   return bytes;
 }
 
-/** The struct for an apiVersion and kind; undefined when there is no protobuf form (Table, a custom resource). */
+/**
+ * Finds the Go struct for an apiVersion and kind. Returns undefined for types without protobuf support, such as Table
+ * and custom resources.
+ */
 function findStructName(apiVersion: string, kind: string): string | undefined {
   const [group, version] = apiVersion.includes("/") ? (apiVersion.split("/") as [string, string]) : ["", apiVersion];
   if (group === "meta.k8s.io" && kind === "PartialObjectMetadata") return `${META}.v1.PartialObjectMetadata`;
@@ -47,7 +50,9 @@ export function encodeProtobuf(
   return struct ? wrap(apiVersion, kind, encodeMessage(struct, object)) : undefined;
 }
 
-/** The length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards. */
+/**
+ * Computes the length of `encodeProtobuf`, without the bytes. Members of the object must not be modified afterwards.
+ */
 export function measureProtobuf(
   object: { readonly kind?: string; readonly apiVersion?: string },
   schema: KindSchema,
@@ -57,7 +62,7 @@ export function measureProtobuf(
   return struct ? wrappedLength(apiVersion, kind, measureMessage(struct, object)) : undefined;
 }
 
-/** A stored object in its envelope. */
+/** Encodes a stored object with its envelope. */
 export const encodeEntry = (entry: KeyValue, kind: Kind, decodeEntry: EntryDecoder): Buffer =>
   wrap(apiVersionOf(kind), kind.kind, entryMessage(entry, kind, decodeEntry));
 

@@ -45,7 +45,7 @@ export class ProtobufSink {
     this.#data = larger;
   }
 
-  /** A varint for an integer from 0 to 2^53. */
+  /** Writes an integer from 0 to 2^53 as a varint. */
   #varint(value: number): void {
     this.#reserve(8);
     let rest = value;

@@ -36,7 +36,7 @@ function raw(writer: ProtobufSink, value: unknown): void {
 /** The last parsed time is cached, because most times in an object are equal. */
 let last = { text: "", seconds: Number.NaN, nanos: 0 };
 
-/** The seconds and nanoseconds since 1970 of an RFC 3339 time in UTC; the seconds may be negative. */
+/** Writes an RFC 3339 UTC time as seconds and nanoseconds since the epoch. The seconds may be negative. */
 function writeTimestamp(writer: ProtobufSink, text: string): void {
   if (text !== last.text) {
     const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
@@ -104,7 +104,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
 /** Go's zero time, 0001-01-01T00:00:00Z, in seconds: null in JSON, absent in protobuf. */
 const ZERO_TIME = -62_135_596_800;
 
-/** The functions of the decoder that reading needs. */
+/** The decoder functions that `readSpecial` depends on. */
 export interface SpecialReader {
   /** Calls `read` for each field of a message until its end; skips the fields for which it returns false. */
   fields(
@@ -115,7 +115,7 @@ export interface SpecialReader {
   message(reader: ProtobufCursor, struct: string, into: Record<string, unknown>): void;
 }
 
-/** JSON in the bytes of a message. */
+/** Parses the JSON embedded in a bytes field. */
 function parseRaw(bytes: Buffer): unknown {
   if (bytes.length === 0) return undefined;
   const text = bytes.toString("utf8");

@@ -3,7 +3,7 @@ import { END, isBlank, isBlankOrEnd, isBreak } from "./chars.js";
 import type { YamlCursor } from "./cursor.js";
 import { YamlToken } from "./token.js";
 
-/** Skips the text that the expression matches here. */
+/** Consumes and returns the text that a sticky regex matches at the cursor. */
 function take(cursor: YamlCursor, sticky: RegExp): string {
   sticky.lastIndex = cursor.at;
   const [found] = sticky.exec(cursor.text) ?? [""];
@@ -45,7 +45,7 @@ export function readTag(cursor: YamlCursor): YamlToken {
   return new YamlToken("tag", line, handle, rest);
 }
 
-/** The rest of a tag; `head` is the text that was read as its handle. */
+/** Reads a tag's URI. `head` is the prefix that was already consumed as a possible handle. */
 function readUri(cursor: YamlCursor, head: string): string {
   let uri = head.slice(1);
   let found = head !== "";

@@ -7,7 +7,7 @@ export class Breaks {
   private newlines = 0;
   private text = "";
 
-  /** Skips one newline, or several in a row. */
+  /** Consumes one line break. */
   read(cursor: YamlCursor): void {
     const { text } = cursor;
     const c = text.charCodeAt(cursor.at);

@@ -49,7 +49,7 @@ export class Nodes {
     return this.values[alias] as number;
   }
 
-  /** The node after this one and its descendants. */
+  /** Returns the node after this one and its descendants. */
   after(node: number): number {
     const kind = this.kinds[node];
     return kind === "sequence" || kind === "mapping" ? (this.values[node] as number) + 1 : node + 1;

@@ -219,7 +219,7 @@ export class YamlParser {
     return this.blockKey;
   }
 
-  /** The first token of the next entry of a flow collection; undefined at the end. */
+  /** Returns the first token of a flow collection's next entry, or undefined at the closing bracket. */
   private flowToken(first: boolean, end: "]" | "}"): YamlToken | undefined {
     let token = this.scanner.peek();
     if (!first && token.type !== end) {

@@ -64,7 +64,7 @@ export class PlainScalar {
     return true;
   }
 
-  /** The end of the words in this line: a colon after a key, a comment, an indicator, or the line's end. */
+  /** Finds the end of the words in this line: a colon after a key, a comment, an indicator, or the line's end. */
   private endOfWords(at: number): number {
     const { text, flow } = this.cursor;
     for (;;) {

@@ -97,7 +97,7 @@ export class QuotedScalar {
     }
   }
 
-  /** The character for an escape sequence; skips it. */
+  /** Consumes an escape sequence, and returns its character. */
   private escape(): string {
     const { cursor } = this;
     const { text } = cursor;

@@ -15,7 +15,7 @@ export interface YamlJson {
   readonly trailingLine?: number;
 }
 
-/** The value of the first document, and the errors of strict decoding. Throws DecodeError: `yaml: line 3: …`. */
+/** Parses the first document, and reports its duplicate keys. Throws DecodeError: `yaml: line 3: …`. */
 export function readYaml({ text, error: encodingError }: YamlSource): YamlJson {
   const parser = new YamlParser(new YamlScanner(text, encodingError));
   try {

@@ -27,8 +27,8 @@ function parseSignedBinary(text: string): number | undefined {
 }
 
 /**
- * The value of a scalar without quotes and tag. Timestamps and sexagesimals stay strings. Infinities can be keys, but
- * not values.
+ * Resolves the value of a scalar without quotes and tag. Timestamps and sexagesimals stay strings. Infinities can be
+ * keys, but not values.
  */
 export function resolvePlain(text: string): YamlScalar {
   if (text !== "" && !HINTS.has(text.charCodeAt(0))) return text;
@@ -61,7 +61,7 @@ export const isFloat = (text: string): boolean => {
   return parseYamlInteger(digits) === undefined && parseSignedBinary(digits) === undefined;
 };
 
-/** The value of a scalar with a tag. Unknown tags make it a string. */
+/** Resolves the value of a scalar with a tag. Unknown tags make it a string. */
 export function resolveTagged(tag: string, text: string): YamlScalar {
   const tagType = tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : "";
   if (tagType === "binary") return binary(text);
@@ -78,7 +78,7 @@ function binary(text: string): string {
   return Buffer.from(base64, "base64").toString("utf8");
 }
 
-/** A value in Go's `%#v`. */
+/** Formats a value like Go's `%#v`. */
 export function goSyntax(value: unknown): string {
   if (typeof value === "string") return quote(value);
   if (value === null || typeof value !== "object") return value === null ? "<nil>" : String(value);

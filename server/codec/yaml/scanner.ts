@@ -85,7 +85,7 @@ export class YamlScanner extends YamlCursor {
     this.tokens.push(token);
   }
 
-  /** Inserts a token before an existing one, or at the end if that one was returned already. */
+  /** Inserts a token at a position in the stream. If that position is already settled, appends the token instead. */
   private insert(number: number, token: YamlToken): void {
     const { tokens } = this;
     const index = number - this.discarded;

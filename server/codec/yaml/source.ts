@@ -45,14 +45,14 @@ function sourceFromUtf16(bytes: Buffer, big: boolean): YamlSource {
   return bytes.length > whole.length ? cut(text.length, "incomplete UTF-16 character") : { text: text + END };
 }
 
-/** The length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
+/** Returns the length of a character in UTF-8; all bytes of a surrogate pair count for its first half. */
 const utf8Size = (c: number): number =>
   c < 0x80 ? 1 : c < 0x800 ? 2 : c < 0xd800 || c > 0xdfff ? 3 : c < 0xdc00 ? 4 : 0;
 
 /** libyaml decodes input in chunks of this size, so one invalid byte rejects its entire chunk. */
 const CHUNK = 512;
 
-/** The readable part of a text with an error at `at`: the chunks before it. */
+/** Truncates the input before the chunk that contains the encoding error at offset `at`. */
 function cutOff(text: string, at: number, taken: number, size: (c: number) => number, error: string): YamlSource {
   let start = 0;
   for (let i = 0; i <= at; i++) {
@@ -65,7 +65,7 @@ function cutOff(text: string, at: number, taken: number, size: (c: number) => nu
   return { text: text.slice(0, start) + END, error };
 }
 
-/** The position of the first byte that is not valid UTF-8, and the error. */
+/** Finds the position of the first byte that is not valid UTF-8, and the error. */
 function badUtf8(bytes: Buffer): { at: number; error: string } {
   for (let at = 0; ; ) {
     const first = bytes[at];

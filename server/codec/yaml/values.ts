@@ -135,7 +135,7 @@ export class YamlValues {
     this.close(merged ? undefined : (mapping?.inOrder() ?? items));
   }
 
-  /** `value` is undefined for a mapping that was merged into another one. */
+  /** Closes the innermost collection. `value` is undefined for a mapping that was merged into another one. */
   private close(value: unknown): void {
     const { alias } = this.open.pop() as YamlCollection;
     if (alias >= 0) this.aliases.delete(alias);

@@ -16,7 +16,7 @@ import { sendPage } from "../respond.js";
 import type { ResourceCall } from "./call.js";
 import { watchCollection } from "./watch.js";
 
-/** A list becomes a watch by its path or by its `watch` parameter. */
+/** Serves a list, or a watch if the path or the `watch` parameter asks for one. */
 export async function listOrWatch(call: ResourceCall): Promise<void> {
   const { kind, path } = call;
   const rendering = call.negotiate();

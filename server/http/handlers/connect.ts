@@ -60,7 +60,7 @@ function createPodCall({ user, path, query, request, reply, server }: ResourceCa
   return { services, pods, clock, open, user, namespace, name, query, request, reply };
 }
 
-/** Hands the body of a POST to the resource's own code: `pods/eviction` takes an Eviction. */
+/** Passes a POST body to the subresource's hook, such as an Eviction to `pods/eviction`. */
 async function createSubresource(call: ResourceCall, connect: KindConnection, verb: string): Promise<void> {
   const { kind, path, query, request, server, target } = call;
   const { services } = server;

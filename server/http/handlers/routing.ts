@@ -30,7 +30,10 @@ export interface KindRouting {
   scaleError(error: unknown): unknown;
 }
 
-/** The error for a resource that is not served. It says so if kube-apiserver has the resource and mockube has not. */
+/**
+ * Builds the 404 for an unknown resource. If kube-apiserver has the resource, the message says that mockube does not
+ * implement it.
+ */
 export function resourceError({ group, version }: ResourcePath, name: string): ApiError {
   return isUpstreamResource(group, version, name)
     ? resourceNotImplemented(group ? `${name}.${group}` : name)

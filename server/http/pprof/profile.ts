@@ -18,7 +18,7 @@ export const PERIOD = 10_000;
 
 const TOP = new Set(["(root)", "(program)", "(idle)"]);
 
-/** The profile in the format of `go tool pprof`, uncompressed. Source: github.com/google/pprof proto/profile.proto. */
+/** Converts a V8 CPU profile to the uncompressed pprof format. Source: github.com/google/pprof proto/profile.proto. */
 export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTime }: CpuProfile): Buffer {
   const out = new OpenApiWriter();
   const strings = new Map([["", 0]]);
