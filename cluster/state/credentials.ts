@@ -51,7 +51,7 @@ export async function loadCredentials(
   const file = folder === undefined ? undefined : path.join(folder, FILE);
   const stored = file === undefined ? undefined : await readCredentialsFile(file);
   const credentials = stored ? renewCertificates(stored, server, now) : generateCredentials(server, now);
-  const isSaved = credentials === stored?.credentials && !stored.isOld;
+  const isSaved = credentials === stored?.credentials && !stored.needsMigration;
   const saved = file === undefined || isSaved ? Promise.resolve() : writeFileAtomic(file, JSON.stringify(credentials));
   // avoid an unhandled rejection; the error surfaces when `saved` is awaited
   saved.catch(() => {});
@@ -83,7 +83,7 @@ function generateCredentials({ names, addresses }: ServerNames, now: number): Cr
 interface CredentialsFile {
   readonly credentials: Credentials;
   /** An earlier version wrote the file, so a field had to be added. */
-  readonly isOld: boolean;
+  readonly needsMigration: boolean;
   readonly ca: X509Certificate;
   readonly server: X509Certificate;
 }
@@ -104,7 +104,7 @@ async function readCredentialsFile(file: string): Promise<CredentialsFile | unde
     const credentials = { certificates, token, serviceAccountKey };
     return {
       credentials,
-      isOld: stored.serviceAccountKey === undefined,
+      needsMigration: stored.serviceAccountKey === undefined,
       ca: new X509Certificate(ca.cert),
       server: new X509Certificate(server.cert),
     };

@@ -19,8 +19,8 @@ export async function rememberedKubeconfigs(folder: string): Promise<readonly st
 export async function rememberKubeconfigs(folder: string, files: readonly string[]): Promise<void> {
   const externalFiles = files.filter((file) => file !== path.join(folder, "kubeconfig"));
   if (externalFiles.length === 0) return;
-  const known = await rememberedKubeconfigs(folder);
-  const added = externalFiles.filter((file) => !known.includes(file));
+  const recorded = await rememberedKubeconfigs(folder);
+  const added = externalFiles.filter((file) => !recorded.includes(file));
   if (added.length > 0)
-    await writeFileAtomic(path.join(folder, KUBECONFIG_LIST), `${JSON.stringify([...known, ...added])}\n`);
+    await writeFileAtomic(path.join(folder, KUBECONFIG_LIST), `${JSON.stringify([...recorded, ...added])}\n`);
 }

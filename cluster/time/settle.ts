@@ -48,8 +48,8 @@ export function nextLeapTarget(
   nextAwaitedTimer = Number.POSITIVE_INFINITY,
   until = Number.POSITIVE_INFINITY,
 ): number | undefined {
-  const to = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
-  return now - lastChangeAt >= QUIET_MS && to - now > QUIET_MS ? to : undefined;
+  const leapTarget = Math.min(nextAwaitedTimer, until - FINAL_STEPPING_MS);
+  return now - lastChangeAt >= QUIET_MS && leapTarget - now > QUIET_MS ? leapTarget : undefined;
 }
 
 interface ManualTimeOptions {
@@ -69,7 +69,7 @@ export function manualTime(
    * Moves the clock from timer to timer up to `until`, while `shouldContinue` returns true. It leaps when nothing
    * changes.
    */
-  const run = async (until: number, shouldContinue: () => boolean): Promise<void> => {
+  const advanceUntil = async (until: number, shouldContinue: () => boolean): Promise<void> => {
     let lastChangeAt = follow ? clock.now() : Number.POSITIVE_INFINITY;
     const watcher = follow?.(() => {
       lastChangeAt = clock.now();
@@ -77,9 +77,9 @@ export function manualTime(
     try {
       await activity.idle();
       for (let next = clock.next(); shouldContinue() && next !== undefined && next <= until; next = clock.next()) {
-        const to = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
-        if (to === undefined) clock.advance(next - clock.now());
-        else await clock.leap(to, () => activity.idle());
+        const leapTarget = nextLeapTarget(clock.now(), lastChangeAt, clock.wanted(), until);
+        if (leapTarget === undefined) clock.advance(next - clock.now());
+        else await clock.leap(leapTarget, () => activity.idle());
         await activity.idle();
       }
     } finally {
@@ -92,7 +92,7 @@ export function manualTime(
       serialize(async () => {
         checkMs("advance", ms);
         const until = clock.now() + ms;
-        await run(until, () => true);
+        await advanceUntil(until, () => true);
         clock.advance(until - clock.now());
         await activity.idle();
         await onMoved(clock.now());
@@ -101,7 +101,7 @@ export function manualTime(
       serialize(async () => {
         checkMs("settle", withinMs);
         const from = clock.now();
-        await run(from + withinMs, () => clock.pending);
+        await advanceUntil(from + withinMs, () => clock.pending);
         await onMoved(clock.now());
         return { movedMs: clock.now() - from, pending: clock.pending };
       }),

@@ -63,7 +63,7 @@ export function createThreadClusterProxy(
     thread.call(captureCallSite(callAsync), id, operation, ...args);
 
   let stopping: Promise<void> | undefined;
-  async function* follow(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
+  async function* followLogs(object: unknown, options: unknown): AsyncGenerator<string, undefined> {
     const log = await callAsync<number>("follow", object, options);
     try {
       for (;;) {
@@ -138,7 +138,7 @@ export function createThreadClusterProxy(
     delete: remoteMethod("delete"),
     diagnose: remoteMethod("diagnose"),
     logs: ((object, options) =>
-      options?.follow ? follow(object, options) : callAsync("logs", object, options)) as Cluster["logs"],
+      options?.follow ? followLogs(object, options) : callAsync("logs", object, options)) as Cluster["logs"],
     exec: remoteMethod("exec"),
     events: remoteMethod("events"),
     why: remoteMethod("why"),

@@ -60,7 +60,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
   const pendingCallbacks = new Map<number, (result: CallbackResult) => void>();
   let lastId = 0;
 
-  const host = (cluster: Cluster): ClusterDescription => {
+  const registerCluster = (cluster: Cluster): ClusterDescription => {
     const id = ++lastId;
     clusters.set(id, { id, cluster, faults: new Map(), snapshots: [], logs: new Map() });
     const { url, port, made, controlPort, ingress, token, ca, kubeconfig, context, volumesDir, time } = cluster;
@@ -96,7 +96,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       return { name, groups, expires, cert, key, kubeconfig };
     },
     names: ({ cluster: { dnsPort, dnsExtra, grpcPort } }) => ({ dnsPort, dnsExtra, grpcPort }),
-    fork: async ({ cluster }) => host(await cluster.fork()),
+    fork: async ({ cluster }) => registerCluster(await cluster.fork()),
     async snapshot({ cluster, snapshots }) {
       const snapshot = await cluster.snapshot();
       return { id: snapshots.push(snapshot) - 1, revision: snapshot.revision };
@@ -136,8 +136,8 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       );
       port.postMessage({ callbackId, invocationId: id, object: JSON.stringify(object) } satisfies CallbackRequest);
     });
-  const perform = ({ cluster, operation, args }: ThreadCall): unknown => {
-    if (operation === "start") return startCluster(args[0] as ClusterOptions).then(host);
+  const runOperation = ({ cluster, operation, args }: ThreadCall): unknown => {
+    if (operation === "start") return startCluster(args[0] as ClusterOptions).then(registerCluster);
     const hosted = clusters.get(cluster);
     if (!hosted) throw new Error("this cluster has stopped");
     return operations[operation](
@@ -156,7 +156,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
     const { id } = message;
     if (message.now) {
       try {
-        now.postMessage(toReply(id, perform(message)));
+        now.postMessage(toReply(id, runOperation(message)));
       } catch (error) {
         now.postMessage({ id, error: serializeError(error) } satisfies ThreadReply);
       }
@@ -165,7 +165,7 @@ export function serveClusters({ port, now, signal }: ThreadPorts): void {
       return;
     }
     // an error that is thrown synchronously must reject, too
-    new Promise((resolve) => resolve(perform(message))).then(
+    new Promise((resolve) => resolve(runOperation(message))).then(
       (value) => port.postMessage(toReply(id, value)),
       (error) => port.postMessage({ id, error: serializeError(error) } satisfies ThreadReply),
     );

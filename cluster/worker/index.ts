@@ -38,10 +38,10 @@ export async function startClusterInThread(options: ThreadOptions = {}): Promise
   const caller = new Error();
   Error.captureStackTrace(caller, startClusterInThread);
   validateOptionsStrictly("startClusterInThread", options, UNSUPPORTED_OPTIONS);
-  const { kubeconfig, ...others } = options;
+  const { kubeconfig, ...threadOptions } = options;
   const thread = new WorkerThread();
   try {
-    const description = await thread.call<ClusterDescription>(caller, 0, "start", others);
+    const description = await thread.call<ClusterDescription>(caller, 0, "start", threadOptions);
     const [file] = kubeconfigDestinations(options);
     if (!kubeconfig) return createThreadClusterProxy(thread, description, undefined, file);
     // written from the main thread, which tracks the running clusters of the process

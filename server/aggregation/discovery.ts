@@ -32,7 +32,7 @@ interface AggregatedGroup {
 }
 
 const EMPTY = { group: "", version: "", kind: "" };
-const kindOf = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
+const toGroupVersionKind = ({ group = "", version = "", kind }: APIResource): object => ({ group, version, kind });
 /** Adds an empty responseKind, because some clients fail without the field. */
 const withKind = <T extends Subresource>(resource: T): T => ({
   ...resource,
@@ -46,7 +46,7 @@ function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[
       .filter((resource) => resource.name.startsWith(`${name}/`))
       .map((resource) => ({
         subresource: resource.name.slice(name.length + 1),
-        responseKind: kindOf(resource),
+        responseKind: toGroupVersionKind(resource),
         verbs: resource.verbs ?? [],
       }));
   return listed
@@ -55,7 +55,7 @@ function toAggregatedDiscovery(listed: readonly APIResource[]): readonly object[
       const subresources = subresourcesOf(resource.name);
       return {
         resource: resource.name,
-        responseKind: kindOf(resource),
+        responseKind: toGroupVersionKind(resource),
         scope: resource.namespaced ? "Namespaced" : "Cluster",
         singularResource: resource.singularName ?? "",
         verbs: resource.verbs ?? [],
@@ -76,13 +76,13 @@ export async function discover(
   version: string,
 ): Promise<DiscoveredVersion> {
   const transport = getTransport();
-  const all = await get(transport, "/apis", ACCEPT);
-  if (all.status === 200 && all.type.includes(LIST)) {
-    const { items = [] } = JSON.parse(all.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
-    const found = items
+  const rootResponse = await get(transport, "/apis", ACCEPT);
+  if (rootResponse.status === 200 && rootResponse.type.includes(LIST)) {
+    const { items = [] } = JSON.parse(rootResponse.body.toString()) as { readonly items?: readonly AggregatedGroup[] };
+    const discoveredVersion = items
       .find(({ metadata }) => metadata?.name === group)
       ?.versions?.find((resource) => resource.version === version);
-    const resources = found?.resources?.map((resource) => ({
+    const resources = discoveredVersion?.resources?.map((resource) => ({
       ...withKind(resource),
       ...(resource.subresources ? { subresources: resource.subresources.map(withKind) } : {}),
     }));

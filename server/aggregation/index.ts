@@ -66,9 +66,9 @@ const isAvailable = ({ conditions = [] }: APIServiceStatus): boolean =>
 
 /** Source: net/url Values.Encode. */
 function encodedQuery(url: string): string {
-  const at = url.indexOf("?");
-  if (at < 0 || at === url.length - 1) return "";
-  const params = new URLSearchParams(url.slice(at + 1));
+  const queryStart = url.indexOf("?");
+  if (queryStart < 0 || queryStart === url.length - 1) return "";
+  const params = new URLSearchParams(url.slice(queryStart + 1));
   params.sort();
   return `?${params.toString().replaceAll("*", "%2A").replaceAll("%7E", "~")}`;
 }
@@ -84,7 +84,7 @@ export class Aggregator {
     this.backends = createBackendResolver(options.store, options.routing, options.identity);
   }
 
-  private find(
+  private findApiService(
     group: string,
     version: string,
   ): { readonly spec: APIServiceSpec; readonly available: boolean } | undefined {
@@ -96,17 +96,17 @@ export class Aggregator {
 
   /** Whether a service answers requests for a group version that is not built in. */
   has(group: string, version: string): boolean {
-    return this.find(group, version) !== undefined;
+    return this.findApiService(group, version) !== undefined;
   }
 
   /** Passes a request to the service. */
   async serve(group: string, version: string, { user, ...call }: AggregatedRequest): Promise<void> {
     const { request, reply } = call;
-    const found = this.find(group, version);
-    if (!found?.available) return sendPlainText(reply, 503, "service unavailable");
+    const registered = this.findApiService(group, version);
+    if (!registered?.available) return sendPlainText(reply, 503, "service unavailable");
     let transport: ProxyTransport;
     try {
-      transport = this.backends(found.spec, user);
+      transport = this.backends(registered.spec, user);
     } catch (error) {
       return error instanceof WebhookConfigError
         ? sendPlainText(reply, 500, error.message)
@@ -220,13 +220,13 @@ export class Aggregator {
    * text.
    */
   async read({ group, version, path, query, about }: AggregatedApiRequest): Promise<string> {
-    const found = this.find(group, version);
+    const registered = this.findApiService(group, version);
     const target = `${escapePath(`/apis/${group}/${version}/${path}`)}${encodedQuery(`?${new URLSearchParams(query)}`)}`;
     const fetchResponse = async (): Promise<AggregatedResponse> => {
-      if (!found) return emptyResponse(404);
+      if (!registered) return emptyResponse(404);
       try {
-        return found.available
-          ? await get(this.backends(found.spec, AUTOSCALER), target, "application/json")
+        return registered.available
+          ? await get(this.backends(registered.spec, AUTOSCALER), target, "application/json")
           : emptyResponse(503);
       } catch {
         // report 503, as a proxied request would
@@ -242,11 +242,11 @@ export class Aggregator {
   /** Returns an aggregated server's resources, possibly cached, or undefined if it does not respond. */
   discovered(group: string, version: string, assumeAvailable = false): Promise<DiscoveredVersion | undefined> {
     const name = `${version}.${group}`;
-    const found = this.find(group, version);
-    if (!found?.available && !assumeAvailable) return Promise.resolve(undefined);
+    const registered = this.findApiService(group, version);
+    if (!registered?.available && !assumeAvailable) return Promise.resolve(undefined);
     let cached = this.discoveryCache.get(name);
-    if (!cached && found) {
-      cached = discover(() => this.backends(found.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
+    if (!cached && registered) {
+      cached = discover(() => this.backends(registered.spec, AGGREGATOR_USER), group, version).catch(() => undefined);
       this.discoveryCache.set(name, cached);
     }
     return cached ?? Promise.resolve(undefined);

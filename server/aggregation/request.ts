@@ -19,7 +19,7 @@ const TIMEOUT_MS = 5000;
 /** The response size limit. It must allow for OpenAPI documents of several megabytes. */
 const MAX_BYTES = 64 * 1024 * 1024;
 
-async function read(response: IncomingMessage): Promise<Buffer> {
+async function readBody(response: IncomingMessage): Promise<Buffer> {
   const parts: Buffer[] = [];
   let size = 0;
   for await (const part of response as AsyncIterable<Buffer>) {
@@ -38,17 +38,17 @@ export async function send(
   target: string,
   accept?: string,
 ): Promise<AggregatedResponse> {
-  let end = (): void => {};
+  let closeConnection = (): void => {};
   let timer: NodeJS.Timeout | undefined;
   const timedOut = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
       reject(new Error("context deadline exceeded (Client.Timeout exceeded while awaiting headers)"));
-      end();
+      closeConnection();
     }, TIMEOUT_MS);
   });
   const exchange = async (): Promise<AggregatedResponse> => {
     const connection = await transport.connect();
-    end = () => connection.destroy();
+    closeConnection = () => connection.destroy();
     const headers: ProxyHeaders = new Map([["User-Agent", ["Go-http-client/1.1"]]]);
     if (accept) headers.set("Accept", [accept]);
     transport.addHeaders?.(headers);
@@ -58,7 +58,7 @@ export async function send(
     return {
       status: response.statusCode ?? 0,
       type: response.headers["content-type"] ?? "",
-      body: await read(response),
+      body: await readBody(response),
     };
   };
   try {
@@ -67,7 +67,7 @@ export async function send(
     throw error instanceof ProxyDialError ? error : new Error(responseError(error as Error));
   } finally {
     clearTimeout(timer);
-    end();
+    closeConnection();
   }
 }
 

@@ -106,19 +106,19 @@ function backupName(file: string, at: Date): string {
 
 async function removeOld({ path: file, maxBackup, maxAge }: LogFileOptions, now: number): Promise<void> {
   const { dir, name, ext } = path.parse(file);
-  const old = (await readdir(dir || "."))
+  const backups = (await readdir(dir || "."))
     .filter((other) => other.startsWith(`${name}-`) && other.endsWith(ext))
-    .map((other) => ({ other, at: timeOf(other.slice(name.length + 1, other.length - ext.length)) }))
+    .map((other) => ({ other, at: parseBackupTime(other.slice(name.length + 1, other.length - ext.length)) }))
     .filter(({ at }) => !Number.isNaN(at))
     .sort((a, b) => b.at - a.at);
-  const expired = old.filter(
+  const expired = backups.filter(
     ({ at }, i) => (maxBackup > 0 && i >= maxBackup) || (maxAge > 0 && now - at > maxAge * DAY_MS),
   );
   for (const { other } of expired) await rm(path.join(dir, other), { force: true });
 }
 
 /** Reads the time in a file name: `2026-07-01T08-00-00.000`. */
-const timeOf = (text: string): number =>
+const parseBackupTime = (text: string): number =>
   /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}$/.test(text)
     ? Date.parse(`${text.slice(0, 10)}T${text.slice(11).replaceAll("-", ":")}Z`)
     : Number.NaN;

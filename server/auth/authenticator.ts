@@ -88,24 +88,24 @@ export function createAuthenticator({
   anonymous = true,
   onFailure,
 }: AuthenticatorConfig): Authenticator {
-  const userOf = (token: string, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
+  const authenticateToken = (token: string, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo> =>
     then(
       firstSuccess(tokens, (authenticate) => authenticate(token, apiAudiences, annotate)),
       (owner) => owner?.user ?? rejectToken(),
     );
   // cache the last parsed header, because a connection's requests all repeat it
-  let last: { readonly header: string; readonly token: string | undefined } | undefined;
+  let lastParsed: { readonly header: string; readonly token: string | undefined } | undefined;
   const byHeader: RequestAuthenticator = ({ headers: { authorization: header }, note: annotate }) => {
     if (!header) return undefined;
-    if (last?.header !== header) last = { header, token: parseBearerToken(header) };
-    return last.token === undefined ? undefined : userOf(last.token, annotate);
+    if (lastParsed?.header !== header) lastParsed = { header, token: parseBearerToken(header) };
+    return lastParsed.token === undefined ? undefined : authenticateToken(lastParsed.token, annotate);
   };
   /** Browsers cannot set headers for a WebSocket, so the token is in the list of protocols. */
   const byProtocol: RequestAuthenticator = ({ headers, note: annotate }) => {
     const parsed = isWebSocketRequest(headers) ? protocolToken(headers["sec-websocket-protocol"]) : undefined;
     if (!parsed) return undefined;
     if (parsed === "malformed") return reject("invalid base64.bearer.authorization token");
-    return then(userOf(parsed.token, annotate), (user) => {
+    return then(authenticateToken(parsed.token, annotate), (user) => {
       // the server must answer with one of the other protocols
       headers["sec-websocket-protocol"] = parsed.protocols;
       return user;
@@ -189,13 +189,13 @@ function firstSuccess<W, T>(
   const recordFailure = (error: unknown): undefined => {
     reasons.push(failureReason(error));
   };
-  for (let at = from; at < authenticators.length; at++) {
+  for (let index = from; index < authenticators.length; index++) {
     try {
-      const result = attempt(authenticators[at]);
+      const result = attempt(authenticators[index]);
       if (result instanceof Promise)
         return result
           .catch(recordFailure)
-          .then((found) => found ?? firstSuccess(authenticators, attempt, at + 1, reasons));
+          .then((found) => found ?? firstSuccess(authenticators, attempt, index + 1, reasons));
       if (result) return result;
     } catch (error) {
       recordFailure(error);

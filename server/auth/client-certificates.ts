@@ -63,7 +63,7 @@ export function clientCertificateAuthenticator(
     if (!certificates) return undefined;
     let client = connections.get(socket);
     if (!client) {
-      client = read(certificates);
+      client = parsePeerCertificates(certificates);
       connections.set(socket, client);
     }
     const [time, current] = [now(), authorities()];
@@ -120,7 +120,7 @@ function userFromCertificate({ raw, attributes }: Certificate): UserInfo | undef
   };
 }
 
-function read([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {
+function parsePeerCertificates([certificate, ...others]: readonly X509Certificate[]): ClientCertificate {
   try {
     return { certificate: readCertificate(certificate), others: others.map(readCertificate) };
   } catch (error) {

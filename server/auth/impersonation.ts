@@ -44,8 +44,8 @@ export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefi
     const header = raw[i].toLowerCase();
     if (!header.startsWith(EXTRA_HEADER)) continue;
     const key = unescaped(header.slice(EXTRA_HEADER.length));
-    const known = keys.get(key);
-    if (known) known.push(raw[i + 1]);
+    const existingValues = keys.get(key);
+    if (existingValues) existingValues.push(raw[i + 1]);
     else keys.set(key, [raw[i + 1]]);
   }
   const extra: UserExtra = Object.fromEntries(keys);
@@ -53,7 +53,7 @@ export function parseImpersonatedUser(raw: readonly string[]): UserInfo | undefi
   if (name) return { name, ...(uid ? { uid } : {}), groups, ...(hasExtra ? { extra } : {}) };
   if (!uid && !groups.length && !hasExtra) return undefined;
   const error = badRequest(
-    `requested ${goUser(uid, groups, hasExtra ? extra : undefined)} without impersonating a user name`,
+    `requested ${formatGoUser(uid, groups, hasExtra ? extra : undefined)} without impersonating a user name`,
   );
   throw new ApiError(error.status, NO_SNIFF);
 }
@@ -67,7 +67,7 @@ function unescaped(key: string): string {
 }
 
 /** Formats a user like Go's `%#v`. */
-function goUser(uid: string, groups: readonly string[], extra: UserExtra | undefined): string {
+function formatGoUser(uid: string, groups: readonly string[], extra: UserExtra | undefined): string {
   const list = (values: readonly string[]): string =>
     values.length ? `[]string{${values.map(quote).join(", ")}}` : "[]string(nil)";
   const map = extra
@@ -114,16 +114,16 @@ interface ImpersonatedUser {
 export function createImpersonation(
   authorizer: Authorizer,
 ): (attributes: AuthorizationAttributes, target: UserInfo) => ImpersonatedUser {
-  const last = new Map<string, ImpersonationMode>();
+  const lastModeByUser = new Map<string, ImpersonationMode>();
   return (attributes, target) => {
-    const before = last.get(attributes.user.name);
+    const lastMode = lastModeByUser.get(attributes.user.name);
     let firstError: unknown;
-    for (const mode of before ? [before, ...MODES.filter((m) => m !== before)] : MODES) {
+    for (const mode of lastMode ? [lastMode, ...MODES.filter((m) => m !== lastMode)] : MODES) {
       if (!mode.applies(target, attributes.user)) continue;
       try {
         const user = authorizeImpersonation(authorizer, mode.name, attributes, target);
-        if (last.size >= 10_000) last.clear();
-        last.set(attributes.user.name, mode);
+        if (lastModeByUser.size >= 10_000) lastModeByUser.clear();
+        lastModeByUser.set(attributes.user.name, mode);
         return { user, constraint: mode.name && `impersonate:${mode.name}` };
       } catch (error) {
         if (!(error instanceof ApiError)) throw error;

@@ -41,11 +41,11 @@ export async function ensureFlowControl(services: Services): Promise<void> {
 }
 
 /** Lists a spec's managed field paths. Structs are expanded, and lists are atomic. */
-function managedFieldPaths(value: unknown, at: string, structs: readonly string[]): string[] {
-  if (typeof value !== "object" || value === null || Array.isArray(value)) return [at];
-  const members = Object.entries(value).flatMap(([field, v]) => managedFieldPaths(v, `${at} f:${field}`, structs));
+function managedFieldPaths(value: unknown, path: string, structs: readonly string[]): string[] {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return [path];
+  const members = Object.entries(value).flatMap(([field, v]) => managedFieldPaths(v, `${path} f:${field}`, structs));
   // an optional struct also gets a "." entry, which marks ownership of the struct itself
-  return structs.some((field) => at.endsWith(` f:${field}`)) ? [`${at} .`, ...members] : members;
+  return structs.some((field) => path.endsWith(` f:${field}`)) ? [`${path} .`, ...members] : members;
 }
 const OPTIONAL_STRUCTS = ["distinguisherMethod", "limited", "exempt", "limitResponse", "queuing"];
 
@@ -56,12 +56,12 @@ function bootstrapObject(
   name: string,
   spec: FlowControlSpec,
 ): FlowSchema | PriorityLevelConfiguration {
-  const own = [
+  const ownedPaths = [
     "f:metadata f:annotations .",
     `f:metadata f:annotations f:${AUTOUPDATE}`,
     ...managedFieldPaths(spec, "f:spec", OPTIONAL_STRUCTS),
   ];
-  const managedFields = [seedManager(services, PRODUCER, API_VERSION, own)];
+  const managedFields = [seedManager(services, PRODUCER, API_VERSION, ownedPaths)];
   const metadata = seedMetadata(services, name, { generation: 1, annotations: { [AUTOUPDATE]: "true" } });
   if (!("priorityLevelConfiguration" in spec)) return { metadata: { ...metadata, managedFields }, spec, status: {} };
   const fields = [

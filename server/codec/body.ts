@@ -66,12 +66,12 @@ function interpretTypeMeta(text: {
   entries(): readonly (readonly [string, ExactJson])[] | undefined;
   readonly value: ExactJson;
 }): GroupVersionKind {
-  const found = { apiVersion: "", kind: "" };
+  const typeMeta = { apiVersion: "", kind: "" };
   const fail = (what: string): DecodeError => new DecodeError(`couldn't get version/kind; json parse error: ${what}`);
   const entries = text.entries();
   if (!entries && text.value !== null)
     throw fail(`json: cannot unmarshal ${jsonTypeName(text.value, false)} into Go value of type ${ANONYMOUS}`);
-  let first: DecodeError | undefined;
+  let firstError: DecodeError | undefined;
   for (const [key, value] of entries ?? []) {
     const field =
       key.length === 4 && key.toLowerCase() === "kind"
@@ -80,11 +80,14 @@ function interpretTypeMeta(text: {
           ? "apiVersion"
           : undefined;
     if (!field || value === null || value === undefined) continue;
-    if (typeof value === "string") found[field] = value;
-    else first ??= fail(`json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`);
+    if (typeof value === "string") typeMeta[field] = value;
+    else
+      firstError ??= fail(
+        `json: cannot unmarshal ${jsonTypeName(value)} into Go struct field .${field} of type string`,
+      );
   }
-  if (first) throw first;
-  return { ...groupVersion(found.apiVersion), kind: found.kind };
+  if (firstError) throw firstError;
+  return { ...groupVersion(typeMeta.apiVersion), kind: typeMeta.kind };
 }
 
 function groupVersion(apiVersion: string): { group: string; version: string } {

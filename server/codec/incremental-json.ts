@@ -11,7 +11,7 @@ class ParsedValueNode {
   /** The length in bytes. */
   length = 0;
   /** The first byte. */
-  first = 0;
+  firstByte = 0;
   /** An object's keys. The next field has each key's byte length, including the colon. */
   readonly keys: string[] = [];
   readonly keyLengths: number[] = [];
@@ -33,7 +33,7 @@ export class IncrementalJsonParser {
   #previous: Buffer = Buffer.alloc(0);
   #root = new ParsedValueNode();
   #bytes: Buffer = this.#previous;
-  #at = 0;
+  #offset = 0;
   /** Views of the previous and the current text, for comparing eight bytes at a time. */
   #previousView = toDataView(this.#previous);
   #view = this.#previousView;
@@ -46,7 +46,7 @@ export class IncrementalJsonParser {
   parse(bytes: Buffer): unknown {
     this.#bytes = bytes;
     this.#view = toDataView(bytes);
-    this.#at = 0;
+    this.#offset = 0;
     this.#sameUntil = -1;
     try {
       this.#parseValue(this.#root, 0);
@@ -63,26 +63,26 @@ export class IncrementalJsonParser {
 
   /** Parses a changed value into `part`, whose old value starts at offset `from` of the previous text. */
   #parseValue(part: ParsedValueNode, from: number): void {
-    const start = this.#at;
-    const first = this.#bytes[start];
-    if (first !== part.first) {
-      part.first = first;
+    const start = this.#offset;
+    const firstByte = this.#bytes[start];
+    if (firstByte !== part.firstByte) {
+      part.firstByte = firstByte;
       shorten(part, 0);
     }
-    if (first === OPEN_OBJECT) part.value = this.#parseObject(part, from + 1);
-    else if (first === OPEN_LIST) part.value = this.#parseList(part, from + 1);
+    if (firstByte === OPEN_OBJECT) part.value = this.#parseObject(part, from + 1);
+    else if (firstByte === OPEN_LIST) part.value = this.#parseList(part, from + 1);
     else part.value = this.#parseScalar();
-    part.length = this.#at - start;
+    part.length = this.#offset - start;
   }
 
   #parseList(list: ParsedValueNode, start: number): unknown[] {
     let count = 0;
-    this.#at++;
-    for (let from = start; this.#bytes[this.#at] !== CLOSE_LIST; count++) {
+    this.#offset++;
+    for (let from = start; this.#bytes[this.#offset] !== CLOSE_LIST; count++) {
       if (count > 0) this.#expect(COMMA);
       from = this.#parseMember(list, count, from);
     }
-    this.#at++;
+    this.#offset++;
     if (count < list.parts.length) shorten(list, count);
     return list.values.slice();
   }
@@ -91,27 +91,27 @@ export class IncrementalJsonParser {
     const { keys, keyLengths, parts, values } = object;
     const known = parts.length;
     let count = 0;
-    this.#at++;
-    for (let from = start; this.#bytes[this.#at] !== CLOSE_OBJECT; count++) {
+    this.#offset++;
+    for (let from = start; this.#bytes[this.#offset] !== CLOSE_OBJECT; count++) {
       if (count > 0) this.#expect(COMMA);
       const keyLength = count < known ? keyLengths[count] : 0;
-      if (count < known && this.#matchesPrevious(from, keyLength - 1)) this.#at += keyLength;
-      else this.#key(object, count);
+      if (count < known && this.#matchesPrevious(from, keyLength - 1)) this.#offset += keyLength;
+      else this.#parseKey(object, count);
       from = this.#parseMember(object, count, from + keyLength);
     }
-    this.#at++;
+    this.#offset++;
     if (count < known) shorten(object, count);
     const result: Record<string, unknown> = {};
     for (let i = 0; i < count; i++) setOwnProperty(result, keys[i], values[i]);
     return result;
   }
 
-  #key({ keys, keyLengths }: ParsedValueNode, index: number): void {
-    const start = this.#at;
+  #parseKey({ keys, keyLengths }: ParsedValueNode, index: number): void {
+    const start = this.#offset;
     if (this.#bytes[start] !== QUOTE) throw new SyntaxError("no key");
     keys[index] = this.#parseScalar() as string;
     this.#expect(COLON);
-    keyLengths[index] = this.#at - start;
+    keyLengths[index] = this.#offset - start;
   }
 
   /** Reads a member or an item. Returns where the next one begins in the previous text. */
@@ -119,7 +119,7 @@ export class IncrementalJsonParser {
     if (index === parts.length) parts.push(new ParsedValueNode());
     const part = parts[index];
     const { length } = part;
-    if (length > 0 && this.#matchesPrevious(from, length)) this.#at += length;
+    if (length > 0 && this.#matchesPrevious(from, length)) this.#offset += length;
     else {
       this.#parseValue(part, from);
       values[index] = part.value;
@@ -132,16 +132,16 @@ export class IncrementalJsonParser {
    * continue.
    */
   #matchesPrevious(from: number, length: number): boolean {
-    const shift = from - this.#at;
-    if (shift !== this.#shift || this.#sameUntil < this.#at) this.#compare(shift);
-    return this.#at + length < this.#sameUntil;
+    const shift = from - this.#offset;
+    if (shift !== this.#shift || this.#sameUntil < this.#offset) this.#findCommonRun(shift);
+    return this.#offset + length < this.#sameUntil;
   }
 
-  #compare(shift: number): void {
+  #findCommonRun(shift: number): void {
     const words = this.#view;
     const before = this.#previousView;
     const end = Math.min(this.#bytes.length, this.#previous.length - shift);
-    let i = this.#at;
+    let i = this.#offset;
     // Equal doubles have equal bytes, except for +0 and -0, which cannot occur because JSON has no zero bytes.
     while (i + 8 <= end && words.getFloat64(i, true) === before.getFloat64(i + shift, true)) i += 8;
     while (i < end && words.getUint8(i) === before.getUint8(i + shift)) i++;
@@ -151,7 +151,7 @@ export class IncrementalJsonParser {
 
   #parseScalar(): unknown {
     const bytes = this.#bytes;
-    const start = this.#at;
+    const start = this.#offset;
     let end = start + 1;
     if (bytes[start] === QUOTE) {
       let hash = 0;
@@ -162,7 +162,7 @@ export class IncrementalJsonParser {
       )
         hash = (hash * 31 + byte) & 0xffffff;
       if (bytes[end] === QUOTE) {
-        this.#at = end + 1;
+        this.#offset = end + 1;
         return this.#internAscii(start + 1, end, hash % STRING_CACHE_SIZE);
       }
       for (; bytes[end] !== QUOTE; end += bytes[end] === BACKSLASH ? 2 : 1)
@@ -171,7 +171,7 @@ export class IncrementalJsonParser {
     } else
       while (end < bytes.length && bytes[end] !== COMMA && bytes[end] !== CLOSE_LIST && bytes[end] !== CLOSE_OBJECT)
         end++;
-    this.#at = end;
+    this.#offset = end;
     return JSON.parse(bytes.toString(undefined, start, end));
   }
 
@@ -187,7 +187,7 @@ export class IncrementalJsonParser {
   }
 
   #expect(byte: number | undefined): void {
-    if (this.#bytes[this.#at++] !== byte) throw new SyntaxError("another byte");
+    if (this.#bytes[this.#offset++] !== byte) throw new SyntaxError("another byte");
   }
 }
 

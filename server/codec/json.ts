@@ -115,11 +115,11 @@ const SPECIAL = /[\\\x00-\x1f]/;
 
 /** Reads tokens, with the errors of Go's scanner. */
 class JsonScanner {
-  at = 0;
+  offset = 0;
   constructor(readonly text: string) {}
 
-  syntax(context: string): DecodeError {
-    const { text, at } = this;
+  syntaxError(context: string): DecodeError {
+    const { text, offset: at } = this;
     // Go's scanner adds a space at the end of the text, and reports an unfinished token there (scanner.eof)
     if (at >= text.length)
       return new DecodeError(
@@ -130,81 +130,86 @@ class JsonScanner {
     return new DecodeError(`invalid character ${quoteByte(byte)} ${context}`);
   }
 
-  space(): void {
+  skipWhitespace(): void {
     const { text } = this;
-    for (let c = text.charCodeAt(this.at); c === 32 || c === 10 || c === 13 || c === 9; c = text.charCodeAt(this.at))
-      this.at++;
+    for (
+      let c = text.charCodeAt(this.offset);
+      c === 32 || c === 10 || c === 13 || c === 9;
+      c = text.charCodeAt(this.offset)
+    )
+      this.offset++;
   }
 
-  string(): string {
+  readString(): string {
     const { text } = this;
-    const start = this.at++;
+    const start = this.offset++;
     // most strings contain no characters that need a check
-    const end = text.indexOf('"', this.at);
-    const simple = text.slice(this.at, Math.max(end, this.at));
+    const end = text.indexOf('"', this.offset);
+    const simple = text.slice(this.offset, Math.max(end, this.offset));
     if (end >= 0 && !SPECIAL.test(simple)) {
-      this.at = end + 1;
+      this.offset = end + 1;
       return simple;
     }
     let escaped = false;
-    for (; text[this.at] !== '"'; this.at++) {
-      if (this.at >= text.length) throw this.syntax("");
-      const c = text[this.at];
-      if (c < " ") throw this.syntax("in string literal");
+    for (; text[this.offset] !== '"'; this.offset++) {
+      if (this.offset >= text.length) throw this.syntaxError("");
+      const c = text[this.offset];
+      if (c < " ") throw this.syntaxError("in string literal");
       if (c !== "\\") continue;
       escaped = true;
-      this.at++;
-      if (this.at >= text.length || !'bfnrt\\/"u'.includes(text[this.at])) throw this.syntax("in string escape code");
-      if (text[this.at] !== "u") continue;
+      this.offset++;
+      if (this.offset >= text.length || !'bfnrt\\/"u'.includes(text[this.offset]))
+        throw this.syntaxError("in string escape code");
+      if (text[this.offset] !== "u") continue;
       for (let i = 0; i < 4; i++) {
-        this.at++;
-        if (this.at >= text.length || !/[0-9a-fA-F]/.test(text[this.at]))
-          throw this.syntax("in \\u hexadecimal character escape");
+        this.offset++;
+        if (this.offset >= text.length || !/[0-9a-fA-F]/.test(text[this.offset]))
+          throw this.syntaxError("in \\u hexadecimal character escape");
       }
     }
-    this.at++;
+    this.offset++;
     return escaped
-      ? (JSON.parse(text.slice(start, this.at)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd")
-      : text.slice(start + 1, this.at - 1);
+      ? (JSON.parse(text.slice(start, this.offset)) as string).replace(/[\ud800-\udfff]/gu, "\ufffd")
+      : text.slice(start + 1, this.offset - 1);
   }
 
-  private digits(context: string): void {
-    if (!isDigit(this.text.charCodeAt(this.at))) throw this.syntax(context);
-    while (isDigit(this.text.charCodeAt(this.at))) this.at++;
+  private skipDigits(context: string): void {
+    if (!isDigit(this.text.charCodeAt(this.offset))) throw this.syntaxError(context);
+    while (isDigit(this.text.charCodeAt(this.offset))) this.offset++;
   }
 
-  number(): number | NumberText {
+  readNumber(): number | NumberText {
     const { text } = this;
-    const start = this.at;
-    if (text[this.at] === "-") this.at++;
-    if (text[this.at] === "0") this.at++;
-    else this.digits("in numeric literal");
-    if (text[this.at] === ".") {
-      this.at++;
-      this.digits("after decimal point in numeric literal");
+    const start = this.offset;
+    if (text[this.offset] === "-") this.offset++;
+    if (text[this.offset] === "0") this.offset++;
+    else this.skipDigits("in numeric literal");
+    if (text[this.offset] === ".") {
+      this.offset++;
+      this.skipDigits("after decimal point in numeric literal");
     }
-    if (text[this.at] === "e" || text[this.at] === "E") {
-      this.at++;
-      if (text[this.at] === "+" || text[this.at] === "-") this.at++;
-      this.digits("in exponent of numeric literal");
+    if (text[this.offset] === "e" || text[this.offset] === "E") {
+      this.offset++;
+      if (text[this.offset] === "+" || text[this.offset] === "-") this.offset++;
+      this.skipDigits("in exponent of numeric literal");
     }
-    const spelled = text.slice(start, this.at);
+    const spelled = text.slice(start, this.offset);
     return /^-?\d{1,15}$/.test(spelled) ? Number(spelled) : new NumberText(spelled);
   }
 
   /** A string, number, boolean or null. */
-  scalar(): ExactJson {
-    const c = this.text[this.at];
-    if (c === '"') return this.string();
-    if (c === "-" || isDigit(this.text.charCodeAt(this.at))) return this.number();
-    const known = c === undefined ? undefined : LITERALS[c];
-    if (!known) throw this.syntax("looking for beginning of value");
-    const [word, value] = known;
+  readScalar(): ExactJson {
+    const c = this.text[this.offset];
+    if (c === '"') return this.readString();
+    if (c === "-" || isDigit(this.text.charCodeAt(this.offset))) return this.readNumber();
+    const literal = c === undefined ? undefined : LITERALS[c];
+    if (!literal) throw this.syntaxError("looking for beginning of value");
+    const [word, value] = literal;
     for (let i = 1; i < word.length; i++) {
-      this.at++;
-      if (this.text[this.at] !== word[i]) throw this.syntax(`in literal ${word} (expecting '${word[i]}')`);
+      this.offset++;
+      if (this.text[this.offset] !== word[i]) throw this.syntaxError(`in literal ${word} (expecting '${word[i]}')`);
     }
-    this.at++;
+    this.offset++;
     return value;
   }
 }
@@ -220,62 +225,62 @@ function objectFromEntries(entries: [string, ExactJson][]): ExactJson {
 /** Parses JSON text exactly, without recursion. Throws DecodeError with the message of Go's scanner. */
 export function parseExactly(text: string): ExactJson {
   const scan = new JsonScanner(text);
-  const open: JsonContainer[] = [];
-  let done: ExactJson | undefined;
+  const stack: JsonContainer[] = [];
+  let root: ExactJson | undefined;
 
   /** Adds a finished value to its object or list. */
   const addValue = (value: ExactJson): void => {
-    const top = open[open.length - 1];
-    if (!top) done = value;
+    const top = stack[stack.length - 1];
+    if (!top) root = value;
     else if (top.entries) top.entries.push([top.key, value]);
     else top.items.push(value);
   };
   const close = (): void => {
-    const { entries, items, start } = open.pop() as JsonContainer;
-    scan.at++;
-    const depth = open.length + 1;
+    const { entries, items, start } = stack.pop() as JsonContainer;
+    scan.offset++;
+    const depth = stack.length + 1;
     if (depth > MAX_PARSED_DEPTH)
-      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.at))) : null);
+      addValue(depth === MAX_PARSED_DEPTH + 1 ? new RawText(compact(text.slice(start, scan.offset))) : null);
     else addValue(entries ? objectFromEntries(entries) : items);
   };
   const key = (top: JsonContainer): void => {
-    scan.space();
-    if (text[scan.at] !== '"') throw scan.syntax("looking for beginning of object key string");
-    top.key = scan.string();
-    scan.space();
-    if (text[scan.at] !== ":") throw scan.syntax("after object key");
-    scan.at++;
+    scan.skipWhitespace();
+    if (text[scan.offset] !== '"') throw scan.syntaxError("looking for beginning of object key string");
+    top.key = scan.readString();
+    scan.skipWhitespace();
+    if (text[scan.offset] !== ":") throw scan.syntaxError("after object key");
+    scan.offset++;
   };
 
   for (;;) {
-    scan.space();
-    const c = text[scan.at];
+    scan.skipWhitespace();
+    const c = text[scan.offset];
     if (c === "{" || c === "[") {
-      if (open.length >= MAX_DEPTH) throw scan.syntax("exceeded max depth");
-      const top: JsonContainer = { start: scan.at++, entries: c === "{" ? [] : undefined, items: [], key: "" };
-      open.push(top);
-      scan.space();
-      if (text[scan.at] !== (c === "{" ? "}" : "]")) {
+      if (stack.length >= MAX_DEPTH) throw scan.syntaxError("exceeded max depth");
+      const top: JsonContainer = { start: scan.offset++, entries: c === "{" ? [] : undefined, items: [], key: "" };
+      stack.push(top);
+      scan.skipWhitespace();
+      if (text[scan.offset] !== (c === "{" ? "}" : "]")) {
         if (c === "{") key(top);
         continue;
       }
       close();
-    } else addValue(scan.scalar());
+    } else addValue(scan.readScalar());
     // a value is followed by a comma or by the end of its container
     for (;;) {
-      scan.space();
-      const top = open[open.length - 1];
+      scan.skipWhitespace();
+      const top = stack[stack.length - 1];
       if (!top) {
-        if (scan.at < text.length) throw scan.syntax("after top-level value");
-        return done as ExactJson;
+        if (scan.offset < text.length) throw scan.syntaxError("after top-level value");
+        return root as ExactJson;
       }
-      if (text[scan.at] === ",") {
-        scan.at++;
+      if (text[scan.offset] === ",") {
+        scan.offset++;
         if (top.entries) key(top);
         break;
       }
-      if (text[scan.at] !== (top.entries ? "}" : "]"))
-        throw scan.syntax(top.entries ? "after object key:value pair" : "after array element");
+      if (text[scan.offset] !== (top.entries ? "}" : "]"))
+        throw scan.syntaxError(top.entries ? "after object key:value pair" : "after array element");
       close();
     }
   }

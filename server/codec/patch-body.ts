@@ -6,12 +6,12 @@ const decodeUtf8 = (body: Uint8Array): string =>
 
 /** Caches the result or the error for each body. The body and the result must not be modified. */
 function memoizeByBody<T>(read: (text: string, body: Uint8Array) => T): (body: Uint8Array) => T {
-  const known = new WeakMap<Uint8Array, () => T>();
+  const cache = new WeakMap<Uint8Array, () => T>();
   return (body) => {
-    let outcome = known.get(body);
+    let outcome = cache.get(body);
     if (!outcome) {
       outcome = attempt(() => read(decodeUtf8(body), body));
-      known.set(body, outcome);
+      cache.set(body, outcome);
     }
     return outcome();
   };

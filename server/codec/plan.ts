@@ -276,8 +276,8 @@ function mapDecoder(type: TypeRef & { k: "map" }, keepsEmpty: boolean): Decoder 
     if (isNonObject(value)) return typeMismatch(value, go, tracker);
     if (value instanceof JsonEntries && !tracker) throw RETRY;
     const entries = value instanceof JsonEntries ? value.list : undefined;
-    const found = entries ? new Map(entries) : undefined;
-    const keys = found ? [...found.keys()] : Object.keys(value);
+    const entryMap = entries ? new Map(entries) : undefined;
+    const keys = entryMap ? [...entryMap.keys()] : Object.keys(value);
     if (fastDecodeState.counting) fastDecodeState.keys += keys.length;
     if (keys.length === 0 && !keepsEmpty && fastDecodeState.storing) return undefined;
     const out: Record<string, unknown> = {};
@@ -359,15 +359,15 @@ function schemaOrDecoder(name: GoSpecial): Decoder {
       fastDecodeState.unknown = unknown;
       return out;
     }
-    const own = new DecodeTracker();
+    const nestedTracker = new DecodeTracker();
     let out: unknown;
     try {
-      out = decode(value, own);
+      out = decode(value, nestedTracker);
     } catch (error) {
       if (error instanceof TypeMismatchError) tracker.abort(error.mismatch);
       throw error;
     }
-    if (own.error) tracker.abort(own.error.mismatch ?? own.error.message);
+    if (nestedTracker.error) tracker.abort(nestedTracker.error.mismatch ?? nestedTracker.error.message);
     return out;
   };
   return (value, tracker) => {
@@ -391,7 +391,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   const { slots, index, always } = plan;
   const read: unknown[] = new Array(slots.length);
   let pendingBits = always ?? 0;
-  if (tracker) trackedFields(plan, value, tracker, read);
+  if (tracker) decodeFieldsTracked(plan, value, tracker, read);
   else
     for (const key in value) {
       const item = (value as Record<string, ExactJson>)[key];
@@ -406,22 +406,22 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
       pendingBits |= 1 << i;
     }
   const out: Record<string, unknown> = {};
-  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) put(out, slots[i], read[i]);
+  if (tracker || always === undefined) for (let i = 0; i < slots.length; i++) writeSlot(out, slots[i], read[i]);
   // visit only the fields that are present: a volume, for example, sets one of thirty
   else
     for (; pendingBits !== 0; pendingBits &= pendingBits - 1) {
       const i = 31 - Math.clz32(pendingBits & -pendingBits);
-      put(out, slots[i], read[i]);
+      writeSlot(out, slots[i], read[i]);
     }
   return out;
 }
 
-function put(out: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
+function writeSlot(out: Record<string, unknown>, slot: FieldSlot, value: unknown): void {
   if (slot.write === "always") out[slot.name] = value === undefined ? slot.zero() : value;
   else if (value !== undefined && (slot.write === "present" || value)) out[slot.name] = value;
 }
 
-function trackedFields(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
+function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTracker, read: unknown[]): void {
   const { slots, index } = plan;
   const { path, struct, fields } = tracker;
   const seenValues = new Map<number, ExactJson>();

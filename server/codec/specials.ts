@@ -137,29 +137,30 @@ const CANONICAL_BASE64 = /^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/][AQgw]==|[A-Za-z
 export function canonicalBase64(text: string): string | InvalidSpecialValue {
   if (CANONICAL_BASE64.test(text)) return text;
   const src = Buffer.from(text);
-  const bad = (at: number): InvalidSpecialValue => new InvalidSpecialValue(`illegal base64 data at input byte ${at}`);
+  const invalidAt = (offset: number): InvalidSpecialValue =>
+    new InvalidSpecialValue(`illegal base64 data at input byte ${offset}`);
   const isNewline = (byte: number): boolean => byte === 10 || byte === 13;
-  let at = 0;
+  let offset = 0;
   let filled = 0; // characters of the current group of four
-  while (at < src.length) {
-    const byte = src[at++];
+  while (offset < src.length) {
+    const byte = src[offset++];
     if (isNewline(byte)) continue;
     if (/[A-Za-z0-9+/]/.test(String.fromCharCode(byte))) {
       filled = (filled + 1) % 4;
       continue;
     }
-    if (byte !== 0x3d || filled < 2) return bad(at - 1);
+    if (byte !== 0x3d || filled < 2) return invalidAt(offset - 1);
     if (filled === 2) {
-      while (at < src.length && isNewline(src[at])) at++;
-      if (at === src.length) return bad(src.length);
-      if (src[at] !== 0x3d) return bad(at - 1);
-      at++;
+      while (offset < src.length && isNewline(src[offset])) offset++;
+      if (offset === src.length) return invalidAt(src.length);
+      if (src[offset] !== 0x3d) return invalidAt(offset - 1);
+      offset++;
     }
-    while (at < src.length && isNewline(src[at])) at++;
-    if (at < src.length) return bad(at);
+    while (offset < src.length && isNewline(src[offset])) offset++;
+    if (offset < src.length) return invalidAt(offset);
     filled = 0;
   }
   // The error for missing characters names the beginning of the group, not counting newlines.
-  if (filled !== 0) return bad(src.length - filled);
+  if (filled !== 0) return invalidAt(src.length - filled);
   return Buffer.from(text, "base64").toString("base64");
 }

@@ -35,7 +35,7 @@ export function fromUnstructured(schema: KindSchema, value: unknown): Decoded {
 }
 
 /** Returns go's kind of an untyped value. */
-function kindOf(value: unknown): string {
+function goKindName(value: unknown): string {
   if (typeof value === "string") return "string";
   if (typeof value === "boolean") return "bool";
   if (typeof value === "bigint") return "int64";
@@ -50,14 +50,14 @@ const toInt64OrFloat = ({ whole: exact, value }: NumberText): bigint | number =>
 
 /** Converts a value's numbers to the struct's field types. Returns the same reference if nothing changes. */
 function convertStruct(name: string, value: unknown, path: string, unknown: string[]): unknown {
-  if (kindOf(value) !== "map") throw new DecodeError(`cannot restore struct from: ${kindOf(value)}`);
+  if (goKindName(value) !== "map") throw new DecodeError(`cannot restore struct from: ${goKindName(value)}`);
   if (value instanceof RawText) return value;
   const object = value as Record<string, unknown>;
   let out: Record<string, unknown> | undefined;
   const childPath = (key: string): string => (path ? `${path}.${key}` : key);
   for (const field of mustStruct(name).fields) {
     const input = getOwnValue(object, field.name);
-    const converted = check(field.type, input, childPath(field.name), unknown);
+    const converted = convertValue(field.type, input, childPath(field.name), unknown);
     if (converted === input) continue;
     out ??= { ...object };
     out[field.name] = converted;
@@ -67,9 +67,9 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
   return out ?? object;
 }
 
-function check(type: TypeRef, value: unknown, path: string, unknown: string[]): unknown {
+function convertValue(type: TypeRef, value: unknown, path: string, unknown: string[]): unknown {
   if (value === null || value === undefined) return value;
-  const kind = kindOf(value);
+  const kind = goKindName(value);
   switch (type.k) {
     case "scalar":
       return convertScalar(type, value, kind);
@@ -86,11 +86,13 @@ function check(type: TypeRef, value: unknown, path: string, unknown: string[]): 
       if (kind !== "slice") throw new DecodeError(`cannot restore slice from ${kind}`);
       return value instanceof RawText
         ? value
-        : (value as unknown[]).map((item, i) => check(type.of, item, `${path}[${i}]`, unknown));
+        : (value as unknown[]).map((item, i) => convertValue(type.of, item, `${path}[${i}]`, unknown));
     case "map":
       if (kind !== "map") throw new DecodeError(`cannot restore map from ${kind}`);
       if (value instanceof RawText) return value;
-      return Object.fromEntries(Object.entries(value).map(([key, item]) => [key, check(type.of, item, path, unknown)]));
+      return Object.fromEntries(
+        Object.entries(value).map(([key, item]) => [key, convertValue(type.of, item, path, unknown)]),
+      );
   }
 }
 
@@ -109,7 +111,7 @@ function convertScalar(type: TypeRef & { k: "scalar" }, value: unknown, kind: st
   if (type.name === "bytes") {
     if (kind === "slice" && Array.isArray(value))
       return value.map((item) =>
-        item === null ? 0 : convertScalar({ k: "scalar", name: "uint8" }, item, kindOf(item)),
+        item === null ? 0 : convertScalar({ k: "scalar", name: "uint8" }, item, goKindName(item)),
       );
     if (kind !== "string") throw new DecodeError(`cannot restore slice from ${kind}`);
     const text = canonicalBase64(value as string);

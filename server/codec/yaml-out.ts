@@ -91,7 +91,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\u2029": "P",
 };
 
-function escapeOf(c: string): string {
+function escapeCharacter(c: string): string {
   const known = ESCAPES[c];
   if (known) return `\\${known}`;
   const code = c.codePointAt(0) as number;
@@ -142,79 +142,79 @@ class Emitter {
     this.indention = true;
   }
 
-  indicator(text: string, needSpace: boolean, keepsIndention = false): void {
+  writeIndicator(text: string, needSpace: boolean, keepsIndention = false): void {
     if (needSpace && !this.whitespace) this.put(" ");
     for (const c of text) this.put(c);
     this.whitespace = false;
     this.indention = this.indention && keepsIndention;
   }
 
-  node(value: unknown, position: YamlPosition): void {
-    if (Array.isArray(value)) this.sequence(value, position);
+  writeNode(value: unknown, position: YamlPosition): void {
+    if (Array.isArray(value)) this.writeSequence(value, position);
     else if (value !== null && typeof value === "object" && !(value instanceof NumberText))
-      this.mapping(entriesOf(value), position);
-    else if (typeof value === "string") this.string(value, position);
-    else this.scalar([...plainText(value)], "plain", position);
+      this.writeMapping(entriesOf(value), position);
+    else if (typeof value === "string") this.writeString(value, position);
+    else this.writeScalar([...plainText(value)], "plain", position);
   }
 
-  private sequence(items: readonly unknown[], { indent, inMapping }: YamlPosition): void {
+  private writeSequence(items: readonly unknown[], { indent, inMapping }: YamlPosition): void {
     if (items.length === 0) {
-      this.indicator("[", true);
-      this.indicator("]", false);
+      this.writeIndicator("[", true);
+      this.writeIndicator("]", false);
       return;
     }
     const inner = inMapping && !this.indention ? indent : indent + 2;
     for (const item of items) {
       this.indentTo(inner);
-      this.indicator("-", true, true);
-      this.node(item, { indent: inner });
+      this.writeIndicator("-", true, true);
+      this.writeNode(item, { indent: inner });
     }
   }
 
-  private mapping(entries: ReadonlyMap<string, unknown>, { indent }: YamlPosition): void {
+  private writeMapping(entries: ReadonlyMap<string, unknown>, { indent }: YamlPosition): void {
     const keys = [...entries.keys()].sort(compareNaturally);
     if (keys.length === 0) {
-      this.indicator("{", true);
-      this.indicator("}", false);
+      this.writeIndicator("{", true);
+      this.writeIndicator("}", false);
       return;
     }
     const inner = indent + 2;
     for (const key of keys) {
       this.indentTo(inner);
       if (!/[\n\r\u0085\u2028\u2029]/.test(key) && Buffer.byteLength(key) <= MAX_SIMPLE_KEY) {
-        this.string(key, { indent: inner, key: true });
-        this.indicator(":", false);
+        this.writeString(key, { indent: inner, key: true });
+        this.writeIndicator(":", false);
       } else {
-        this.indicator("?", true, true);
-        this.string(key, { indent: inner, inMapping: true });
+        this.writeIndicator("?", true, true);
+        this.writeString(key, { indent: inner, inMapping: true });
         this.indentTo(inner);
-        this.indicator(":", true, true);
+        this.writeIndicator(":", true, true);
       }
-      this.node(entries.get(key), { indent: inner, inMapping: true });
+      this.writeNode(entries.get(key), { indent: inner, inMapping: true });
     }
   }
 
-  private string(text: string, position: YamlPosition): void {
+  private writeString(text: string, position: YamlPosition): void {
     const chars = [...text];
     const preferredStyle: Style = text.includes("\n") ? "literal" : needsQuoting(text) ? "double" : "plain";
-    this.scalar(chars, preferredStyle, position);
+    this.writeScalar(chars, preferredStyle, position);
   }
 
-  private scalar(chars: readonly string[], preferredStyle: Style, { indent, key = false }: YamlPosition): void {
-    const can = analyze(chars);
-    let style = key && can.multiline ? "double" : preferredStyle;
-    if (style === "plain" && (!can.plain || (chars.length === 0 && key))) style = "single";
-    if (style === "single" && !can.single) style = "double";
-    if (style === "literal" && (!can.block || key)) style = "double";
+  private writeScalar(chars: readonly string[], preferredStyle: Style, { indent, key = false }: YamlPosition): void {
+    const analysis = analyze(chars);
+    let style = key && analysis.multiline ? "double" : preferredStyle;
+    if (style === "plain" && (!analysis.plain || (chars.length === 0 && key))) style = "single";
+    if (style === "single" && !analysis.single) style = "double";
+    if (style === "literal" && (!analysis.block || key)) style = "double";
     const inner = indent + 2;
-    if (style === "literal") this.literal(chars, inner);
-    else if (style === "double") this.double(chars, inner, !key);
+    if (style === "literal") this.writeLiteral(chars, inner);
+    else if (style === "double") this.writeDoubleQuoted(chars, inner, !key);
     else this.writeFolded(chars, inner, !key, style === "single");
   }
 
   /** Writes plain and single-quoted text, which is folded at single spaces after the maximum width. */
   private writeFolded(chars: readonly string[], indent: number, mayBreak: boolean, quoted: boolean): void {
-    if (quoted) this.indicator("'", true);
+    if (quoted) this.writeIndicator("'", true);
     else if (!this.whitespace) this.put(" ");
     let spaces = false;
     let breaks = false;
@@ -238,19 +238,19 @@ class Emitter {
         breaks = false;
       }
     }
-    if (quoted) this.indicator("'", false);
+    if (quoted) this.writeIndicator("'", false);
     this.whitespace = false;
     this.indention = false;
   }
 
-  private double(chars: readonly string[], indent: number, mayBreak: boolean): void {
-    this.indicator('"', true);
+  private writeDoubleQuoted(chars: readonly string[], indent: number, mayBreak: boolean): void {
+    this.writeIndicator('"', true);
     // a string that begins with a byte order mark is escaped to its end
     const marked = chars[0] === "\ufeff";
     let spaces = false;
     for (const [i, c] of chars.entries()) {
       if (marked || !isPrintable(c) || isBreak(c) || c === '"' || c === "\\") {
-        for (const e of escapeOf(c)) this.put(e);
+        for (const e of escapeCharacter(c)) this.put(e);
         spaces = false;
       } else if (c === " ") {
         if (mayBreak && !spaces && this.column > WIDTH && i > 0 && i < chars.length - 1) {
@@ -263,15 +263,15 @@ class Emitter {
         spaces = false;
       }
     }
-    this.indicator('"', false);
+    this.writeIndicator('"', false);
   }
 
-  private literal(chars: readonly string[], indent: number): void {
-    this.indicator("|", true);
-    if (chars[0] === " " || isBreak(chars[0])) this.indicator("2", false);
+  private writeLiteral(chars: readonly string[], indent: number): void {
+    this.writeIndicator("|", true);
+    if (chars[0] === " " || isBreak(chars[0])) this.writeIndicator("2", false);
     const last = chars.at(-1);
-    if (!isBreak(last)) this.indicator("-", false);
-    else if (chars.length === 1 || isBreak(chars.at(-2))) this.indicator("+", false);
+    if (!isBreak(last)) this.writeIndicator("-", false);
+    else if (chars.length === 1 || isBreak(chars.at(-2))) this.writeIndicator("+", false);
     this.newline();
     this.indention = true;
     this.whitespace = true;
@@ -298,8 +298,8 @@ function plainText(value: unknown): string {
   if (value === null || value === undefined) return "null";
   if (typeof value !== "number" && !(value instanceof NumberText)) return String(value);
   // upstream reads the JSON text as YAML first, where the spelling distinguishes integers from floats
-  const whole = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
-  return whole === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(whole);
+  const integer = parseYamlInteger(value instanceof NumberText ? value.text : String(value));
+  return integer === undefined ? goFloat(Number(value instanceof NumberText ? value.text : value)) : String(integer);
 }
 
 const isLetter = (c: string): boolean => /\p{L}/u.test(c);
@@ -338,7 +338,7 @@ export function compareNaturally(a: string, b: string): number {
 /** Serializes a parsed JSON value as a YAML document. */
 export function emitYaml(value: unknown): string {
   const emitter = new Emitter();
-  emitter.node(value, { indent: -2 });
+  emitter.writeNode(value, { indent: -2 });
   emitter.indentTo(0);
   const text = emitter.text();
   return text.endsWith("\n") ? text : `${text}\n`;

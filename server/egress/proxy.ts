@@ -91,11 +91,18 @@ export async function connectThrough(
   }
 }
 
-async function requestTunnel(socket: Duplex, reader: ProxyResponseReader, proxy: URL, at: string): Promise<void> {
-  const headers = Object.entries({ host: at, ...proxyHeaders(proxy) }).map(([name, value]) => `${name}: ${value}\r\n`);
-  socket.write(`CONNECT ${at} HTTP/1.1\r\n${headers.join("")}\r\n`);
-  const [first = ""] = (await reader.until("\r\n\r\n", MAX_HEAD_BYTES)).split("\r\n");
-  const [, code, statusText] = /^HTTP\/1\.\d (\d{3}) ?(.*)$/.exec(first) ?? [];
-  if (code === undefined) throw new Error(`malformed HTTP response ${JSON.stringify(first)}`);
+async function requestTunnel(
+  socket: Duplex,
+  reader: ProxyResponseReader,
+  proxy: URL,
+  authority: string,
+): Promise<void> {
+  const headers = Object.entries({ host: authority, ...proxyHeaders(proxy) }).map(
+    ([name, value]) => `${name}: ${value}\r\n`,
+  );
+  socket.write(`CONNECT ${authority} HTTP/1.1\r\n${headers.join("")}\r\n`);
+  const [statusLine = ""] = (await reader.readUntil("\r\n\r\n", MAX_HEAD_BYTES)).split("\r\n");
+  const [, code, statusText] = /^HTTP\/1\.\d (\d{3}) ?(.*)$/.exec(statusLine) ?? [];
+  if (code === undefined) throw new Error(`malformed HTTP response ${JSON.stringify(statusLine)}`);
   if (code !== "200") throw new Error(statusText || STATUS_CODES[code] || "unknown status code");
 }

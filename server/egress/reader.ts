@@ -20,7 +20,7 @@ export class ProxyResponseReader {
   }
 
   /** Reads this many bytes. */
-  async take(count: number): Promise<Buffer> {
+  async readBytes(count: number): Promise<Buffer> {
     for (;;) {
       const bytes = this.socket.read(count) as Buffer | null;
       if (bytes?.length === count) return bytes;
@@ -32,9 +32,9 @@ export class ProxyResponseReader {
   }
 
   /** Reads text up to and including `end`. Throws when it is longer than `maxBytes`. */
-  async until(end: string, maxBytes: number): Promise<string> {
+  async readUntil(end: string, maxBytes: number): Promise<string> {
     for (let text = ""; text.length < maxBytes; ) {
-      text += (await this.take(1)).toString("latin1");
+      text += (await this.readBytes(1)).toString("latin1");
       if (text.endsWith(end)) return text;
     }
     throw new Error(`the proxy's answer has more than ${maxBytes} bytes`);

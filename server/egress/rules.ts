@@ -20,9 +20,12 @@ type NoProxyMatcher = (host: string, port: string, ip: ParsedIP | undefined) => 
 
 /** Builds the proxy lookup from environment variables. */
 export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
-  const any = (name: string): string => env[name] || env[name.toLowerCase()] || "";
-  const proxies = { "http:": parseProxyUrl(any("HTTP_PROXY")), "https:": parseProxyUrl(any("HTTPS_PROXY")) };
-  const exceptions = parseNoProxy(any("NO_PROXY"));
+  const getVariable = (name: string): string => env[name] || env[name.toLowerCase()] || "";
+  const proxies = {
+    "http:": parseProxyUrl(getVariable("HTTP_PROXY")),
+    "https:": parseProxyUrl(getVariable("HTTPS_PROXY")),
+  };
+  const exceptions = parseNoProxy(getVariable("NO_PROXY"));
   return ({ protocol, host, port }) => {
     const proxy = proxies[protocol];
     if (!proxy) return undefined;
@@ -39,9 +42,9 @@ export function proxyFromEnvironment(env: NodeJS.ProcessEnv): FindProxy {
 /** Parses a proxy URL, treating `host:port` as HTTP. Returns undefined if invalid. */
 function parseProxyUrl(text: string): URL | undefined {
   if (text === "") return undefined;
-  const whole = URL.canParse(text) ? new URL(text) : undefined;
-  if (whole?.host) return whole;
-  return URL.canParse(`http://${text}`) ? new URL(`http://${text}`) : whole;
+  const parsed = URL.canParse(text) ? new URL(text) : undefined;
+  if (parsed?.host) return parsed;
+  return URL.canParse(`http://${text}`) ? new URL(`http://${text}`) : parsed;
 }
 
 function parseNoProxy(list: string): readonly NoProxyMatcher[] {
@@ -57,17 +60,18 @@ function parseNoProxyEntry(entry: string): NoProxyMatcher | undefined {
     const is4 = network.bits === 32 || (network.ip.is4 && network.prefix >= 96);
     return (_host, _port, ip) => ip?.is4 === is4 && cidrContains(network, ip);
   }
-  const [, address, name = entry, only = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
+  const [, address, name = entry, entryPort = ""] = /^(?:\[([^\]]*)\]|([^:]*)):([^:]*)$/.exec(entry) ?? [];
   const host = address ?? name;
   if (host === "") return undefined;
-  const isPort = (port: string): boolean => only === "" || only === port;
-  const own = parseHostAddress(host);
-  if (own)
-    return (_host, port, ip) => ip !== undefined && own.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
+  const isPort = (port: string): boolean => entryPort === "" || entryPort === port;
+  const entryIp = parseHostAddress(host);
+  if (entryIp)
+    return (_host, port, ip) =>
+      ip !== undefined && entryIp.bytes.every((byte, i) => byte === ip.bytes[i]) && isPort(port);
   const domain = host.replace(/^\*\./, ".");
-  const end = ascii(domain.startsWith(".") ? domain : `.${domain}`);
-  const isItself = (name: string): boolean => !domain.startsWith(".") && name === end.slice(1);
-  return (name, port, ip) => ip === undefined && (name.endsWith(end) || isItself(name)) && isPort(port);
+  const suffix = ascii(domain.startsWith(".") ? domain : `.${domain}`);
+  const isItself = (name: string): boolean => !domain.startsWith(".") && name === suffix.slice(1);
+  return (name, port, ip) => ip === undefined && (name.endsWith(suffix) || isItself(name)) && isPort(port);
 }
 
 const parseHostAddress = (host: string): ParsedIP | undefined => {

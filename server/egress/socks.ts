@@ -33,20 +33,20 @@ export async function socksHandshake(
 ): Promise<void> {
   const methods = login ? [NO_LOGIN, PASSWORD] : [NO_LOGIN];
   socket.write(Buffer.from([VERSION, methods.length, ...methods]));
-  const [version, method] = await reader.take(2);
+  const [version, method] = await reader.readBytes(2);
   check(version);
   if (method === NO_ACCEPTABLE_METHODS) throw new Error("no acceptable authentication methods");
   if (login && method === PASSWORD) await logIn(socket, reader, login);
   else if (method !== NO_LOGIN) throw new Error(`unsupported authentication method ${method}`);
   socket.write(Buffer.from([VERSION, CONNECT, 0, ...addressBytes(host), port >> 8, port & 0xff]));
-  const [replyVersion, status = 0, , kind = 0] = await reader.take(4);
+  const [replyVersion, status = 0, , kind = 0] = await reader.readBytes(4);
   check(replyVersion);
   if (status !== 0) throw new Error(`unknown error ${REPLY_ERRORS[status - 1] ?? `unknown code: ${status}`}`);
   // skip the proxy's bound address and port
   const sizes: Readonly<Record<number, number>> = { [IPV4]: 4, [IPV6]: 16 };
-  const size = kind === NAME ? (await reader.take(1))[0] : sizes[kind];
+  const size = kind === NAME ? (await reader.readBytes(1))[0] : sizes[kind];
   if (size === undefined) throw new Error(`unknown address type ${kind}`);
-  await reader.take(size + 2);
+  await reader.readBytes(size + 2);
 }
 
 function check(version: number | undefined): void {
@@ -57,7 +57,7 @@ async function logIn(socket: Duplex, reader: ProxyResponseReader, { name, passwo
   const [user, secret] = [Buffer.from(name), Buffer.from(password)];
   if (user.length > 255 || secret.length > 255) throw new Error("invalid username/password");
   socket.write(Buffer.from([1, user.length, ...user, secret.length, ...secret]));
-  const [version, status] = await reader.take(2);
+  const [version, status] = await reader.readBytes(2);
   if (version !== 1) throw new Error("invalid username/password version");
   if (status !== 0) throw new Error("username/password authentication failed");
 }

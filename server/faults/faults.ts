@@ -69,15 +69,15 @@ export class Faults<Target, Effect> {
   /** Returns the first fault that hits the target. With `only`, considers just the fault with that ID. */
   choose(target: Target, only?: string): FaultHit<Effect> | undefined {
     for (const entry of this.entries.values()) {
-      if ((only === undefined || only === entry.id) && this.hit(entry, target)) {
-        this.count(entry, 1);
-        return { id: entry.id, effect: entry.rule.effect, undo: () => this.count(entry, -1) };
+      if ((only === undefined || only === entry.id) && this.shouldTrigger(entry, target)) {
+        this.adjustHits(entry, 1);
+        return { id: entry.id, effect: entry.rule.effect, undo: () => this.adjustHits(entry, -1) };
       }
     }
     return undefined;
   }
 
-  private count(entry: FaultEntry<Target, Effect>, by: 1 | -1): void {
+  private adjustHits(entry: FaultEntry<Target, Effect>, by: 1 | -1): void {
     const wasExhausted = isExhausted(entry);
     entry.hits += by;
     // a fault that was removed in the meantime no longer counts
@@ -85,7 +85,7 @@ export class Faults<Target, Effect> {
       this.active += wasExhausted ? 1 : -1;
   }
 
-  private hit(entry: FaultEntry<Target, Effect>, target: Target): boolean {
+  private shouldTrigger(entry: FaultEntry<Target, Effect>, target: Target): boolean {
     const { skip = 0, chance = 1 } = entry.rule;
     if (isExhausted(entry) || !entry.rule.matches(target)) return false;
     if (entry.seen < skip) {

@@ -76,18 +76,18 @@ const subresourcesOf = ({ status, scale, views = [], connect = [] }: Kind): stri
  * is defined later.
  */
 function suggestBuiltIn(all: readonly Kind[], word: string): string | undefined {
-  const own = all.filter(({ schema }) => schema.builtIn);
+  const builtInKinds = all.filter(({ schema }) => schema.builtIn);
   const [first, qualifier] = splitGroup(word.toLowerCase());
   const name = first.replace(/[-_ ]/g, "");
   const namesOf = (kinds: readonly Kind[]): string[] => kinds.flatMap(({ resource, singular }) => [resource, singular]);
-  if (qualifier === undefined) return correctTypo(name, namesOf(own));
+  if (qualifier === undefined) return correctTypo(name, namesOf(builtInKinds));
   const group = qualifier.replace(/^v\d\w*\.?/, "");
   const withGroup = (found: string, of: string): string => (of ? `${found}.${of}` : found);
-  const inGroup = own.filter((kind) => kind.group === group);
+  const inGroup = builtInKinds.filter((kind) => kind.group === group);
   // the group of a CustomResourceDefinition must have a dot, so a group without one is built in
   const found = group.includes(".") ? correctTypo(name, namesOf(inGroup)) : nearest(name, namesOf(inGroup));
   if (found !== undefined) return withGroup(found, group);
-  const named = own.filter(({ resource, singular }) => [resource, singular].includes(name));
+  const named = builtInKinds.filter(({ resource, singular }) => [resource, singular].includes(name));
   const similar =
     named.find((kind) => correctTypo(group, [kind.group]) !== undefined) ??
     (group.includes(".") ? undefined : named[0]);

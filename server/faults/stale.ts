@@ -17,16 +17,16 @@ interface StaleStore extends Store {
  * current state.
  */
 export function createStaleStore(store: Store, revision: number): StaleStore {
-  const waiting = new Set<() => void>();
-  const now = (): number => Math.max(revision, store.compacted);
+  const pausedWatches = new Set<() => void>();
+  const staleRevision = (): number => Math.max(revision, store.compacted);
   const list = (prefix: string, options: StoreListOptions = {}): ListResult => {
-    const at = options.at ?? now();
-    if (at > now()) throw new FutureRevisionError(at, now());
+    const at = options.at ?? staleRevision();
+    if (at > staleRevision()) throw new FutureRevisionError(at, staleRevision());
     return store.list(prefix, { ...options, at });
   };
   return {
     get revision() {
-      return now();
+      return staleRevision();
     },
     get compacted() {
       return store.compacted;
@@ -43,17 +43,17 @@ export function createStaleStore(store: Store, revision: number): StaleStore {
       const begin = (): void => {
         watcher = store.watch(options);
       };
-      waiting.add(begin);
+      pausedWatches.add(begin);
       return {
         stop() {
-          waiting.delete(begin);
+          pausedWatches.delete(begin);
           watcher?.stop();
         },
       };
     },
     resume() {
-      for (const begin of waiting) {
-        waiting.delete(begin);
+      for (const begin of pausedWatches) {
+        pausedWatches.delete(begin);
         begin();
       }
     },

@@ -42,7 +42,7 @@ interface FlowObject<S> {
 }
 
 /** Decodes the stored objects of a kind, and adds any missing mandatory objects. */
-function objectsOf<S>(
+function decodeWithMandatory<S>(
   entries: readonly KeyValue[],
   kind: Kind<ApiObject & { spec: S }>,
   mandatory: Readonly<Record<string, S>>,
@@ -75,13 +75,17 @@ export function computeSeats(
   return new Map(limited.map(({ name }, i) => [name, seats[i]]));
 }
 
-function digest(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
-  const known = objectsOf<PriorityLevelConfigurationSpec>(levelEntries, priorityLevelConfiguration, MANDATORY_LEVELS);
+function compileFlowConfig(schemas: readonly KeyValue[], levelEntries: readonly KeyValue[]): FlowConfig {
+  const known = decodeWithMandatory<PriorityLevelConfigurationSpec>(
+    levelEntries,
+    priorityLevelConfiguration,
+    MANDATORY_LEVELS,
+  );
   const bounds = computeSeatBounds(known.map(({ spec }) => spec));
   const levels = new Map(
     known.map((object, i): [string, LevelConfig] => [object.name, { ...object, bounds: bounds[i] }]),
   );
-  const sorted = objectsOf<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
+  const sorted = decodeWithMandatory<FlowSchemaSpec>(schemas, flowSchema, MANDATORY_SCHEMAS)
     .flatMap(({ name, uid, spec }): FlowSchemaConfig[] => {
       const level = levels.get(spec.priorityLevelConfiguration.name);
       const { matchingPrecedence: precedence = 0, distinguisherMethod } = spec;
@@ -102,7 +106,7 @@ export function getFlowConfig(schemas: readonly KeyValue[], levels: readonly Key
   const known = first && configCache.get(first);
   if (known?.entries.length === entries.length && known.entries.every((entry, i) => entry === entries[i]))
     return known.config;
-  const config = digest(schemas, levels);
+  const config = compileFlowConfig(schemas, levels);
   if (first) configCache.set(first, { entries, config });
   return config;
 }

@@ -95,11 +95,11 @@ export class FlowControl {
   }
 
   private get config(): FlowConfig {
-    this.cachedConfig ??= this.read();
+    this.cachedConfig ??= this.loadConfig();
     return this.cachedConfig;
   }
 
-  private read(): FlowConfig {
+  private loadConfig(): FlowConfig {
     const [schemas, levels] = [flowSchema, priorityLevelConfiguration].map(storagePrefix) as [string, string];
     if (!this.isWatching) {
       this.isWatching = true;

@@ -110,7 +110,7 @@ export class PriorityLevel {
   }
 
   /** Counts a request. */
-  pass(schema: string): void {
+  countRequest(schema: string): void {
     this.counts.passed++;
     incrementCount(this.passed, schema);
   }
@@ -152,7 +152,7 @@ export class PriorityLevel {
    * Takes a seat, or waits for one in a queue. `onWait` gets a function that ends the wait early. Throws
    * TooManyRequests.
    */
-  async take(flow: RequestFlow, maxWaitMs: number, onWait?: (cancel: () => void) => void): Promise<FlowSeat> {
+  async acquireSeat(flow: RequestFlow, maxWaitMs: number, onWait?: (cancel: () => void) => void): Promise<FlowSeat> {
     this.onDemand();
     const now = this.clock.now();
     const { queuing } = this;
@@ -177,10 +177,10 @@ export class PriorityLevel {
         },
       };
       const cancel = (): void => {
-        const at = queue.waiting.indexOf(waiter);
-        if (at < 0) return;
+        const index = queue.waiting.indexOf(waiter);
+        if (index < 0) return;
         this.clock.clearTimeout(timer);
-        queue.waiting.splice(at, 1);
+        queue.waiting.splice(index, 1);
         this.counts.waiting--;
         this.counts.cancelled++;
         this.reportDemand();
@@ -195,7 +195,7 @@ export class PriorityLevel {
     });
   }
 
-  leave(seat: FlowSeat): void {
+  releaseSeat(seat: FlowSeat): void {
     const now = this.clock.now();
     this.advanceVirtualTime(now);
     this.counts.held--;

@@ -60,15 +60,15 @@ function getAuditAttributes(
   method: string,
   url: string,
 ): ReturnType<AuditRequest["getAttributes"]> {
-  const at = url.indexOf("?");
-  const pathname = at < 0 ? url : url.slice(0, at);
+  const queryStart = url.indexOf("?");
+  const pathname = queryStart < 0 ? url : url.slice(0, queryStart);
   const parsed = parsePath(pathname);
   const attributes = getAuthorizerAttributes(
     user as UserInfo,
     method,
     pathname,
     parsed,
-    parseQuery(at < 0 ? "" : url.slice(at + 1)),
+    parseQuery(queryStart < 0 ? "" : url.slice(queryStart + 1)),
   );
   return { attributes, version: parsed.type === "resource" ? parsed.path.version : "" };
 }

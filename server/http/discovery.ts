@@ -105,11 +105,11 @@ export function aggregateDiscovery(
   const items = groups.map((group) => ({
     metadata: group.name ? { name: group.name } : {},
     versions: group.versions.map((version) => {
-      const own = kinds.filter((k) => k.group === group.name && k.version === version);
-      if (own.length > 0)
-        return { version, resources: sortByResource(own).map(describeResource), freshness: "Current" };
-      const other = remote.get(`${group.name}/${version}`);
-      return other ? { ...other, freshness: "Current" } : { version, freshness: "Stale" };
+      const localKinds = kinds.filter((k) => k.group === group.name && k.version === version);
+      if (localKinds.length > 0)
+        return { version, resources: sortByResource(localKinds).map(describeResource), freshness: "Current" };
+      const remoteVersion = remote.get(`${group.name}/${version}`);
+      return remoteVersion ? { ...remoteVersion, freshness: "Current" } : { version, freshness: "Stale" };
     }),
   }));
   const head = { kind: "APIGroupDiscoveryList", apiVersion: "apidiscovery.k8s.io/v2" };

@@ -20,10 +20,12 @@ const DETAILS = "UserName Verb APIPath Namespace Name APIVersion Resource SubRes
 
 /** Aligns rows in columns, like Go's tabwriter. */
 function formatTable(rows: readonly DumpRow[]): string {
-  const cells = rows.map((row) => row.map((cell, at) => (at < row.length - 1 ? `${cell},` : String(cell))));
-  const widths = (cells[0] ?? []).map((_, at) => Math.max(8, ...cells.map((row) => row[at].length + 1)));
+  const cells = rows.map((row) => row.map((cell, index) => (index < row.length - 1 ? `${cell},` : String(cell))));
+  const widths = (cells[0] ?? []).map((_, index) => Math.max(8, ...cells.map((row) => row[index].length + 1)));
   return cells
-    .map((row) => `${row.map((cell, at) => (at < row.length - 1 ? cell.padEnd(widths[at]) : cell)).join("")}\n`)
+    .map(
+      (row) => `${row.map((cell, index) => (index < row.length - 1 ? cell.padEnd(widths[index]) : cell)).join("")}\n`,
+    )
     .join("");
 }
 
@@ -49,9 +51,9 @@ function priorityLevelRow(level: PriorityLevel, isKnown: boolean): DumpRow {
 }
 
 const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
-  queues.map(({ waiting: { length }, seated, next }, at) => [
+  queues.map(({ waiting: { length }, seated, next }, index) => [
     name,
-    at,
+    index,
     length,
     seated.size,
     seated.size,
@@ -64,11 +66,11 @@ const queueRows = ({ name, queues }: PriorityLevel): DumpRow[] =>
 const time = (ms: number): string => new Date(ms).toISOString().replace(/\.?0*Z$/, "Z");
 
 function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boolean): DumpRow[] {
-  const row = (queue: number, at: number, { flow, since }: FlowRequest, startTime: string): DumpRow => [
+  const row = (queue: number, index: number, { flow, since }: FlowRequest, startTime: string): DumpRow => [
     name,
     flow.schema,
     queue,
-    at,
+    index,
     flow.distinguisher,
     time(since),
     1,
@@ -80,7 +82,7 @@ function requestRows({ name, queues, seated }: PriorityLevel, withDetails: boole
   const running = (queue: number) => (seat: FlowSeat) => row(queue, -1, seat, time(seat.began));
   return [
     ...queues.flatMap((queue, i) => [
-      ...queue.waiting.map((request, at) => row(i, at, request, "0001-01-01T00:00:00Z")),
+      ...queue.waiting.map((request, index) => row(i, index, request, "0001-01-01T00:00:00Z")),
       ...[...queue.seated].map(running(i)),
     ]),
     ...[...seated].map(running(-1)),
@@ -103,6 +105,6 @@ export async function serveFlowControlDump(
   };
   const dump = parts.length === 3 ? rows[parts[2]] : undefined;
   if (!dump) return plainNotFound(reply);
-  const [head, found] = dump();
-  reply.header("content-type", "text/plain; charset=utf-8").send(formatTable([head.split(" "), ...found]));
+  const [head, dataRows] = dump();
+  reply.header("content-type", "text/plain; charset=utf-8").send(formatTable([head.split(" "), ...dataRows]));
 }

@@ -73,14 +73,14 @@ export class ServerHealth {
   async serve(type: string, call: NonResourceRequest): Promise<void> {
     const name = call.parts.slice(1).join("/");
     const names = CHECKS[type];
-    if (call.parts.length === 1) return this.all(type, names, call);
+    if (call.parts.length === 1) return this.serveAllChecks(type, names, call);
     if (!names.includes(name)) return plainNotFound(call.reply);
     if (!this.passes(name)) return sendPlainText(call.reply, 500, "internal server error: not finished");
     call.reply.header("content-type", "text/plain; charset=utf-8").send("ok");
   }
 
   /** Source: handleRootHealth. */
-  private all(type: string, names: readonly string[], { query, reply }: NonResourceRequest): void {
+  private serveAllChecks(type: string, names: readonly string[], { query, reply }: NonResourceRequest): void {
     const excluded = new Set(query.getAll("exclude"));
     const unknown = [...excluded].filter((name) => !names.includes(name)).sort();
     let lines = "";
@@ -115,7 +115,7 @@ export class ServerHealth {
   }
 
   /** Serves `/metrics/slis`. A DELETE request resets the counters. Source: component-base metrics/prometheus/slis. */
-  metrics({ request, reply }: NonResourceRequest): void {
+  serveMetrics({ request, reply }: NonResourceRequest): void {
     if (request.method === "DELETE") {
       this.results.clear();
       reply.header("content-type", "text/plain; charset=utf-8").send("metrics reset\n");

@@ -72,7 +72,7 @@ export function negotiate(header: string | undefined, options: EndpointRestricti
   if (cached[variant]) return cached[variant];
   const produces = options.watchable ? [...MEDIA, ...STREAMS] : options.plain ? ["text/plain", ...MEDIA] : MEDIA;
   if (options.routed !== false && !routeAccepts(header, produces)) throw routeNotAcceptable(produces);
-  const accepted = find(header, options);
+  const accepted = selectMediaType(header, options);
   if (!accepted) throw notAcceptable(MEDIA);
   cached[variant] = accepted;
   if (cache.size < MAX_CACHED_HEADERS) cache.set(header, cached);
@@ -89,7 +89,7 @@ function matchAny({ type, subtype }: AcceptClause): readonly MediaType[] {
 }
 
 /** Source: negotiation.acceptMediaTypeOptions, RequestScope.AllowsMediaTypeTransform: a Table is JSON or YAML. */
-function find(
+function selectMediaType(
   header: string,
   { transforms = true, protobuf = true, tables = true }: EndpointRestrictions,
 ): NegotiatedMediaType | undefined {

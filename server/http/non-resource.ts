@@ -106,7 +106,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
         if (!routeAccepts(request.headers.accept, JSON_ONLY)) throw routeNotAcceptable(JSON_ONLY);
         return sendRawJson(reply, versionInfo(release));
       case "metrics":
-        if (parts.length === 2 && second === "slis") return health.metrics(call);
+        if (parts.length === 2 && second === "slis") return health.serveMetrics(call);
         if (parts.length > 1) return plainNotFound(reply);
         reply
           .header("content-type", "text/plain; version=0.0.4; charset=utf-8; escaping=underscores")
@@ -119,14 +119,14 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
       case "openapi":
         return openapi(call);
       case ".well-known":
-        return openId(
+        return serveOpenIdDocument(
           call,
           "openid-configuration",
           options.openId?.(call.request.raw.socket)?.configuration,
           JSON_ONLY,
         );
       case "openid":
-        return openId(call, "v1/jwks", options.openId?.(call.request.raw.socket)?.keys, KEY_SET);
+        return serveOpenIdDocument(call, "v1/jwks", options.openId?.(call.request.raw.socket)?.keys, KEY_SET);
       case "":
       case "index.html":
         if (parts.length > 1) return plainNotFound(reply);
@@ -144,7 +144,7 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
  * Serves an OIDC discovery document for service account tokens, cacheable for an hour. Source:
  * pkg/routes/openidmetadata.go.
  */
-async function openId(
+async function serveOpenIdDocument(
   { parts, request, reply }: NonResourceRequest,
   path: string,
   document: string | undefined,
@@ -188,8 +188,8 @@ async function serveDiscovery(
     );
   }
   const version = head === "api" ? second : third;
-  const known = version === undefined ? registeredGroups(kinds, store, "plain") : kinds.groups;
-  const group = known.find((g) => g.name === (head === "api" ? "" : second));
+  const candidateGroups = version === undefined ? registeredGroups(kinds, store, "plain") : kinds.groups;
+  const group = candidateGroups.find((g) => g.name === (head === "api" ? "" : second));
   if (!group) return plainNotFound(reply);
   if (version === undefined) return sendValue(reply, apiGroup(group), negotiate(accept, { transforms: false, routed }));
   if (!group.versions.includes(version)) {
@@ -197,8 +197,8 @@ async function serveDiscovery(
     throw unknownResource();
   }
   if (request.method !== "GET") throw methodNotSupported();
-  const own = kinds.all.filter((k) => k.group === group.name && k.version === version);
-  return sendValue(reply, resourceList(group.name, version, own), negotiate(accept, { transforms: false }));
+  const versionKinds = kinds.all.filter((k) => k.group === group.name && k.version === version);
+  return sendValue(reply, resourceList(group.name, version, versionKinds), negotiate(accept, { transforms: false }));
 }
 
 /** Fetches the resources of aggregated APIs in these groups, by `GROUP/VERSION`. */
@@ -208,11 +208,11 @@ async function discoverAggregated(
   groups: readonly ApiGroup[],
 ): Promise<ReadonlyMap<string, DiscoveredVersion>> {
   const found = new Map<string, DiscoveredVersion>();
-  const others = groups.flatMap(({ name, versions }) =>
+  const remoteVersions = groups.flatMap(({ name, versions }) =>
     versions.filter((version) => !kinds.hasVersion(name, version)).map((version) => ({ name, version })),
   );
   await Promise.all(
-    others.map(async ({ name, version }) => {
+    remoteVersions.map(async ({ name, version }) => {
       const discovered = await aggregator.discovered(name, version);
       if (discovered) found.set(`${name}/${version}`, discovered);
     }),

@@ -58,7 +58,7 @@ class PrioritizedRequest {
   /** Acquires a seat, queuing if necessary. Throws TooManyRequests. */
   acquireSeat(): Promise<FlowSeat> {
     const { reply, query } = this.apiRequest;
-    this.seat ??= this.level.take(this.flow, maxQueueWaitMs(query), (giveUp) => reply.raw.once("close", giveUp));
+    this.seat ??= this.level.acquireSeat(this.flow, maxQueueWaitMs(query), (giveUp) => reply.raw.once("close", giveUp));
     return this.seat;
   }
 
@@ -75,7 +75,7 @@ class PrioritizedRequest {
 
   releaseSeat(): void {
     this.seat?.then(
-      (seat) => this.level.leave(seat),
+      (seat) => this.level.releaseSeat(seat),
       () => {},
     );
     this.seat = undefined;
@@ -126,7 +126,7 @@ export function applyFlowControl(
     .header("x-kubernetes-pf-flowschema-uid", schema.uid)
     .header("x-kubernetes-pf-prioritylevel-uid", schema.level.uid);
   const level = flows.getLevel(schema.level);
-  level.pass(schema.name);
+  level.countRequest(schema.name);
   if (level.isExempt) return undefined;
   const flowControl = new PrioritizedRequest(schema, level, user, getAttributes, apiRequest);
   request.flowControl = flowControl;

@@ -91,18 +91,18 @@ function bootstrapManagedFields(object: RbacObject, time: string, aggregate: boo
     ".": {},
     ...Object.fromEntries(Object.keys(map).map((name) => [`f:${name}`, {}])),
   });
-  const own: Record<string, object> = {};
-  if (object.aggregationRule) own["f:aggregationRule"] = { ".": {}, "f:clusterRoleSelectors": {} };
-  own["f:metadata"] = {
+  const ownedFields: Record<string, object> = {};
+  if (object.aggregationRule) ownedFields["f:aggregationRule"] = { ".": {}, "f:clusterRoleSelectors": {} };
+  ownedFields["f:metadata"] = {
     "f:annotations": names(object.metadata.annotations),
     "f:labels": names(object.metadata.labels),
   };
-  if (object.roleRef) own["f:roleRef"] = {};
-  if (!object.roleRef && !object.aggregationRule) own["f:rules"] = {};
-  if (object.subjects) own["f:subjects"] = {};
+  if (object.roleRef) ownedFields["f:roleRef"] = {};
+  if (!object.roleRef && !object.aggregationRule) ownedFields["f:rules"] = {};
+  if (object.subjects) ownedFields["f:subjects"] = {};
   const entry = (manager: string, operation: "Apply" | "Update", fieldsV1: object): ManagedFieldsEntry =>
     ({ manager, operation, apiVersion: API_VERSION, time, fieldsType: "FieldsV1", fieldsV1 }) as ManagedFieldsEntry;
-  const server = entry("kube-apiserver", "Update", own);
+  const server = entry("kube-apiserver", "Update", ownedFields);
   return object.aggregationRule && aggregate
     ? [entry("clusterrole-aggregation-controller", "Apply", { "f:rules": {} }), server]
     : [server];

@@ -39,14 +39,14 @@ export function rbacAuthorizer(store: Store): Authorizer {
       store.watch({ prefix: storagePrefix(kind), after: store.revision, onEvents });
   };
   const cached = (key: string, find: () => readonly ResolvedRule[]): readonly ResolvedRule[] => {
-    let found = cache.get(key);
-    if (!found) {
+    let rules = cache.get(key);
+    if (!rules) {
       if (!isWatching) startWatching();
       if (cache.size >= MAX_CACHE_SIZE) cache.clear();
-      found = find();
-      cache.set(key, found);
+      rules = find();
+      cache.set(key, rules);
     }
-    return found;
+    return rules;
   };
   return createRuleAuthorizer(
     (user, namespace) => {

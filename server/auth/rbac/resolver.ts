@@ -67,9 +67,9 @@ export function getRoleReferenceRules(
   { kind, name }: RoleRef,
   namespace: string,
 ): readonly PolicyRule[] | MissingRole {
-  const of = kind === "Role" ? role : clusterRole;
-  const entry = store.get(storageKey(of, namespace, name));
-  return entry ? (decodeEntry(entry, of).rules ?? []) : { missing: kind as MissingRole["missing"], name };
+  const roleKind = kind === "Role" ? role : clusterRole;
+  const entry = store.get(storageKey(roleKind, namespace, name));
+  return entry ? (decodeEntry(entry, roleKind).rules ?? []) : { missing: kind as MissingRole["missing"], name };
 }
 
 /** Describes a binding, as in `RoleBinding "reader/default" of Role "reader" to User "ann"`. */

@@ -54,30 +54,30 @@ export interface TokenParameters {
   readonly id: string;
 }
 
-const refOf = ({ metadata: { name, uid } }: ApiObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
+const toReference = ({ metadata: { name, uid } }: ApiObject): TokenReference => ({ name, ...(uid ? { uid } : {}) });
 
 export function createClaims(
   account: ApiObject,
   { pod, secret, node }: BoundObjects,
   { issuer, audiences, now, seconds, warnAfter, id }: TokenParameters,
 ): TokenClaims {
-  const at = Math.floor(now / 1000);
+  const nowSeconds = Math.floor(now / 1000);
   const { name, namespace } = account.metadata;
   return {
     aud: audiences,
-    exp: at + seconds,
-    iat: at,
+    exp: nowSeconds + seconds,
+    iat: nowSeconds,
     iss: issuer,
     jti: id,
     "kubernetes.io": {
       namespace,
-      ...(node ? { node: refOf(node) } : {}),
-      ...(pod ? { pod: refOf(pod) } : {}),
-      ...(secret ? { secret: refOf(secret) } : {}),
-      serviceaccount: refOf(account),
-      ...(warnAfter ? { warnafter: at + warnAfter } : {}),
+      ...(node ? { node: toReference(node) } : {}),
+      ...(pod ? { pod: toReference(pod) } : {}),
+      ...(secret ? { secret: toReference(secret) } : {}),
+      serviceaccount: toReference(account),
+      ...(warnAfter ? { warnafter: nowSeconds + warnAfter } : {}),
     },
-    nbf: at,
+    nbf: nowSeconds,
     sub: `system:serviceaccount:${namespace}:${name}`,
   };
 }
@@ -101,10 +101,10 @@ export type ObjectFinder = <R extends keyof TokenObjects>(
 const LEEWAY = 60;
 
 function checkTime({ exp, iat, nbf }: TokenClaims, now: number): void {
-  const at = now / 1000;
-  if (nbf !== undefined && at + LEEWAY < nbf) reject("service account token is not valid yet");
-  if (exp !== undefined && at - LEEWAY > exp) reject("service account token has expired");
-  if (iat !== undefined && at + LEEWAY < iat) reject("service account token is issued in the future");
+  const nowSeconds = now / 1000;
+  if (nbf !== undefined && nowSeconds + LEEWAY < nbf) reject("service account token is not valid yet");
+  if (exp !== undefined && nowSeconds - LEEWAY > exp) reject("service account token has expired");
+  if (iat !== undefined && nowSeconds + LEEWAY < iat) reject("service account token is issued in the future");
 }
 
 /**

@@ -61,7 +61,7 @@ function parsePemBlocks(text: string): KeyBlock[] {
     });
 }
 
-function parsed(read: () => KeyObject): KeyObject | undefined {
+function tryParseKey(read: () => KeyObject): KeyObject | undefined {
   try {
     const key = read();
     return key.asymmetricKeyType === "rsa" || key.asymmetricKeyType === "ec" ? key : undefined;
@@ -78,12 +78,12 @@ const PRIVATE = ["EC PRIVATE KEY", "RSA PRIVATE KEY", "PRIVATE KEY"];
  */
 export function signingKey(text: string): SigningKey {
   for (const { label, pem } of parsePemBlocks(text)) {
-    const key = PRIVATE.includes(label) ? parsed(() => createPrivateKey(pem)) : undefined;
+    const key = PRIVATE.includes(label) ? tryParseKey(() => createPrivateKey(pem)) : undefined;
     if (!key) continue;
-    const facts = publicKey(createPublicKey(pem));
+    const publicPart = publicKey(createPublicKey(pem));
     return {
-      ...facts,
-      sign: (data) => sign(HASHES[facts.algorithm], Buffer.from(data), { key, dsaEncoding: "ieee-p1363" }),
+      ...publicPart,
+      sign: (data) => sign(HASHES[publicPart.algorithm], Buffer.from(data), { key, dsaEncoding: "ieee-p1363" }),
     };
   }
   throw new Error("data does not contain a valid RSA or ECDSA private key");
@@ -95,7 +95,7 @@ export function signingKey(text: string): SigningKey {
  */
 export function publicKeys(text: string): PublicKey[] {
   const keys = parsePemBlocks(text).flatMap(({ label, pem }) => {
-    const key = parsed(() => createPublicKey(pem));
+    const key = tryParseKey(() => createPublicKey(pem));
     // upstream ignores these formats here: it reads public keys only in PKIX, and private EC keys only in their own
     // format
     const isUnsupported = label === "RSA PUBLIC KEY" || (label === "PRIVATE KEY" && key?.asymmetricKeyType === "ec");

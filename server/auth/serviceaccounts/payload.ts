@@ -58,10 +58,10 @@ const REGISTERED = { exp: "date", iat: "date", iss: "text", jti: "text", nbf: "d
 
 function read(
   payload: Uint8Array,
-  own: Readonly<Record<string, "text" | "bound">>,
+  privateFields: Readonly<Record<string, "text" | "bound">>,
 ): TokenPayload & { readonly aud: readonly string[] } {
   const value = JSON.parse(Buffer.from(payload).toString("utf8")) as TokenPayload;
-  const claims = decodeStruct(value, "jwt.Claims", { ...REGISTERED, ...own });
+  const claims = decodeStruct(value, "jwt.Claims", { ...REGISTERED, ...privateFields });
   return { ...claims, aud: value.aud === undefined ? [] : decodeAudience(value.aud) };
 }
 

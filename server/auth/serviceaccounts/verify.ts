@@ -47,7 +47,7 @@ interface ParsedToken {
 interface SignedToken {
   readonly sub?: string;
   readonly aud: readonly string[];
-  owner(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
+  resolveUser(at: number, annotate: AuthenticationRequest["note"]): MaybePromise<UserInfo>;
 }
 
 /** Decodes a JWT segment. Returns undefined unless it is a base64url-encoded JSON object. */
@@ -69,10 +69,10 @@ function parseToken(token: string): ParsedToken | undefined {
   if (signature === undefined || more.length > 0 || !/^[\w-]*$/.test(signature) || signature.length % 4 === 1)
     return undefined;
   const { iss, "kubernetes.io": bound } = decodeSegment(payload) ?? {};
-  const first = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
+  const decodedHeader = typeof iss === "string" ? (decodeSegment(header) as TokenHeader | undefined) : undefined;
   const isText = (value: unknown): boolean => value === undefined || value === null || typeof value === "string";
-  return first && isText(first.alg) && isText(first.kid)
-    ? { header: first, issuer: iss as string, isBound: bound !== undefined }
+  return decodedHeader && isText(decodedHeader.alg) && isText(decodedHeader.kid)
+    ? { header: decodedHeader, issuer: iss as string, isBound: bound !== undefined }
     : undefined;
 }
 
@@ -98,7 +98,7 @@ export function serviceAccountTokenAuthenticator({
   };
 
   const validate = (
-    { sub = "", aud, owner }: SignedToken,
+    { sub = "", aud, resolveUser }: SignedToken,
     requestedAudiences: readonly string[],
     annotate: AuthenticationRequest["note"],
   ): MaybePromise<TokenAuthResult> => {
@@ -109,13 +109,13 @@ export function serviceAccountTokenAuthenticator({
       throw new InvalidCredentialsError(
         `token audiences ${formatList(tokenAudiences)} is invalid for the target audiences ${formatList(requestedAudiences)}`,
       );
-    const user = owner(now(), annotate);
+    const user = resolveUser(now(), annotate);
     return user instanceof Promise ? user.then((resolved) => ({ user: resolved, audiences })) : { user, audiences };
   };
 
   const bound = (claims: TokenClaims): SignedToken => ({
     ...claims,
-    owner(at, annotate) {
+    resolveUser(at, annotate) {
       const user = validateClaims(claims, secretOptions.find, at);
       const { warnafter: due } = claims["kubernetes.io"] ?? {};
       if (due && at > due * 1000)
@@ -128,22 +128,25 @@ export function serviceAccountTokenAuthenticator({
   });
   const secretToken = (payload: Uint8Array, token: string): SignedToken => {
     const claims = parseSecretClaims(payload);
-    return { ...claims, owner: (at, annotate) => validateSecretToken(claims, token, secretOptions, at, annotate) };
+    return {
+      ...claims,
+      resolveUser: (at, annotate) => validateSecretToken(claims, token, secretOptions, at, annotate),
+    };
   };
 
   const verify = async (
     token: string,
     { kid }: TokenHeader,
-    open: (payload: Uint8Array) => SignedToken,
+    parsePayload: (payload: Uint8Array) => SignedToken,
   ): Promise<SignedToken> => {
     const usable = keys().filter(({ id }) => !kid || id === kid);
     if (usable.length === 0) throw new InvalidCredentialsError("invalid signature, no keys found");
     const { compactVerify } = await jose();
     for (const { algorithm, key } of usable) {
-      const found = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(
+      const result = await compactVerify(token, key, { algorithms: algorithm === "RS256" ? RSA : [algorithm] }).catch(
         () => undefined,
       );
-      if (found) return open(found.payload);
+      if (result) return parsePayload(result.payload);
     }
     throw new InvalidCredentialsError("go-jose/go-jose: error in cryptographic primitive");
   };

@@ -58,7 +58,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
   if (!body.subarray(0, MAGIC.length).equals(MAGIC))
     throw new DecodeError("provided data does not appear to be a protobuf message, expected prefix [107 56 115 0]");
   if (body.length === MAGIC.length) throw new DecodeError("empty body");
-  const found = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
+  const envelope = { apiVersion: "", kind: "", raw: EMPTY_BUFFER };
   withGoErrors(() => {
     const reader = new ProtobufCursor(body.subarray(MAGIC.length));
     readFields(reader, "Unknown", (no, wire) => {
@@ -68,13 +68,13 @@ export function unwrap(body: Buffer): RuntimeUnknown {
           readFields(reader, "TypeMeta", (inner, check) => {
             if (inner !== 1 && inner !== 2) return false;
             check(WireType.LengthDelimited, inner === 1 ? "APIVersion" : "Kind");
-            found[inner === 1 ? "apiVersion" : "kind"] = reader.text();
+            envelope[inner === 1 ? "apiVersion" : "kind"] = reader.text();
             return true;
           }),
         );
       } else if (no === 2) {
         wire(WireType.LengthDelimited, "Raw");
-        found.raw = reader.readLengthDelimited();
+        envelope.raw = reader.readLengthDelimited();
       } else if (no === 3 || no === 4) {
         wire(WireType.LengthDelimited, no === 3 ? "ContentEncoding" : "ContentType");
         reader.readLengthDelimited();
@@ -82,7 +82,7 @@ export function unwrap(body: Buffer): RuntimeUnknown {
       return true;
     });
   });
-  return found;
+  return envelope;
 }
 
 /** Returns the length of a varint. */
@@ -104,12 +104,12 @@ const fieldLength = (length: number): number => 1 + varintLength(length) + lengt
 
 /** Writes the tag and the length of a field; returns the offset of its content. */
 function writeTag(out: Buffer, start: number, no: number, length: number): number {
-  let at = start;
-  out[at++] = (no << 3) | WireType.LengthDelimited;
+  let offset = start;
+  out[offset++] = (no << 3) | WireType.LengthDelimited;
   let rest = length;
-  for (; rest > 0x7f; rest = Math.floor(rest / 128)) out[at++] = (rest & 0x7f) | 0x80;
-  out[at++] = rest;
-  return at;
+  for (; rest > 0x7f; rest = Math.floor(rest / 128)) out[offset++] = (rest & 0x7f) | 0x80;
+  out[offset++] = rest;
+  return offset;
 }
 
 /**

@@ -25,7 +25,7 @@ const writers = new Map<string, readonly MemberWriter[]>();
 const written = new WeakMap<object, WrittenMember>();
 const sizes = new WeakMap<object, { readonly field: MessageField; readonly bytes: number }>();
 
-function writersOf(struct: string): readonly MemberWriter[] {
+function getMemberWriters(struct: string): readonly MemberWriter[] {
   let members = writers.get(struct);
   if (!members) {
     const message = getMessageDescriptor(struct);
@@ -49,7 +49,7 @@ function sharedMember(object: object, field: MessageField): object | undefined {
 export function encodeMessage(struct: string, object: object, isStored = false): Buffer {
   const spans: [member: object, field: MessageField, start: number, end: number][] = [];
   sink.reset();
-  for (const { field, write } of writersOf(struct)) {
+  for (const { field, write } of getMemberWriters(struct)) {
     const start = sink.length;
     const member = sharedMember(object, field);
     const cached = member && written.get(member);
@@ -65,7 +65,7 @@ export function encodeMessage(struct: string, object: object, isStored = false):
 /** Computes the length of a struct's message, without keeping its bytes. Members must not be modified afterwards. */
 export function measureMessage(struct: string, object: object): number {
   let total = 0;
-  for (const { field, write } of writersOf(struct)) {
+  for (const { field, write } of getMemberWriters(struct)) {
     const member = sharedMember(object, field);
     let size = member && sizes.get(member);
     if (size?.field !== field) {

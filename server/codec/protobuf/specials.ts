@@ -19,7 +19,7 @@ type ValueEncoder = (writer: ProtobufSink, value: unknown) => void;
 /** Cached bytes of values that many objects share, such as the managed fields of objects with the same manager. */
 const texts = new WeakMap<object, Buffer>();
 
-function raw(writer: ProtobufSink, value: unknown): void {
+function writeRawJson(writer: ProtobufSink, value: unknown): void {
   if (isAbsent(value)) return;
   if (typeof value !== "object") {
     writer.tag(1, WireType.LengthDelimited).bytes(Buffer.from(stringify(value)));
@@ -34,17 +34,21 @@ function raw(writer: ProtobufSink, value: unknown): void {
 }
 
 /** The last parsed time is cached, because most times in an object are equal. */
-let last = { text: "", seconds: Number.NaN, nanos: 0 };
+let lastTimestamp = { text: "", seconds: Number.NaN, nanos: 0 };
 
 /** Writes an RFC 3339 UTC time as seconds and nanoseconds since the epoch. The seconds may be negative. */
 function writeTimestamp(writer: ProtobufSink, text: string): void {
-  if (text !== last.text) {
+  if (text !== lastTimestamp.text) {
     const fraction = /\.(\d+)Z$/.exec(text)?.[1] ?? "";
     const whole = fraction ? `${text.slice(0, -fraction.length - 2)}Z` : text;
-    last = { text, seconds: Date.parse(whole) / 1000, nanos: Number(fraction.padEnd(9, "0").slice(0, 6)) * 1000 };
+    lastTimestamp = {
+      text,
+      seconds: Date.parse(whole) / 1000,
+      nanos: Number(fraction.padEnd(9, "0").slice(0, 6)) * 1000,
+    };
   }
-  writer.tag(1, WireType.Varint).int64(last.seconds);
-  writer.tag(2, WireType.Varint).int32(last.nanos);
+  writer.tag(1, WireType.Varint).int64(lastTimestamp.seconds);
+  writer.tag(2, WireType.Varint).int32(lastTimestamp.nanos);
 }
 
 /**
@@ -76,7 +80,7 @@ export function writeSpecial(name: GoSpecial, struct: (name: string) => ValueEnc
     case "RawExtension":
     case "FieldsV1":
     case "JSON":
-      return raw;
+      return writeRawJson;
     default: {
       const schema = struct(SCHEMA);
       const writeSchema = (writer: ProtobufSink, no: number, value: unknown): void => {
@@ -132,7 +136,7 @@ function rfc3339(seconds: number): string {
   return text.slice(0, 19);
 }
 
-function quantityOf(text: string): string {
+function parseQuantity(text: string): string {
   try {
     return canonicalQuantity(text);
   } catch (error) {
@@ -181,7 +185,7 @@ export function readSpecial(name: GoSpecial, reader: ProtobufCursor, decoder: Sp
       decoder.fields(reader, "Quantity", (no, wire) => {
         if (no !== 1) return false;
         wire(WireType.LengthDelimited, "String_");
-        text = quantityOf(reader.text());
+        text = parseQuantity(reader.text());
         return true;
       });
       return text;

@@ -4,19 +4,19 @@ import type { YamlCursor } from "./cursor.js";
 import { YamlToken } from "./token.js";
 
 /** Consumes and returns the text that a sticky regex matches at the cursor. */
-function take(cursor: YamlCursor, sticky: RegExp): string {
-  sticky.lastIndex = cursor.at;
+function consume(cursor: YamlCursor, sticky: RegExp): string {
+  sticky.lastIndex = cursor.offset;
   const [found] = sticky.exec(cursor.text) ?? [""];
-  cursor.at += found.length;
+  cursor.offset += found.length;
   return found;
 }
 
 const WORD = /[\w-]*/y;
 
 export function readAnchor(cursor: YamlCursor, type: "alias" | "anchor"): YamlToken {
-  cursor.at++;
-  const name = take(cursor, WORD);
-  const c = cursor.text.charCodeAt(cursor.at);
+  cursor.offset++;
+  const name = consume(cursor, WORD);
+  const c = cursor.text.charCodeAt(cursor.offset);
   if (name === "" || !(isBlankOrEnd(c) || "?:,]}%@`".includes(String.fromCharCode(c))))
     cursor.fail("did not find expected alphabetic or numeric character");
   return new YamlToken(type, cursor.line, name);
@@ -27,13 +27,13 @@ export function readTag(cursor: YamlCursor): YamlToken {
   const { line, text } = cursor;
   let handle = "";
   let rest: string;
-  if (text[cursor.at + 1] === "<") {
-    cursor.at += 2;
+  if (text[cursor.offset + 1] === "<") {
+    cursor.offset += 2;
     rest = readUri(cursor, "");
-    if (text[cursor.at] !== ">") cursor.fail("did not find the expected '>'");
-    cursor.at++;
+    if (text[cursor.offset] !== ">") cursor.fail("did not find the expected '>'");
+    cursor.offset++;
   } else {
-    handle = take(cursor, /![\w-]*!?/y);
+    handle = consume(cursor, /![\w-]*!?/y);
     if (handle.length > 1 && handle.endsWith("!")) rest = readUri(cursor, "");
     else {
       rest = readUri(cursor, handle);
@@ -41,7 +41,7 @@ export function readTag(cursor: YamlCursor): YamlToken {
       if (rest === "") [handle, rest] = ["", "!"];
     }
   }
-  if (!isBlankOrEnd(text.charCodeAt(cursor.at))) cursor.fail("did not find expected whitespace or line break");
+  if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
   return new YamlToken("tag", line, handle, rest);
 }
 
@@ -50,10 +50,10 @@ function readUri(cursor: YamlCursor, head: string): string {
   let uri = head.slice(1);
   let found = head !== "";
   for (;;) {
-    const plain = take(cursor, /[\w\-;/?:@&=+$,.!~*'()[\]]*/y);
+    const plain = consume(cursor, /[\w\-;/?:@&=+$,.!~*'()[\]]*/y);
     uri += plain;
     if (plain) found = true;
-    if (cursor.text[cursor.at] !== "%") break;
+    if (cursor.text[cursor.offset] !== "%") break;
     uri += readEscapes(cursor);
     found = true;
   }
@@ -66,7 +66,7 @@ function readEscapes(cursor: YamlCursor): string {
   const bytes: number[] = [];
   let width = 1;
   while (bytes.length < width) {
-    const octet = take(cursor, /%[\da-f]{2}/iy);
+    const octet = consume(cursor, /%[\da-f]{2}/iy);
     if (octet === "") cursor.fail("did not find URI escaped octet");
     const byte = Number.parseInt(octet.slice(1), 16);
     if (bytes.length === 0) {
@@ -81,41 +81,41 @@ function readEscapes(cursor: YamlCursor): string {
 /** Reads `%YAML 1.1` or `%TAG !handle! prefix` with the rest of its line. */
 export function readDirective(cursor: YamlCursor): YamlToken {
   const { line, text } = cursor;
-  cursor.at++;
-  const name = take(cursor, WORD);
+  cursor.offset++;
+  const name = consume(cursor, WORD);
   if (name === "") cursor.fail("could not find expected directive name");
-  if (!isBlankOrEnd(text.charCodeAt(cursor.at))) cursor.fail("found unexpected non-alphabetical character");
+  if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("found unexpected non-alphabetical character");
   if (name !== "YAML" && name !== "TAG") cursor.fail("found unknown directive name");
   const token = name === "YAML" ? new YamlToken("version", line, readVersion(cursor)) : readPrefix(cursor, line);
-  cursor.restOfLine();
-  const c = text.charCodeAt(cursor.at);
-  if (isBreak(c)) cursor.newline();
+  cursor.skipRestOfLine();
+  const c = text.charCodeAt(cursor.offset);
+  if (isBreak(c)) cursor.skipLineBreak();
   else if (c !== END) cursor.fail("did not find expected comment or line break");
   return token;
 }
 
 function readVersion(cursor: YamlCursor): string {
-  take(cursor, /[ \t]*/y);
+  consume(cursor, /[ \t]*/y);
   const number = (): number => {
-    const digits = take(cursor, /\d{0,3}/y);
+    const digits = consume(cursor, /\d{0,3}/y);
     if (digits.length > 2) cursor.fail("found extremely long version number");
     if (digits === "") cursor.fail("did not find expected version number");
     return Number(digits);
   };
   const major = number();
-  if (cursor.text[cursor.at] !== ".") cursor.fail("did not find expected digit or '.' character");
-  cursor.at++;
+  if (cursor.text[cursor.offset] !== ".") cursor.fail("did not find expected digit or '.' character");
+  cursor.offset++;
   return `${major}.${number()}`;
 }
 
 function readPrefix(cursor: YamlCursor, line: number): YamlToken {
   const { text } = cursor;
-  take(cursor, /[ \t]*/y);
-  const handle = take(cursor, /![\w-]*!?/y);
+  consume(cursor, /[ \t]*/y);
+  const handle = consume(cursor, /![\w-]*!?/y);
   if (handle === "" || (handle !== "!" && !handle.endsWith("!"))) cursor.fail("did not find expected '!'");
-  if (!isBlank(text.charCodeAt(cursor.at))) cursor.fail("did not find expected whitespace");
-  take(cursor, /[ \t]*/y);
+  if (!isBlank(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace");
+  consume(cursor, /[ \t]*/y);
   const prefix = readUri(cursor, "");
-  if (!isBlankOrEnd(text.charCodeAt(cursor.at))) cursor.fail("did not find expected whitespace or line break");
+  if (!isBlankOrEnd(text.charCodeAt(cursor.offset))) cursor.fail("did not find expected whitespace or line break");
   return new YamlToken("tag prefix", line, handle, prefix);
 }

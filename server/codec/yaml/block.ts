@@ -6,7 +6,7 @@ import { YamlToken } from "./token.js";
 
 export class BlockScalar {
   private readonly line: number;
-  private readonly first = new Breaks();
+  private readonly leadingBreak = new Breaks();
   private readonly trailingBreaks = new Breaks();
   /** `+` keeps the empty lines at the end, `-` also removes the last line break. */
   private chomping = "";
@@ -19,51 +19,51 @@ export class BlockScalar {
     private readonly literal: boolean,
   ) {
     this.line = cursor.line;
-    cursor.at++;
+    cursor.offset++;
     this.readHeader();
   }
 
   private readHeader(): void {
     const { cursor } = this;
     const { text } = cursor;
-    const header = /^(?:([-+])(\d?)|(\d)([-+]?))/.exec(text.slice(cursor.at, cursor.at + 2));
+    const header = /^(?:([-+])(\d?)|(\d)([-+]?))/.exec(text.slice(cursor.offset, cursor.offset + 2));
     if (header) {
       const digit = header[2] || header[3];
       if (digit === "0") cursor.fail("found an indentation indicator equal to 0");
       if (digit) this.indent = Math.max(cursor.indent, 0) + Number(digit);
       this.chomping = header[1] ?? header[4];
-      cursor.at += header[0].length;
+      cursor.offset += header[0].length;
     }
-    cursor.restOfLine();
-    const c = text.charCodeAt(cursor.at);
-    if (isBreak(c)) cursor.newline();
+    cursor.skipRestOfLine();
+    const c = text.charCodeAt(cursor.offset);
+    if (isBreak(c)) cursor.skipLineBreak();
     else if (c !== END) cursor.fail("did not find expected comment or line break");
   }
 
   read(): YamlToken {
-    const { cursor, first, trailingBreaks } = this;
+    const { cursor, leadingBreak, trailingBreaks } = this;
     const { text } = cursor;
     let value = "";
     this.readBreaks();
     for (;;) {
-      let c = text.charCodeAt(cursor.at);
+      let c = text.charCodeAt(cursor.offset);
       if (cursor.column !== this.indent || c === END) {
-        const last = first.take();
+        const last = leadingBreak.take();
         if (this.chomping !== "-") value += last;
         if (this.chomping === "+") value += trailingBreaks.take();
         return new YamlToken("text", this.line, value);
       }
       const blank = isBlank(c);
-      const before = first.take();
+      const before = leadingBreak.take();
       const between = trailingBreaks.take();
       // lines are joined by a space, except for lines with more indentation
       if (!this.literal && !this.afterBlank && !blank && before === "\n") value += between || " ";
       else value += before + between;
       this.afterBlank = blank;
-      const from = cursor.at;
-      while (!isBreak(c) && c !== END) c = text.charCodeAt(++cursor.at);
-      value += text.slice(from, cursor.at);
-      if (c !== END) first.read(cursor);
+      const from = cursor.offset;
+      while (!isBreak(c) && c !== END) c = text.charCodeAt(++cursor.offset);
+      value += text.slice(from, cursor.offset);
+      if (c !== END) leadingBreak.read(cursor);
       this.readBreaks();
     }
   }
@@ -74,9 +74,10 @@ export class BlockScalar {
     const { text } = cursor;
     let widest = 0;
     for (;;) {
-      while ((this.indent === 0 || cursor.column < this.indent) && text.charCodeAt(cursor.at) === SPACE) cursor.at++;
+      while ((this.indent === 0 || cursor.column < this.indent) && text.charCodeAt(cursor.offset) === SPACE)
+        cursor.offset++;
       widest = Math.max(widest, cursor.column);
-      const c = text.charCodeAt(cursor.at);
+      const c = text.charCodeAt(cursor.offset);
       if (c === TAB && (this.indent === 0 || cursor.column < this.indent))
         cursor.fail("found a tab character where an indentation space is expected");
       if (!isBreak(c)) break;

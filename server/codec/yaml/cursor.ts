@@ -5,12 +5,12 @@ import { DASH, DOT, END, HASH, isBlank, isBlankOrEnd, isBreak, NEWLINE, RETURN }
 export class YamlSyntaxError extends Error {}
 
 export class YamlCursor {
-  at = 0;
+  offset = 0;
   /** The zero-based line number. */
   line = 0;
   lineStart = 0;
   indent = -1;
-  flow = 0;
+  flowDepth = 0;
   keyAllowed = true;
 
   constructor(
@@ -19,46 +19,47 @@ export class YamlCursor {
   ) {}
 
   get column(): number {
-    return this.at - this.lineStart;
+    return this.offset - this.lineStart;
   }
 
   fail(problem: string): never {
     // the input was truncated at an invalid character, so report the encoding error instead
-    if (this.encodingError !== undefined && this.at >= this.text.length - 8)
+    if (this.encodingError !== undefined && this.offset >= this.text.length - 8)
       throw new YamlSyntaxError(this.encodingError);
     throw new YamlSyntaxError(this.line > 0 ? `line ${this.line + 1}: ${problem}` : problem);
   }
 
   /** Skips a line break. */
-  newline(): void {
-    this.at += this.text.charCodeAt(this.at) === RETURN && this.text.charCodeAt(this.at + 1) === NEWLINE ? 2 : 1;
+  skipLineBreak(): void {
+    this.offset +=
+      this.text.charCodeAt(this.offset) === RETURN && this.text.charCodeAt(this.offset + 1) === NEWLINE ? 2 : 1;
     this.line++;
-    this.lineStart = this.at;
+    this.lineStart = this.offset;
   }
 
   /** Skips blanks and a comment after them. */
-  restOfLine(): void {
+  skipRestOfLine(): void {
     const { text } = this;
-    while (isBlank(text.charCodeAt(this.at))) this.at++;
-    if (text.charCodeAt(this.at) === HASH) this.comment();
+    while (isBlank(text.charCodeAt(this.offset))) this.offset++;
+    if (text.charCodeAt(this.offset) === HASH) this.skipComment();
   }
 
-  protected comment(): void {
+  protected skipComment(): void {
     const { text } = this;
-    let c = text.charCodeAt(this.at);
-    while (!isBreak(c) && c !== END) c = text.charCodeAt(++this.at);
+    let c = text.charCodeAt(this.offset);
+    while (!isBreak(c) && c !== END) c = text.charCodeAt(++this.offset);
   }
 
   /** Whether a line begins here with `---` or `...`. */
   atDocumentMark(): boolean {
-    if (this.at !== this.lineStart) return false;
-    const { text, at } = this;
-    const c = text.charCodeAt(at);
+    if (this.offset !== this.lineStart) return false;
+    const { text, offset } = this;
+    const c = text.charCodeAt(offset);
     return (
       (c === DASH || c === DOT) &&
-      text.charCodeAt(at + 1) === c &&
-      text.charCodeAt(at + 2) === c &&
-      isBlankOrEnd(text.charCodeAt(at + 3))
+      text.charCodeAt(offset + 1) === c &&
+      text.charCodeAt(offset + 2) === c &&
+      isBlankOrEnd(text.charCodeAt(offset + 3))
     );
   }
 }

@@ -10,8 +10,8 @@ export class Breaks {
   /** Consumes one line break. */
   read(cursor: YamlCursor): void {
     const { text } = cursor;
-    const c = text.charCodeAt(cursor.at);
-    cursor.newline();
+    const c = text.charCodeAt(cursor.offset);
+    cursor.skipLineBreak();
     if (c === 0x2028 || c === 0x2029) {
       this.text += "\n".repeat(this.newlines) + String.fromCharCode(c);
       this.newlines = 0;
@@ -36,23 +36,23 @@ export function readGap(
   escaped: boolean,
   indent?: number,
 ): { readonly gap: string; readonly broken: boolean } {
-  const { text, at: start } = cursor;
+  const { text, offset: start } = cursor;
   const first = new Breaks();
   const more = new Breaks();
   let broken = escaped;
   for (;;) {
-    const c = text.charCodeAt(cursor.at);
-    if (c === SPACE) cursor.at++;
+    const c = text.charCodeAt(cursor.offset);
+    if (c === SPACE) cursor.offset++;
     else if (c === TAB) {
       if (indent !== undefined && broken && cursor.column < indent)
         cursor.fail("found a tab character that violates indentation");
-      cursor.at++;
+      cursor.offset++;
     } else if (isBreak(c)) {
       (broken ? more : first).read(cursor);
       broken = true;
     } else break;
   }
-  if (!broken) return { gap: text.slice(start, cursor.at), broken };
+  if (!broken) return { gap: text.slice(start, cursor.offset), broken };
   const head = first.take();
   const rest = more.take();
   return { gap: head === "\n" ? rest || " " : head + rest, broken };

@@ -99,10 +99,10 @@ export class YamlParser {
   }
 
   private blockNode(): YamlParserState {
-    return this.node("block");
+    return this.parseNode("block");
   }
 
-  private node(context: NodeContext): YamlParserState {
+  private parseNode(context: NodeContext): YamlParserState {
     const { scanner, nodes } = this;
     let token = scanner.peek();
     const { line } = token;
@@ -121,19 +121,21 @@ export class YamlParser {
       else tagged = token;
       token = this.next();
     }
-    const tag = tagged && this.tagOf(tagged);
-    const mark = (node: number): void => {
+    const tag = tagged && this.resolveTag(tagged);
+    const registerAnchor = (node: number): void => {
       if (anchor !== undefined) this.anchors.set(anchor, node);
     };
     const begin = (kind: "sequence" | "mapping", state: YamlParserState): YamlParserState => {
-      mark(nodes.begin(kind, line));
+      registerAnchor(nodes.begin(kind, line));
       return state;
     };
     if (context === "beside key" && token.type === "-") return begin("sequence", this.indentlessSequenceEntry);
     switch (token.type) {
       case "plain":
       case "text":
-        mark(tag === undefined ? nodes.add(token.type, line, token.text) : nodes.add("tagged", line, token.text, tag));
+        registerAnchor(
+          tag === undefined ? nodes.add(token.type, line, token.text) : nodes.add("tagged", line, token.text, tag),
+        );
         scanner.skip();
         return this.pop();
       case "[":
@@ -152,11 +154,11 @@ export class YamlParser {
         return begin("mapping", this.blockKey);
     }
     if (anchor === undefined && tag === undefined) this.fail("did not find expected node content", token);
-    mark(tag === undefined ? nodes.add("plain", line, "") : nodes.add("tagged", line, "", tag));
+    registerAnchor(tag === undefined ? nodes.add("plain", line, "") : nodes.add("tagged", line, "", tag));
     return this.pop();
   }
 
-  private tagOf(token: YamlToken): string {
+  private resolveTag(token: YamlToken): string {
     if (token.text === "") return token.rest;
     const prefix = this.prefixes.get(token.text);
     if (prefix === undefined) this.fail("found undefined tag handle", token);
@@ -172,7 +174,7 @@ export class YamlParser {
     context: NodeContext,
   ): YamlParserState {
     this.states.push(then);
-    return none.includes(token.type) ? this.addEmptyNode(line) : this.node(context);
+    return none.includes(token.type) ? this.addEmptyNode(line) : this.parseNode(context);
   }
 
   private endCollection(): YamlParserState {

@@ -21,17 +21,17 @@ export class PlainScalar {
     const { cursor } = this;
     const { text } = cursor;
     for (;;) {
-      if (text.charCodeAt(cursor.at) === HASH || cursor.atDocumentMark()) return this.done();
-      const end = this.endOfWords(cursor.at);
-      if (end > cursor.at) this.add(text.slice(cursor.at, end));
-      cursor.at = end;
+      if (text.charCodeAt(cursor.offset) === HASH || cursor.atDocumentMark()) return this.done();
+      const end = this.endOfWords(cursor.offset);
+      if (end > cursor.offset) this.add(text.slice(cursor.offset, end));
+      cursor.offset = end;
       const c = text.charCodeAt(end);
       if (c === NEWLINE && this.endsAtNextLine()) return this.done();
       if (!isBlank(c) && !isBreak(c)) return this.done();
       const { gap, broken } = readGap(cursor, false, this.indent);
       this.gap = gap;
       this.sawLineBreak = broken;
-      if (cursor.flow === 0 && cursor.column < this.indent) return this.done();
+      if (cursor.flowDepth === 0 && cursor.column < this.indent) return this.done();
     }
   }
 
@@ -53,35 +53,35 @@ export class PlainScalar {
    */
   private endsAtNextLine(): boolean {
     const { cursor } = this;
-    const { text, at } = cursor;
-    let next = at + 1;
+    const { text, offset } = cursor;
+    let next = offset + 1;
     while (text.charCodeAt(next) === SPACE) next++;
     const c = text.charCodeAt(next);
-    if (cursor.flow > 0 || next - at > this.indent || c === TAB || isBreak(c)) return false;
-    cursor.newline();
-    cursor.at = next;
+    if (cursor.flowDepth > 0 || next - offset > this.indent || c === TAB || isBreak(c)) return false;
+    cursor.skipLineBreak();
+    cursor.offset = next;
     this.sawLineBreak = true;
     return true;
   }
 
   /** Finds the end of the words in this line: a colon after a key, a comment, an indicator, or the line's end. */
-  private endOfWords(at: number): number {
-    const { text, flow } = this.cursor;
+  private endOfWords(offset: number): number {
+    const { text, flowDepth } = this.cursor;
     for (;;) {
-      const c = text.charCodeAt(at);
+      const c = text.charCodeAt(offset);
       if (c === COLON) {
-        if (isBlankOrEnd(text.charCodeAt(at + 1))) return at;
+        if (isBlankOrEnd(text.charCodeAt(offset + 1))) return offset;
       } else if (isBlank(c)) {
-        let next = at + 1;
+        let next = offset + 1;
         while (isBlank(text.charCodeAt(next))) next++;
         const following = text.charCodeAt(next);
-        if (following === HASH || isBlankOrEnd(following)) return at;
-        if (following === COLON && isBlankOrEnd(text.charCodeAt(next + 1))) return at;
-        if (flow > 0 && isFlowIndicator(following)) return at;
-        at = next;
+        if (following === HASH || isBlankOrEnd(following)) return offset;
+        if (following === COLON && isBlankOrEnd(text.charCodeAt(next + 1))) return offset;
+        if (flowDepth > 0 && isFlowIndicator(following)) return offset;
+        offset = next;
         continue;
-      } else if (isBlankOrEnd(c) || (flow > 0 && isFlowIndicator(c))) return at;
-      at++;
+      } else if (isBlankOrEnd(c) || (flowDepth > 0 && isFlowIndicator(c))) return offset;
+      offset++;
     }
   }
 }

@@ -35,7 +35,7 @@ export class QuotedScalar {
     private readonly quote: number,
   ) {
     this.line = cursor.line;
-    cursor.at++;
+    cursor.offset++;
   }
 
   read(): YamlToken {
@@ -43,10 +43,10 @@ export class QuotedScalar {
     const { text } = cursor;
     for (;;) {
       if (cursor.atDocumentMark()) cursor.fail("found unexpected document indicator");
-      if (text.charCodeAt(cursor.at) === END) cursor.fail("found unexpected end of stream");
+      if (text.charCodeAt(cursor.offset) === END) cursor.fail("found unexpected end of stream");
       const end = this.readWords();
       if (end === "quote") {
-        cursor.at++;
+        cursor.offset++;
         return new YamlToken("text", this.line, this.value);
       }
       this.value += readGap(cursor, end === "escaped").gap;
@@ -60,10 +60,10 @@ export class QuotedScalar {
   private readWords(): "quote" | "line" | "escaped" {
     const { cursor, quote } = this;
     const { text } = cursor;
-    let from = cursor.at;
+    let from = cursor.offset;
     const take = (to: number): void => {
       if (to > from) this.value += text.slice(from, to);
-      cursor.at = to;
+      cursor.offset = to;
     };
     for (let at = from; ; at++) {
       const c = text.charCodeAt(at);
@@ -76,13 +76,13 @@ export class QuotedScalar {
         from = at + 1;
       } else if (c === BACKSLASH && quote !== APOSTROPHE) {
         take(at);
-        cursor.at++;
+        cursor.offset++;
         if (isBreak(text.charCodeAt(at + 1))) {
-          cursor.newline();
+          cursor.skipLineBreak();
           return "escaped";
         }
         this.value += this.escape();
-        from = cursor.at;
+        from = cursor.offset;
         at = from - 1;
       } else if (isBlank(c) || isBreak(c) || c === END) {
         let next = at;
@@ -101,19 +101,19 @@ export class QuotedScalar {
   private escape(): string {
     const { cursor } = this;
     const { text } = cursor;
-    const letter = text[cursor.at];
+    const letter = text[cursor.offset];
     const digits = HEX[letter];
     if (digits === undefined) {
       const known = ESCAPES[letter] ?? cursor.fail("found unknown escape character");
-      cursor.at++;
+      cursor.offset++;
       return known;
     }
-    const code = text.slice(cursor.at + 1, cursor.at + 1 + digits);
+    const code = text.slice(cursor.offset + 1, cursor.offset + 1 + digits);
     if (!/^[\da-f]+$/i.test(code) || code.length < digits) cursor.fail("did not find expected hexdecimal number");
     const value = Number.parseInt(code, 16);
     if ((value >= 0xd800 && value <= 0xdfff) || value > 0x10ffff)
       cursor.fail("found invalid Unicode character escape code");
-    cursor.at += 1 + digits;
+    cursor.offset += 1 + digits;
     return String.fromCodePoint(value);
   }
 }

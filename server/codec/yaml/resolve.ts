@@ -40,15 +40,16 @@ export function resolvePlain(text: string): YamlScalar {
   if (INFINITE.test(text)) return /nan$/i.test(text) ? Number.NaN : text.startsWith("-") ? -Infinity : Infinity;
   // after a dot Go accepts underscores only between digits
   const digits = c === 46 && /(?<!\d)_|_(?!\d)/.test(text) ? text : text.replaceAll("_", "");
-  const whole = parseYamlInteger(digits);
-  if (whole !== undefined) return Number.isSafeInteger(Number(whole)) ? Number(whole) : new NumberText(String(whole));
+  const integer = parseYamlInteger(digits);
+  if (integer !== undefined)
+    return Number.isSafeInteger(Number(integer)) ? Number(integer) : new NumberText(String(integer));
   if (FLOAT.test(digits) && Number.isFinite(Number(digits))) return toJsonNumber(Number(digits));
   return parseSignedBinary(digits) ?? text;
 }
 
 type YamlTag = "null" | "bool" | "int" | "float" | "timestamp" | "str";
 
-function kindOf(text: string, value: YamlScalar): YamlTag {
+function inferTag(text: string, value: YamlScalar): YamlTag {
   if (value === null) return "null";
   if (typeof value === "boolean") return "bool";
   if (typeof value === "string") return isTimestamp(text) ? "timestamp" : "str";
@@ -67,7 +68,7 @@ export function resolveTagged(tag: string, text: string): YamlScalar {
   if (tagType === "binary") return binary(text);
   if (!["null", "bool", "int", "float", "timestamp"].includes(tagType)) return text;
   const value = resolvePlain(text);
-  const kind = kindOf(text, value);
+  const kind = inferTag(text, value);
   if (kind === tagType || (tagType === "float" && kind === "int")) return value;
   throw new DecodeError(`yaml: cannot decode !!${kind} \`${text}\` as a !!${tagType}`);
 }

@@ -69,7 +69,7 @@ export class YamlScanner extends YamlCursor {
 
   private isValid(key: SimpleKey): boolean {
     if (!key.possible) return false;
-    if (key.line === this.line && key.at + KEY_LENGTH >= this.at) return true;
+    if (key.line === this.line && key.at + KEY_LENGTH >= this.offset) return true;
     if (key.required) this.fail("could not find expected ':'");
     key.possible = false;
     return false;
@@ -98,7 +98,7 @@ export class YamlScanner extends YamlCursor {
   /** Scans a single-character indicator token. */
   private fetchIndicator(type: YamlTokenKind): void {
     this.push(type);
-    this.at++;
+    this.offset++;
   }
 
   private saveKey(): void {
@@ -106,9 +106,9 @@ export class YamlScanner extends YamlCursor {
     this.removeKey();
     const key = this.keys[this.keys.length - 1];
     key.possible = true;
-    key.required = this.flow === 0 && this.indent === this.column;
+    key.required = this.flowDepth === 0 && this.indent === this.column;
     key.number = this.discarded + this.tokens.length;
-    key.at = this.at;
+    key.at = this.offset;
     key.line = this.line;
     key.column = this.column;
     this.pendingKey = key;
@@ -122,7 +122,7 @@ export class YamlScanner extends YamlCursor {
 
   /** Opens a block collection if `column` is indented further than the enclosing collection. */
   private rollIndent(column: number, type: YamlTokenKind, line: number, number?: number): void {
-    if (this.flow > 0 || this.indent >= column) return;
+    if (this.flowDepth > 0 || this.indent >= column) return;
     this.indents.push(this.indent);
     this.indent = column;
     if (this.indents.length > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
@@ -132,7 +132,7 @@ export class YamlScanner extends YamlCursor {
   }
 
   private unrollIndent(column: number): void {
-    if (this.flow > 0) return;
+    if (this.flowDepth > 0) return;
     for (; this.indent > column; this.indent = this.indents.pop() as number) this.push("block end");
   }
 
@@ -140,13 +140,13 @@ export class YamlScanner extends YamlCursor {
   private skipToNextToken(): void {
     const { text } = this;
     for (;;) {
-      let c = text.charCodeAt(this.at);
+      let c = text.charCodeAt(this.offset);
       // tabs are not allowed as indentation where a key could begin
-      while (c === SPACE || (c === TAB && (this.flow > 0 || !this.keyAllowed))) c = text.charCodeAt(++this.at);
-      if (c === HASH) this.comment();
-      if (!isBreak(text.charCodeAt(this.at))) return;
-      this.newline();
-      if (this.flow === 0) this.keyAllowed = true;
+      while (c === SPACE || (c === TAB && (this.flowDepth > 0 || !this.keyAllowed))) c = text.charCodeAt(++this.offset);
+      if (c === HASH) this.skipComment();
+      if (!isBreak(text.charCodeAt(this.offset))) return;
+      this.skipLineBreak();
+      if (this.flowDepth === 0) this.keyAllowed = true;
     }
   }
 
@@ -154,36 +154,36 @@ export class YamlScanner extends YamlCursor {
   private fetch(): void {
     this.skipToNextToken();
     this.unrollIndent(this.column);
-    const { text, at } = this;
-    const c = text.charCodeAt(at);
-    if (c === END) this.end();
-    else if (at === this.lineStart && c === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
+    const { text, offset } = this;
+    const c = text.charCodeAt(offset);
+    if (c === END) this.fetchStreamEnd();
+    else if (offset === this.lineStart && c === 37) this.fetchDocumentToken(() => this.add(readDirective(this)));
     else if (this.atDocumentMark())
       this.fetchDocumentToken(() => {
         this.push(c === DASH ? "document start" : "document end");
-        this.at += 3;
+        this.offset += 3;
       });
     else this.fetchContent(c);
   }
 
   /** Scans the token that starts with character `c`. */
   private fetchContent(c: number): void {
-    const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.at + 1));
-    const inFlow = this.flow > 0;
+    const blankFollows = isBlankOrEnd(this.text.charCodeAt(this.offset + 1));
+    const inFlow = this.flowDepth > 0;
     if (c === TAB || c === 37 || c === 64 || c === 96 || (inFlow && (c === 124 || c === 62)))
       this.fail("found character that cannot start any token");
-    if (c === 91) this.open("[");
-    else if (c === 123) this.open("{");
-    else if (c === 93) this.close("]");
-    else if (c === 125) this.close("}");
+    if (c === 91) this.fetchFlowStart("[");
+    else if (c === 123) this.fetchFlowStart("{");
+    else if (c === 93) this.fetchFlowEnd("]");
+    else if (c === 125) this.fetchFlowEnd("}");
     else if (c === 44) this.fetchComma();
-    else if (c === DASH && blankFollows) this.entry();
+    else if (c === DASH && blankFollows) this.fetchBlockEntry();
     else if (c === QUESTION && (blankFollows || inFlow)) this.explicitKey();
     else if (c === COLON && (blankFollows || inFlow)) this.fetchColon();
     else if (c === 42) this.nodeProperty(() => readAnchor(this, "alias"));
     else if (c === 38) this.nodeProperty(() => readAnchor(this, "anchor"));
     else if (c === 33) this.nodeProperty(() => readTag(this));
-    else if (c === 124 || c === 62) this.block(c === 124);
+    else if (c === 124 || c === 62) this.fetchBlockScalar(c === 124);
     else this.fetchScalar(c);
   }
 
@@ -194,7 +194,7 @@ export class YamlScanner extends YamlCursor {
     this.add((first === QUOTE || first === APOSTROPHE ? new QuotedScalar(this, first) : new PlainScalar(this)).read());
   }
 
-  private block(literal: boolean): void {
+  private fetchBlockScalar(literal: boolean): void {
     this.removeKey();
     this.keyAllowed = true;
     this.add(new BlockScalar(this, literal).read());
@@ -221,28 +221,28 @@ export class YamlScanner extends YamlCursor {
     read();
   }
 
-  private end(): void {
+  private fetchStreamEnd(): void {
     if (this.encodingError !== undefined) throw new YamlSyntaxError(this.encodingError);
     if (this.column > 0) {
       this.line++;
-      this.lineStart = this.at;
+      this.lineStart = this.offset;
     }
     this.fetchDocumentToken(() => this.push("end"));
   }
 
-  private open(type: "[" | "{"): void {
+  private fetchFlowStart(type: "[" | "{"): void {
     this.saveKey();
     this.keys.push(noKey(this.discarded + this.tokens.length));
-    this.flow++;
-    if (this.flow > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
+    this.flowDepth++;
+    if (this.flowDepth > MAX_DEPTH) this.fail(`exceeded max depth of ${MAX_DEPTH}`);
     this.keyAllowed = true;
     this.fetchIndicator(type);
   }
 
-  private close(type: "]" | "}"): void {
+  private fetchFlowEnd(type: "]" | "}"): void {
     this.removeKey();
-    if (this.flow > 0) {
-      this.flow--;
+    if (this.flowDepth > 0) {
+      this.flowDepth--;
       // upstream also forgets a key that begins with empty brackets: `[]: a` is a list, and the text after it is
       // ignored
       const { number } = this.keys.pop() as SimpleKey;
@@ -253,8 +253,8 @@ export class YamlScanner extends YamlCursor {
     this.fetchIndicator(type);
   }
 
-  private entry(): void {
-    if (this.flow === 0) {
+  private fetchBlockEntry(): void {
+    if (this.flowDepth === 0) {
       if (!this.keyAllowed) this.fail("block sequence entries are not allowed in this context");
       this.rollIndent(this.column, "block sequence", this.line);
     }
@@ -264,12 +264,12 @@ export class YamlScanner extends YamlCursor {
   }
 
   private explicitKey(): void {
-    if (this.flow === 0) {
+    if (this.flowDepth === 0) {
       if (!this.keyAllowed) this.fail("mapping keys are not allowed in this context");
       this.rollIndent(this.column, "block mapping", this.line);
     }
     this.removeKey();
-    this.keyAllowed = this.flow === 0;
+    this.keyAllowed = this.flowDepth === 0;
     this.fetchIndicator("?");
   }
 
@@ -281,11 +281,11 @@ export class YamlScanner extends YamlCursor {
       key.possible = false;
       this.keyAllowed = false;
     } else {
-      if (this.flow === 0) {
+      if (this.flowDepth === 0) {
         if (!this.keyAllowed) this.fail("mapping values are not allowed in this context");
         this.rollIndent(this.column, "block mapping", this.line);
       }
-      this.keyAllowed = this.flow === 0;
+      this.keyAllowed = this.flowDepth === 0;
     }
     this.fetchIndicator(":");
   }

@@ -12,7 +12,7 @@ import { goSyntax, resolvePlain, resolveTagged, type YamlScalar } from "./resolv
 /** A collection that is being read. */
 interface YamlCollection {
   /** The next node. */
-  at: number;
+  nextNode: number;
   /** The mapping being filled, or undefined for a sequence. For a merge key, this is the merge target. */
   readonly mapping: Mapping | undefined;
   readonly items: unknown[];
@@ -44,7 +44,7 @@ export class YamlValues {
   /** Strict decoding errors: `line 6: key "a" already set in map`. */
   readonly duplicates: string[] = [];
 
-  private readonly open: YamlCollection[] = [];
+  private readonly stack: YamlCollection[] = [];
   private readonly aliases = new Set<number>();
   private reads = 1;
   private aliased = 0;
@@ -56,27 +56,27 @@ export class YamlValues {
 
   /** Processes the next node. */
   step(): void {
-    const top = this.open[this.open.length - 1];
-    if (!top) this.node(0, -1);
-    else if (this.nodes.kinds[top.at] === "end") this.end(top);
-    else this.item(top);
+    const top = this.stack[this.stack.length - 1];
+    if (!top) this.readNode(0, -1);
+    else if (this.nodes.kinds[top.nextNode] === "end") this.finishCollection(top);
+    else this.readNextItem(top);
   }
 
   /** Reads the next key, value or item. */
-  private item(top: YamlCollection): void {
+  private readNextItem(top: YamlCollection): void {
     const { nodes } = this;
-    const node = top.at;
-    top.at = nodes.after(node);
+    const node = top.nextNode;
+    top.nextNode = nodes.after(node);
     if (top.mapping && !top.key && this.isMerge(node)) {
-      this.merge(top.mapping, top.at);
-      top.at = nodes.after(top.at);
+      this.merge(top.mapping, top.nextNode);
+      top.nextNode = nodes.after(top.nextNode);
       return;
     }
     top.line = nodes.lines[node];
-    this.node(node, -1);
+    this.readNode(node, -1);
   }
 
-  private count(): void {
+  private countNode(): void {
     this.reads++;
     if (this.aliases.size > 0) this.aliased++;
     if (this.aliased > 100 && this.reads > 1000 && this.aliased / this.reads > aliasShare(this.reads))
@@ -87,23 +87,31 @@ export class YamlValues {
     throw new DecodeError("yaml: document contains excessive aliasing");
   }
 
-  private node(node: number, alias: number, into?: Mapping): void {
+  private readNode(node: number, alias: number, into?: Mapping): void {
     const { nodes } = this;
-    this.count();
+    this.countNode();
     const kind = nodes.kinds[node];
     if (kind === "alias") {
       if (this.aliases.has(node)) throw new DecodeError(`yaml: anchor '${nodes.name(node)}' value contains itself`);
       this.aliases.add(node);
       const target = nodes.target(node);
-      this.node(target, node, into);
+      this.readNode(target, node, into);
       if (nodes.kinds[target] !== "sequence" && nodes.kinds[target] !== "mapping") this.aliases.delete(node);
     } else if (kind === "sequence" || kind === "mapping") {
       const mapping = kind === "mapping" ? (into ?? new Mapping(this.duplicates)) : undefined;
-      this.open.push({ at: node + 1, mapping, items: [], merged: into !== undefined, alias, key: undefined, line: 0 });
-    } else this.scalar(node);
+      this.stack.push({
+        nextNode: node + 1,
+        mapping,
+        items: [],
+        merged: into !== undefined,
+        alias,
+        key: undefined,
+        line: 0,
+      });
+    } else this.readScalar(node);
   }
 
-  private scalar(node: number): void {
+  private readScalar(node: number): void {
     const { nodes } = this;
     const text = nodes.text(node);
     if (this.aliases.size > 0) {
@@ -113,14 +121,14 @@ export class YamlValues {
     const kind = nodes.kinds[node];
     const value: YamlScalar =
       kind === "text" ? text : kind === "plain" ? resolvePlain(text) : resolveTagged(nodes.name(node), text);
-    const top = this.open[this.open.length - 1];
+    const top = this.stack[this.stack.length - 1];
     if (top?.mapping && !top.key) top.key = toYamlKey(value, text);
     else if (typeof value !== "number" || Number.isFinite(value)) this.addValue(value);
     else throw new DecodeError(`json: unsupported value: ${Number.isNaN(value) ? "NaN" : value > 0 ? "+Inf" : "-Inf"}`);
   }
 
   private addValue(value: unknown): void {
-    const top = this.open[this.open.length - 1];
+    const top = this.stack[this.stack.length - 1];
     if (!top) {
       this.value = value;
       this.done = true;
@@ -131,16 +139,16 @@ export class YamlValues {
     } else throw new DecodeError(`yaml: invalid map key: ${goSyntax(value)}`);
   }
 
-  private end({ mapping, items, merged }: YamlCollection): void {
+  private finishCollection({ mapping, items, merged }: YamlCollection): void {
     this.close(merged ? undefined : (mapping?.inOrder() ?? items));
   }
 
   /** Closes the innermost collection. `value` is undefined for a mapping that was merged into another one. */
   private close(value: unknown): void {
-    const { alias } = this.open.pop() as YamlCollection;
+    const { alias } = this.stack.pop() as YamlCollection;
     if (alias >= 0) this.aliases.delete(alias);
     // values that are nested too deep stay text
-    if (value !== undefined) this.addValue(this.open.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
+    if (value !== undefined) this.addValue(this.stack.length < MAX_PARSED_DEPTH ? value : new RawText(flatText(value)));
   }
 
   private isMerge(node: number): boolean {
@@ -159,14 +167,14 @@ export class YamlValues {
     const isMapping = (item: number): boolean =>
       nodes.kinds[nodes.kinds[item] === "alias" ? nodes.target(item) : item] === "mapping";
     if (isMapping(node)) {
-      this.node(node, -1, into);
+      this.readNode(node, -1, into);
       return;
     }
     if (nodes.kinds[node] !== "sequence") throw mergeError;
     // the collection that is opened last is read first
     for (let item = node + 1; nodes.kinds[item] !== "end"; item = nodes.after(item)) {
       if (!isMapping(item)) throw mergeError;
-      this.node(item, -1, into);
+      this.readNode(item, -1, into);
     }
   }
 }

@@ -18,11 +18,11 @@ export async function getObject(call: ResourceCall): Promise<void> {
   const { target, server } = call;
   const rendering = call.negotiate();
   const version = call.query.get("resourceVersion") ?? "";
-  const found = (state: Services): VerbResponse => get(state, target, version);
+  const getFromState = (state: Services): VerbResponse => get(state, target, version);
   return call.send(
     version === ""
-      ? readOne(server.services, target, found)
-      : read(server.services, target.kind, found, target.namespace),
+      ? readOne(server.services, target, getFromState)
+      : read(server.services, target.kind, getFromState, target.namespace),
     rendering,
   );
 }

@@ -22,15 +22,15 @@ const TOP = new Set(["(root)", "(program)", "(idle)"]);
 export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTime }: CpuProfile): Buffer {
   const out = new OpenApiWriter();
   const strings = new Map([["", 0]]);
-  const at = (text: string): number => {
-    const known = strings.get(text) ?? strings.size;
-    strings.set(text, known);
-    return known;
+  const internString = (text: string): number => {
+    const index = strings.get(text) ?? strings.size;
+    strings.set(text, index);
+    return index;
   };
   const valueType = (type: string, unit: string): OpenApiWriter => {
     const writer = new OpenApiWriter();
-    writer.int(1, at(type));
-    writer.int(2, at(unit));
+    writer.int(1, internString(type));
+    writer.int(2, internString(unit));
     return writer;
   };
   out.message(1, valueType("samples", "count"));
@@ -38,12 +38,12 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
 
   const parents = new Map(nodes.flatMap(({ id, children = [] }) => children.map((child) => [child, id] as const)));
   const names = new Map(nodes.map(({ id, callFrame }) => [id, callFrame.functionName]));
-  const found = new Map<number, { count: number; time: number }>();
+  const totalsByNode = new Map<number, { count: number; time: number }>();
   for (const [i, id] of samples.entries()) {
-    const sum = found.get(id) ?? { count: 0, time: 0 };
-    found.set(id, { count: sum.count + 1, time: sum.time + Math.max(0, timeDeltas[i] ?? 0) });
+    const sum = totalsByNode.get(id) ?? { count: 0, time: 0 };
+    totalsByNode.set(id, { count: sum.count + 1, time: sum.time + Math.max(0, timeDeltas[i] ?? 0) });
   }
-  for (const [id, { count, time }] of found) {
+  for (const [id, { count, time }] of totalsByNode) {
     // an idle program uses no CPU time
     if (TOP.has(names.get(id) ?? "")) continue;
     const sample = new OpenApiWriter();
@@ -67,8 +67,8 @@ export function toPprof({ nodes, samples = [], timeDeltas = [], startTime, endTi
     out.message(4, location);
     const fn = new OpenApiWriter();
     fn.int(1, id);
-    fn.int(2, at(callFrame.functionName || "(anonymous)"));
-    fn.int(4, at(callFrame.url));
+    fn.int(2, internString(callFrame.functionName || "(anonymous)"));
+    fn.int(4, internString(callFrame.url));
     out.message(5, fn);
   }
   const period = valueType("cpu", "nanoseconds");

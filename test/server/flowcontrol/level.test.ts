@@ -33,7 +33,7 @@ describe("flow control: queues", () => {
     const served: string[] = [];
     const seats: FlowSeat[] = [];
     const take = (distinguisher: string): void => {
-      void priorityLevel.take(flow(distinguisher), 60_000).then((seat) => {
+      void priorityLevel.acquireSeat(flow(distinguisher), 60_000).then((seat) => {
         served.push(distinguisher);
         seats.push(seat);
       });
@@ -43,7 +43,7 @@ describe("flow control: queues", () => {
     for (let i = 0; i < 12; i++) {
       await settled();
       clock.advance(100);
-      priorityLevel.leave(seats.shift() as FlowSeat);
+      priorityLevel.releaseSeat(seats.shift() as FlowSeat);
     }
     expect(served).toHaveLength(12);
     expect(served.slice(0, 5).filter((flow) => flow === "little")).toHaveLength(2);
@@ -52,7 +52,7 @@ describe("flow control: queues", () => {
 
   it("rejects a request at its wait limit, and raises Retry-After as rejections grow", async () => {
     const { clock, priorityLevel } = level(0);
-    const refused = priorityLevel.take(flow("a"), 15_000).catch((error: unknown) => error);
+    const refused = priorityLevel.acquireSeat(flow("a"), 15_000).catch((error: unknown) => error);
     clock.advance(14_999);
     expect(priorityLevel.counts.waiting).toBe(1);
     clock.advance(1);
