@@ -70,6 +70,7 @@ async function exec(
       state,
       kubeconfig,
       kubernetesVersion,
+      featureGates: flags.featureGates,
       environment,
       nodes,
       nodePools: flags.pools,

@@ -1,7 +1,14 @@
 import os from "node:os";
 import path from "node:path";
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { findRelease, KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
+import type { GateSettings } from "../api/kinds/releases/gate-overrides.js";
+import { parseGateSettings } from "../api/kinds/releases/gate-overrides.js";
+import {
+  DEFAULT_RELEASE,
+  KUBERNETES_VERSIONS,
+  NEWEST_VERSION,
+  parseKubernetesVersion,
+} from "../api/kinds/releases/index.js";
 import { UserError } from "../client/user-error.js";
 import { normalizeHost } from "../cluster/identity/certificate-names.js";
 import type { ClusterOptions } from "../cluster/index.js";
@@ -16,6 +23,7 @@ export const DEFAULT_STATE = path.join(os.homedir(), ".mockube");
 /** The cluster configuration flags shared by `up` and `exec`. */
 export interface ClusterFlags extends ImageFlags {
   readonly kubernetesVersion?: string;
+  readonly featureGates?: GateSettings;
   readonly environment: NonNullable<ClusterOptions["environment"]>;
   readonly nodes: number;
   readonly nodePools?: string;
@@ -82,12 +90,21 @@ export const collectHosts = (text: string, before: readonly string[] = []): read
 export const kubernetesVersionOption = (): Option =>
   new Option(
     "--kubernetes-version <version>",
-    `Kubernetes version, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST.version} (default: ${NEWEST.version})`,
+    `Kubernetes version, from ${KUBERNETES_VERSIONS[0]} to ${NEWEST_VERSION} (default: ${DEFAULT_RELEASE.version})`,
   ).argParser((text) => {
-    const release = findRelease(text);
-    if (!release) throw new InvalidArgumentError(`supported versions: ${KUBERNETES_VERSIONS.join(", ")}.`);
-    return release.version;
+    const version = parseKubernetesVersion(text);
+    if (!version) throw new InvalidArgumentError(`supported versions: ${KUBERNETES_VERSIONS.join(", ")}.`);
+    return version;
   });
+
+/** Parses `--feature-gates`, which can be repeated. */
+function parseFeatureGates(text: string, previous?: GateSettings): GateSettings {
+  try {
+    return { ...previous, ...parseGateSettings(text) };
+  } catch (error) {
+    throw new InvalidArgumentError(`${(error as Error).message}.`);
+  }
+}
 
 export const containersOption = (): Option =>
   new Option(
@@ -101,6 +118,11 @@ export function addClusterFlags(command: Command, pace: string): Command {
   command
     .optionsGroup("Cluster:")
     .addOption(kubernetesVersionOption())
+    .option(
+      "--feature-gates <list>",
+      "feature gates to switch, such as MaxUnavailableStatefulSet=true",
+      parseFeatureGates,
+    )
     .addOption(
       new Option("--environment <name>", "platform to imitate: sets the StorageClasses, CSI drivers and load balancers")
         .choices([...ENVIRONMENTS])

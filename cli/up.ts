@@ -17,7 +17,7 @@ import { unsupportedNodeMessage } from "../cluster/options/node-version.js";
 import { readTextFile } from "../cluster/options/text-file.js";
 import { makeFolder, removeEmpty } from "../cluster/state/make-folder.js";
 import { describeLockHolder } from "../cluster/state/process-file.js";
-import { resolveKubernetesVersion } from "../cluster/state/version-file.js";
+import { resolveRelease } from "../cluster/state/version-file.js";
 import { readTokenFile } from "../server/auth/token-file.js";
 import { StorageError, sqliteName } from "../storage/index.js";
 import { whenOrphaned } from "../testing/envtest/parent.js";
@@ -268,6 +268,7 @@ async function up(parsedFlags: UpFlags, command: Command, launcher: Launcher | u
       publishIngress: ingressOptions(flags),
       dns: { ...dnsSettings(flags), print: (level, line) => printStderr(`[${level.toUpperCase()}] ${line}`) },
       kubernetesVersion: flags.kubernetesVersion,
+      featureGates: flags.featureGates,
       environment: flags.environment,
       nodes: flags.nodes,
       nodePools: flags.pools,
@@ -355,7 +356,7 @@ function buildStatus(cluster: Cluster, flags: UpFlags, page: ClusterPage | undef
     status: "running",
     state,
     pid: process.pid,
-    kubernetesVersion: resolveKubernetesVersion(state, flags.kubernetesVersion),
+    kubernetesVersion: resolveRelease(state, flags).version,
     url: cluster.url,
     page: page?.url,
     dns: `${urlHost(flags.host)}:${cluster.dnsPort}`,

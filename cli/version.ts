@@ -1,5 +1,5 @@
 import { Command } from "commander";
-import { KUBERNETES_VERSIONS, NEWEST } from "../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, KUBERNETES_VERSIONS } from "../api/kinds/releases/index.js";
 import { print, printJson } from "./print.js";
 
 export const versionCommand = (): Command =>
@@ -10,7 +10,7 @@ export const versionCommand = (): Command =>
       const version = self.parent?.version();
       const { node } = process.versions;
       const platform = `${process.platform}-${process.arch}`;
-      const kubernetes = { kubernetesVersion: NEWEST.version, kubernetesVersions: KUBERNETES_VERSIONS };
+      const kubernetes = { kubernetesVersion: DEFAULT_RELEASE.version, kubernetesVersions: KUBERNETES_VERSIONS };
       if (json) printJson(JSON.stringify({ version, ...kubernetes, node, platform }));
-      else print(`mockube ${version} (Kubernetes ${NEWEST.version}, Node ${node}, ${platform})`);
+      else print(`mockube ${version} (Kubernetes ${DEFAULT_RELEASE.version}, Node ${node}, ${platform})`);
     });

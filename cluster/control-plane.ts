@@ -120,6 +120,7 @@ function createClusterApiServer(
     authenticator: createClusterAuthenticator(config, planeOptions, tokens, certificateTime(clock).now),
     tokens,
     kubernetesVersion: config.release.version,
+    featureGates: config.release.gateOverrides,
     authorization: options.authorization,
     admission: options.admission,
     podLimit: { maxPods: options.maxPods ?? DEFAULT_MAX_PODS, isHeapLow },
@@ -277,6 +278,7 @@ export function createControlPlane(
     }),
     informers,
     context: createControllerContext({
+      release: config.release,
       client,
       informers,
       clock,

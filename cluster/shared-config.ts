@@ -1,6 +1,6 @@
 /** Immutable configuration that is resolved at startup and shared with all forks. */
 
-import { type Release, releaseOf } from "../api/kinds/releases/index.js";
+import type { Release } from "../api/kinds/releases/index.js";
 import { silentLog } from "../client/component/context.js";
 import type { Logger } from "../client/component/types.js";
 import type { Environment } from "../controllers/volume/index.js";
@@ -22,6 +22,7 @@ import { parseServiceOverrides } from "./network/service-overrides.js";
 import { type ControllerFilter, createControllerFilter } from "./options/controller-names.js";
 import type { ClusterOptions } from "./options/index.js";
 import { type Credentials, credentialsFromCertificate, loadCredentials } from "./state/credentials.js";
+import { resolveRelease } from "./state/version-file.js";
 
 /** The settings derived from `ClusterOptions`. */
 interface ClusterSettings {
@@ -72,7 +73,7 @@ export function resolveSettings(options: ClusterOptions): ClusterSettings {
   return {
     options,
     log: options.log ?? silentLog,
-    release: releaseOf(options.kubernetesVersion),
+    release: resolveRelease(options.state, options),
     environment: options.environment ?? "eks",
     host,
     names: serverNames(host, [...(options.san ?? []), serviceAddress(ranges.clusterIPs, 1), API_ADDRESS]),

@@ -35,7 +35,7 @@ import { writeProcessFile } from "./state/process-file.js";
 import { assertFolderOwned, openClusterStore } from "./state/store.js";
 import { removeFolder, temporaryFolder } from "./state/temporary/index.js";
 import { beginUpgrade, type Upgrade } from "./state/upgrade.js";
-import { resolveKubernetesVersion, writeVersionFile } from "./state/version-file.js";
+import { resolveRelease, writeVersionFile } from "./state/version-file.js";
 import { skippingClock } from "./time/skipping/clock.js";
 import type { ControlPlane } from "./types.js";
 
@@ -52,14 +52,10 @@ import type { ControlPlane } from "./types.js";
  * await cluster.stop();
  */
 export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cluster> {
-  const validated = validateClusterOptions(userOptions);
-  const options = {
-    ...validated,
-    kubernetesVersion: resolveKubernetesVersion(validated.state, validated.kubernetesVersion),
-  };
+  const options = validateClusterOptions(userOptions);
   const progress = options.onProgress ?? (() => {});
   const settings = resolveSettings(options);
-  const { log, environment, ranges } = settings;
+  const { log, environment, ranges, release } = settings;
   const startObjects = await readStartObjects(options.from);
   const onNotice = options.onNotice ?? ((notice: string) => log.warn({}, notice));
   if (options.from !== undefined && startObjects.manifests.length === 0)
@@ -85,10 +81,11 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     const store = openClusterStore(folder, { fsync: options.fsync, onNotice, onLost }, shutdown);
     if (store.count("") === 0) cleanUp = removeNewFiles;
     if (folder) await finishRestore(folder, store, onNotice);
-    const previous = resolveKubernetesVersion(folder, undefined);
-    if (folder && store.count("") > 0 && previous !== options.kubernetesVersion)
-      upgrade = beginUpgrade(folder, store, previous);
-    if (folder) writeVersionFile(folder, options.kubernetesVersion);
+    if (folder && store.count("") === 0) writeVersionFile(folder, release);
+    else if (folder && resolveRelease(folder) !== release) {
+      upgrade = beginUpgrade(folder, store, resolveRelease(folder));
+      writeVersionFile(folder, release);
+    }
     if (options.fromSnapshot !== undefined) {
       const { restoreSnapshot } = await import("./control/etcd/restore.js");
       await restoreSnapshot(store, options.fromSnapshot);
@@ -216,9 +213,7 @@ export async function startCluster(userOptions: ClusterOptions = {}): Promise<Cl
     cleanUp?.();
     await upgrade
       ?.rollBack()
-      .catch((failure) =>
-        onNotice(`the upgrade to Kubernetes ${options.kubernetesVersion} was not undone: ${failure.message}`),
-      );
+      .catch((failure) => onNotice(`the upgrade to Kubernetes ${release.version} was not undone: ${failure.message}`));
     throw error;
   }
 }

@@ -1,4 +1,4 @@
-import { lacks, NEWEST, type Release } from "../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, type Release } from "../api/kinds/releases/index.js";
 import type { Node } from "../client/api.js";
 import type { Controller } from "../client/component/types.js";
 import { createAnnotatedBehaviour } from "./annotations.js";
@@ -73,11 +73,11 @@ export function createKubelet(options: KubeletOptions = {}): Kubelet {
     start(ctx) {
       const network = createNetwork(options.clusterIPs);
       const { behaviour, containerMode, onSkip, isSecretUnknown } = options;
-      const { release = NEWEST, leaseRenewMs = 10_000, reach } = options;
+      const { release = DEFAULT_RELEASE, leaseRenewMs = 10_000, reach } = options;
       const nodes = runNodes(ctx, { network, release, leaseRenewMs, reach });
       const pressure = runPressure(ctx);
       const conditions = restoreConditions(ctx, pressure.hasMemoryPressure);
-      const gpus = lacks(release, "DynamicResourceAllocation") ? undefined : runGPUDriver(ctx);
+      const gpus = !release.features.DynamicResourceAllocation ? undefined : runGPUDriver(ctx);
       const pods = runPods(ctx, {
         onEviction: pressure.onEviction,
         network,

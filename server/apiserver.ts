@@ -2,7 +2,8 @@ import type { Socket } from "node:net";
 import { KindCatalogue } from "../api/kinds/catalogue.js";
 import { METRICS_API } from "../api/kinds/metrics/index.js";
 import type { ApiObject } from "../api/kinds/object.js";
-import { type KubernetesVersion, releaseOf } from "../api/kinds/releases/index.js";
+import { getRelease, type KubernetesVersion } from "../api/kinds/releases/index.js";
+import type { GateOverrides } from "../api/kinds/releases/types.js";
 import type { Store } from "../storage/store.js";
 import type { Identity } from "./aggregation/backends.js";
 import { Aggregator } from "./aggregation/index.js";
@@ -57,6 +58,7 @@ interface ApiServerOptions {
   readonly tokens?: TokenIssuer & Partial<ServiceAccountTokens>;
   /** Default: the newest. */
   readonly kubernetesVersion?: KubernetesVersion;
+  readonly featureGates?: GateOverrides;
   readonly authorization?: "RBAC" | "AlwaysAllow";
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;
@@ -114,7 +116,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
   const webhooks =
     options.webhookClient ??
     createWebhookClient(createServiceResolver(store, options.webhooks), options.webhooks?.isClosed);
-  const kinds = new KindCatalogue(undefined, releaseOf(options.kubernetesVersion));
+  const kinds = new KindCatalogue(undefined, getRelease(options.kubernetesVersion, options.featureGates));
   const serverMetrics = new ServerMetrics(kinds, store);
   const admissionMetrics = options.admissionMetrics ?? serverMetrics.admission;
   const webhookCaller = { client: webhooks, uid: options.uid, counts: admissionMetrics };
@@ -146,7 +148,7 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
       return replicas;
     },
   };
-  const { kubernetesVersion, authorization, ranges, admission, tokens } = options;
+  const { kubernetesVersion, featureGates, authorization, ranges, admission, tokens } = options;
   const tokenSettings = tokens && { audiences: tokens.audiences };
   const replicas = options.replica
     ? new ReplicaPool({
@@ -155,7 +157,15 @@ export function createApiServer(options: ApiServerOptions): ApiServer {
         tokens,
         admission: serverMetrics.admission,
         script: options.replica,
-        settings: { kubernetesVersion, authorization, ranges, admission, controllers, tokens: tokenSettings },
+        settings: {
+          kubernetesVersion,
+          featureGates,
+          authorization,
+          ranges,
+          admission,
+          controllers,
+          tokens: tokenSettings,
+        },
       })
     : undefined;
   const aggregator = new Aggregator({

@@ -1,9 +1,10 @@
 import { type ApiGroup, compareVersions, groupsOf } from "./groups.js";
 import { type Kind, storedKind } from "./kind.js";
 import type { ApiObject } from "./object.js";
-import { KINDS } from "./registry.js";
-import { NEWEST, type Release, serves } from "./releases/index.js";
+import { DEFAULT_RELEASE, type Release } from "./releases/index.js";
+import { getBuiltInKinds } from "./releases/kinds.js";
 import type { TypedResource } from "./resources.js";
+import { compiled } from "./schema/schema.js";
 
 /** The kinds added and removed by one change. A modified kind appears in both lists, as different objects. */
 export interface KindChange {
@@ -19,13 +20,12 @@ const kindKey = (kind: Kind): string => `${kind.group}/${kind.version}/${kind.ki
  * replaces the lists rather than modifying them.
  */
 export class KindCatalogue {
-  /** The immutable default catalogue, which is built once and shared by all clusters. */
-  static #initial: KindCatalogue | undefined;
-  /**
-   * Caches the default catalogue extended by a list of kinds, so that clusters and forks that add the same list share
-   * the result.
-   */
-  static readonly #extended = new WeakMap<readonly Kind[], KindCatalogue>();
+  /** The initial catalogue of each release. It never changes, so that clusters can share its derived lists. */
+  static readonly #initial = compiled((release: Release) => new KindCatalogue(getBuiltInKinds(release), release));
+  /** Like `#initial`, with the built-in kinds that a cluster adds at startup. */
+  static readonly #extended = compiled((release: Release) =>
+    compiled((added: readonly Kind[]) => new KindCatalogue([...getBuiltInKinds(release), ...added], release)),
+  );
   readonly #resources: Map<string, Kind>;
   readonly #types: Map<string, Kind>;
   /** Caches the last result of `find` for each resource name. */
@@ -37,16 +37,15 @@ export class KindCatalogue {
   /** `kinds` defaults to the release's built-in kinds. */
   constructor(
     kinds?: readonly Kind[],
-    readonly release: Release = NEWEST,
+    readonly release: Release = DEFAULT_RELEASE,
   ) {
-    if (kinds || release !== NEWEST) {
+    if (kinds) {
       this.#resources = new Map();
       this.#types = new Map();
-      this.#add(kinds ?? KINDS.filter((kind) => serves(release, kind)));
+      this.#add(kinds);
       return;
     }
-    KindCatalogue.#initial ??= new KindCatalogue(KINDS);
-    const initial = KindCatalogue.#initial;
+    const initial = KindCatalogue.#initial(release);
     this.#resources = new Map(initial.#resources);
     this.#types = new Map(initial.#types);
     this.#lists = initial.#derived;
@@ -126,7 +125,7 @@ export class KindCatalogue {
     const isShareable = this.#isInitial && removed.length === 0 && added.every(({ schema }) => schema.builtIn);
     this.#add(added);
     if (isShareable) {
-      const known = KindCatalogue.#with(added);
+      const known = KindCatalogue.#extended(this.release)(added);
       this.#lists = known.#derived;
       this.#groups = known.#servedGroups;
     }
@@ -141,17 +140,7 @@ export class KindCatalogue {
 
   /** Whether the catalogue has not changed yet. */
   get #isInitial(): boolean {
-    const initial = KindCatalogue.#initial;
-    return initial !== undefined && this.#lists !== undefined && this.#lists === initial.#lists;
-  }
-
-  static #with(added: readonly Kind[]): KindCatalogue {
-    let extended = KindCatalogue.#extended.get(added);
-    if (!extended) {
-      extended = new KindCatalogue([...KINDS, ...added]);
-      KindCatalogue.#extended.set(added, extended);
-    }
-    return extended;
+    return this.#lists !== undefined && this.#lists === KindCatalogue.#initial(this.release).#lists;
   }
 
   #add(kinds: readonly Kind[]): void {

@@ -1,6 +1,7 @@
 import type { FieldError } from "../machinery/field.js";
 import type { ApiObject } from "./object.js";
-import type { Release } from "./releases/index.js";
+import type { Features, Release } from "./releases/index.js";
+import { DEFAULT_RELEASE } from "./releases/index.js";
 import type { TypedResource } from "./resources.js";
 import type { KindSchema } from "./schema/schema.js";
 
@@ -61,8 +62,9 @@ export interface PrepareContext {
   /** Milliseconds since the epoch. */
   readonly now: number;
   readonly user: string;
-  /** The cluster's Kubernetes version, set only on creates. Defaults to the newest. */
-  readonly release?: Release;
+  readonly release: Release;
+  /** Whether the request set a field that a feature gate has dropped. Set only on updates. */
+  readonly hasDroppedFields?: boolean;
   /** The user's UID. Like `groups` and `extra`, it is set only on creates. */
   readonly uid?: string;
   readonly groups?: readonly string[];
@@ -94,7 +96,7 @@ export interface ViewSubresource<T extends ApiObject = ApiObject> extends FieldR
    * place.
    */
   prepareForUpdate(object: T, old: T, ctx: PrepareContext): void;
-  validateUpdate(object: T, old: T): FieldError[];
+  validateUpdate(object: T, old: T, release: Release): FieldError[];
   /** Returns warnings of the subresource's strategy. */
   warningsOnUpdate?(object: T, old: T): string[];
 }
@@ -203,9 +205,14 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
   readonly storedAs?: StoredAs<T>;
   /** The CRD's versions. Set only for custom kinds. */
   readonly versions?: Versions;
+  /**
+   * Returns the properties that depend on the cluster's features, such as columns. Not for kinds with several versions,
+   * which refer to each other by identity.
+   */
+  overrides?(features: Features): Partial<Kind<T>> | undefined;
 
   /** Sets the defaults of upstream's SetDefaults functions. Idempotent. Runs on creates, updates, patches and apply. */
-  defaults?(object: T): void;
+  defaults?(object: T, release: Release): void;
   /** Returns Go's error message if the object cannot be converted to upstream's internal type, which fails decoding. */
   conversionFault?(object: T): string | undefined;
   /**
@@ -243,9 +250,9 @@ export interface Kind<T extends ApiObject = ApiObject> extends FieldRules, Typed
    */
   prepareForUpdate?(object: T, old: T, ctx: PrepareContext): void;
   /** Validates everything except metadata, which the pipeline has already validated. */
-  validate?(object: T, metadataErrors?: readonly FieldError[]): FieldError[];
+  validate?(object: T, release: Release, metadataErrors?: readonly FieldError[]): FieldError[];
   /** Validates the update itself (immutable fields) and, where upstream does, the object as well. */
-  validateUpdate?(object: T, old: T): FieldError[];
+  validateUpdate?(object: T, old: T, release: Release): FieldError[];
   /** Returns the messages for Warning headers. `old` is set on updates. */
   warnings?(object: T, old?: T): string[];
   /**
@@ -304,6 +311,9 @@ export const groupOf = (apiVersion = ""): string => apiVersion.slice(0, Math.max
 
 /** Returns the kind in its stored version, usually the kind itself. */
 export const storedKind = (kind: Kind): Kind => kind.storedAs?.kind ?? kind;
+
+/** Applies the defaults of a CRD's schema, which do not depend on the release. */
+export const defaultCustomObject = (kind: Kind, object: ApiObject): void => kind.defaults?.(object, DEFAULT_RELEASE);
 
 /** Whether a webhook converts between the versions of a kind, so that reading its objects may have to wait. */
 export const usesConversionWebhook = (kind: Kind): boolean => kind.versions?.convert !== undefined;

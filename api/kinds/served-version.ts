@@ -24,7 +24,7 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
     name: v.name,
     verbs: v.verbs,
     prepareForUpdate: viaStoredVersion((object, old, ctx) => v.prepareForUpdate(object, old, ctx)),
-    validateUpdate: (object, old) => v.validateUpdate(toStored(object), toStored(old)),
+    validateUpdate: (object, old, release) => v.validateUpdate(toStored(object), toStored(old), release),
     tableless: v.tableless,
     resetFields: v.resetFields,
     warningsOnUpdate:
@@ -53,8 +53,9 @@ export function servedVersion(overrides: VersionOverrides, storedAs: StoredAs): 
       prepareForCreate &&
       ((object, ctx) => viaStoredVersion((converted) => prepareForCreate(converted, ctx))(object, object, ctx)),
     prepareForUpdate: prepareForUpdate && viaStoredVersion(prepareForUpdate),
-    validate: validate && ((object) => validate(toStored(object))),
-    validateUpdate: validateUpdate && ((object, old) => validateUpdate(toStored(object), toStored(old))),
+    validate: validate && ((object, release) => validate(toStored(object), release)),
+    validateUpdate:
+      validateUpdate && ((object, old, release) => validateUpdate(toStored(object), toStored(old), release)),
     warnings: warnings && ((object, old) => warnings(toStored(object), old && toStored(old))),
     generation:
       typeof generation === "function" ? (object, old) => generation(toStored(object), toStored(old)) : generation,

@@ -1,3 +1,5 @@
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Client, Informers } from "../client.js";
 import { createEventNameGenerator, type EventNameGenerator } from "../events/names.js";
 import { createRecorders } from "../events/recorder.js";
@@ -11,6 +13,7 @@ import type { ActivityTracker, Clock, ControllerContext, Logger } from "./types.
 export function createControllerContext(deps: {
   readonly client: Client;
   readonly informers: Informers;
+  readonly release?: Release;
   readonly clock: Clock;
   readonly log: Logger;
   readonly random: () => number;
@@ -31,6 +34,7 @@ export function createControllerContext(deps: {
   return {
     client,
     informers,
+    release: deps.release ?? DEFAULT_RELEASE,
     clock,
     log,
     random,

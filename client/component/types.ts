@@ -1,4 +1,5 @@
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Client, Informers } from "../client.js";
 import type { EventNameGenerator } from "../events/names.js";
 import type { WorkQueueMetrics } from "../workqueue/metrics.js";
@@ -49,6 +50,8 @@ export interface ControllerContext {
   /** Sends its requests as `system:serviceaccount:kube-system:<name>-controller`, or as the given component. */
   readonly client: Client;
   readonly informers: Informers;
+  /** The cluster's Kubernetes version and features. */
+  readonly release: Release;
   readonly clock: Clock;
   readonly log: Logger;
   /** Returns the Event recorder for a component such as `statefulset-controller`. Only kubelets pass `host`. */

@@ -1,10 +1,10 @@
 import { apiVersionOf, type Kind } from "../../api/kinds/kind.js";
 import { didYouMean } from "../../api/kinds/nearest.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { knownIn } from "../../api/kinds/releases/rules.js";
 import { ApiError } from "../../client/index.js";
 import { decodeValue } from "../../server/codec/decode.js";
 import { DecodeError } from "../../server/codec/errors.js";
+import { decodeForRelease } from "../../server/codec/run.js";
 import { badRequest } from "../../server/errors.js";
 import { isCrd, sortByInstallOrder } from "../copies/import-export/order.js";
 import type { ManifestObject } from "../copies/import-export/read.js";
@@ -47,10 +47,7 @@ function validateStrictly({ kinds }: CallContext, kind: Kind, object: ApiObject)
   const formatError = (reason: string): string =>
     `${kind.kind} in version ${JSON.stringify(kind.version)} cannot be handled as a ${kind.kind}: ${reason}`;
   try {
-    const strictErrors = [
-      ...decodeValue(kind.schema, object).strictErrors,
-      ...knownIn(kinds.release, kind.schema, object).strictErrors,
-    ];
+    const { strictErrors } = decodeForRelease(kinds.release, () => decodeValue(kind.schema, object));
     return strictErrors.length > 0
       ? formatError(
           `strict decoding error: ${strictErrors.map((message) => withFieldSuggestion(kind.schema, message)).join(", ")}`,

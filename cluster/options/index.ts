@@ -73,10 +73,14 @@ export interface ClusterOptions extends ServiceAccountOptions {
   readonly publishNodePorts?: boolean | ((warning: string) => void);
   /**
    * The Kubernetes version, such as `"1.35"`. It determines `/version`, the kinds and fields that are served, and
-   * version-specific behavior. A state folder keeps its version until you pass a newer one. Default: the newest
-   * supported version.
+   * version-specific behavior. A state folder keeps its version until you pass a newer one. Default: `"1.36"`.
    */
   readonly kubernetesVersion?: string;
+  /**
+   * Kubernetes feature gates to switch, such as `{ MaxUnavailableStatefulSet: true }`. A setting that mockube cannot
+   * apply is rejected. A state folder keeps each setting until you pass another value for that gate.
+   */
+  readonly featureGates?: Readonly<Record<string, boolean>>;
   /** DNS server settings. */
   readonly dns?: DnsSettings;
   /** The platform to imitate, which sets the StorageClasses, CSI drivers and load balancers. Default: `"eks"`. */

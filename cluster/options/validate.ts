@@ -6,7 +6,7 @@
 import { didYouMean } from "../../api/kinds/nearest.js";
 import type { PodSecuritySettings } from "../../api/kinds/podsecurity/settings.js";
 import { MODES } from "../../api/kinds/podsecurity/standards.js";
-import { findRelease, KUBERNETES_VERSIONS } from "../../api/kinds/releases/index.js";
+import { KUBERNETES_VERSIONS, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
 import { PODS_MODES } from "../../dns/plugins/kubernetes/answer.js";
 import { CONTAINER_MODES } from "../../kubelet/programs/types.js";
 import { FORMATS } from "../../server/audit/event.js";
@@ -136,7 +136,11 @@ const OPTIONS: Readonly<Record<keyof ClusterOptions, OptionRule>> = {
   dns: { ...within(DNS), isTolerated: isFalsy },
   kubernetesVersion: {
     expected: joinWithOr(quoted(KUBERNETES_VERSIONS)),
-    isValid: (value) => typeof value === "string" && findRelease(value) !== undefined,
+    isValid: (value) => typeof value === "string" && parseKubernetesVersion(value) !== undefined,
+  },
+  featureGates: {
+    expected: "an object with true or false for each gate",
+    isValid: (value) => isObject(value) && Object.values(value ?? {}).every((isOn) => typeof isOn === "boolean"),
   },
   environment: oneOf(ENVIRONMENTS),
   nodes: {

@@ -2,7 +2,7 @@
  * A start with a newer version of Kubernetes upgrades the state folder permanently, but only if that start succeeds.
  */
 import path from "node:path";
-import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import { openStore, type Store } from "../../storage/index.js";
 import { readStoredKinds } from "../copies/snapshots/disk.js";
 import { commitAll, diffObjects } from "../copies/snapshots/objects.js";
@@ -19,7 +19,7 @@ export interface Upgrade {
 }
 
 /** Saves the store's state for a rollback. Call it before updating the folder's version file. */
-export function beginUpgrade(folder: string, opened: Store, previous: KubernetesVersion): Upgrade {
+export function beginUpgrade(folder: string, opened: Store, previous: Release): Upgrade {
   const before = opened.fork();
   return {
     commit: () => before.close(),

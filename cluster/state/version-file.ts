@@ -1,45 +1,60 @@
-/** A state folder remembers its version of Kubernetes. */
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+/** Records the Kubernetes version and the feature gates of a state folder. */
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import path from "node:path";
-import { findRelease, KUBERNETES_VERSIONS, type KubernetesVersion, releaseOf } from "../../api/kinds/releases/index.js";
+import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
+import { formatGateSettings, parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
+import { getRelease, isOlderVersion, parseKubernetesVersion } from "../../api/kinds/releases/index.js";
+import type { KubernetesVersion, Release } from "../../api/kinds/releases/types.js";
+import type { ClusterOptions } from "../options/index.js";
 
-/** The version of a folder without the file. It must not change when a newer version is added. */
+/** The version of a folder without the file. It must not change when the default version does. */
 const UNRECORDED_VERSION = "1.36";
 
+/**
+ * The file has the version on its first line, and any feature gates on the second. Earlier versions of mockube reject a
+ * second line, so they never run a cluster without its gates.
+ */
 const versionFilePath = (folder: string): string => path.join(folder, "kubernetes-version");
 
 /**
- * Returns the Kubernetes version to start with. Throws on a downgrade, because stored objects may have newer fields.
+ * Returns the release to start with: the recorded settings, overridden by the requested ones. Throws if a gate cannot be
+ * set, and on a downgrade, because stored objects may have newer fields.
  */
-export function resolveKubernetesVersion(folder: string | undefined, requested: string | undefined): KubernetesVersion {
-  const { version } = releaseOf(requested);
-  if (folder === undefined || !existsSync(path.join(folder, "store.db"))) return version;
-  const stored = readVersionFile(folder);
-  if (requested === undefined) return stored;
-  if (KUBERNETES_VERSIONS.indexOf(version) >= KUBERNETES_VERSIONS.indexOf(stored)) return version;
-  throw new Error(
-    `the cluster in ${folder} is Kubernetes ${stored} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
-  );
+export function resolveRelease(
+  folder: string | undefined,
+  { kubernetesVersion, featureGates }: Pick<ClusterOptions, "kubernetesVersion" | "featureGates"> = {},
+): Release {
+  const stored =
+    folder !== undefined && existsSync(path.join(folder, "store.db")) ? readVersionFile(folder) : undefined;
+  const { version } = getRelease(kubernetesVersion ?? stored?.version);
+  if (stored && isOlderVersion(version, stored.version))
+    throw new Error(
+      `the cluster in ${folder} is Kubernetes ${stored.version} and cannot be downgraded to ${version}. For a new cluster, use another folder (--state)`,
+    );
+  return getRelease(version, toGateOverrides({ ...stored?.gates, ...featureGates }, version));
 }
 
-/**
- * Reads the recorded version. Throws if it is unsupported, because falling back would upgrade or downgrade the cluster.
- */
-function readVersionFile(folder: string): KubernetesVersion {
-  const file = versionFilePath(folder);
-  // a power cut may have left the file empty, or full of zeros
-  const text = (existsSync(file) && readFileSync(file, "utf8").replaceAll("\0", "").trim()) || UNRECORDED_VERSION;
-  const release = findRelease(text);
-  if (release) return release.version;
+/** Throws if the recorded version is unsupported, because falling back would upgrade or downgrade the cluster. */
+function readVersionFile(folder: string): { version: KubernetesVersion; gates: GateSettings } {
+  const [text, gates = ""] = (readIfPresent(folder).trim() || UNRECORDED_VERSION).split(/\s*\n/);
+  const version = parseKubernetesVersion(text);
+  if (version) return { version, gates: parseGateSettings(gates) };
   throw new Error(
     `the cluster in ${folder} is Kubernetes ${text}, which this mockube does not support. Use the mockube that wrote it, or another folder (--state)`,
   );
 }
 
-export function writeVersionFile(folder: string, version: KubernetesVersion): void {
-  if (version === UNRECORDED_VERSION) rmSync(versionFilePath(folder), { force: true });
-  else {
-    writeFileSync(`${versionFilePath(folder)}.new`, `${version}\n`);
-    renameSync(`${versionFilePath(folder)}.new`, versionFilePath(folder));
-  }
+function readIfPresent(folder: string): string {
+  const file = versionFilePath(folder);
+  // a power cut may have left the file full of zeros
+  return existsSync(file) ? readFileSync(file, "utf8").replaceAll("\0", "") : "";
+}
+
+export function writeVersionFile(folder: string, { version, gateOverrides }: Release): void {
+  const file = versionFilePath(folder);
+  const text = `${version}\n${formatGateSettings(gateOverrides)}`.trim();
+  if (readIfPresent(folder).trim() === text) return;
+  // a file that a power cut has emptied means the unrecorded version, so only other content needs the slow flush
+  writeFileSync(`${file}.new`, `${text}\n`, { flush: text !== UNRECORDED_VERSION });
+  renameSync(`${file}.new`, file);
 }

@@ -45,6 +45,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   addControllerIndex(pods);
   const podControl = createPodControl(podClient, recorder, DAEMON_SET);
   const revisions = new DaemonRevisions({
+    release: deps.release,
     sets: setClient,
     revisions: client.resource(CONTROLLER_REVISIONS),
     informer: informers.informer(CONTROLLER_REVISIONS),

@@ -4,6 +4,7 @@
  */
 
 import { labelSelectorAsSelector } from "../../api/kinds/labels.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Int64 } from "../../api/machinery/int64.js";
 import type { ControllerRevision, DaemonSet, Pod } from "../../client/api.js";
 import type { Informer, ResourceClient } from "../../client/client.js";
@@ -23,6 +24,7 @@ interface DaemonSetHistory {
 }
 
 interface DaemonRevisionsDeps {
+  readonly release: Release;
   readonly sets: ResourceClient<DaemonSet>;
   readonly revisions: ResourceClient<ControllerRevision>;
   readonly informer: Informer<ControllerRevision>;
@@ -80,7 +82,7 @@ export class DaemonRevisions {
 
   private async snapshot(set: DaemonSet, number: Int64): Promise<ControllerRevision> {
     const { namespace = "", name: parent = "", annotations } = set.metadata;
-    const hash = computeHash(set.spec.template, set.status?.collisionCount);
+    const hash = computeHash(set.spec.template, set.status?.collisionCount, this.deps.release);
     const name = `${parent}-${hash}`;
     const labels = {
       ...set.spec.template.metadata?.labels,

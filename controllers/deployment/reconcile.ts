@@ -237,7 +237,7 @@ class Sync {
 
   private async createNewSet(oldSets: readonly ReplicaSet[]): Promise<void> {
     const d = this.d;
-    const wanted = newReplicaSet(d, oldSets);
+    const wanted = newReplicaSet(d, oldSets, this.r.release);
     const { namespace = "", name } = wanted.metadata;
     const now = this.r.clock.now();
     let existed = false;

@@ -3,6 +3,7 @@
  * pkg/controller/deployment/sync.go.
  */
 
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Deployment, ReplicaSet } from "../../client/api.js";
 import { withGvk } from "../../client/api.js";
 import type { ResourceClient } from "../../client/client.js";
@@ -22,9 +23,9 @@ const setName = (deployment: string, hash: string): string =>
   `${deployment.slice(0, MAX_NAME - 1 - hash.length)}-${hash}`;
 
 /** Builds the ReplicaSet for the Deployment's template. */
-export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[]): ReplicaSet {
+export function newReplicaSet(d: Deployment, oldSets: readonly ReplicaSet[], release: Release): ReplicaSet {
   const template = structuredClone(d.spec.template);
-  const hash = computeHash(template, d.status?.collisionCount);
+  const hash = computeHash(template, d.status?.collisionCount, release);
   const labels = { ...template.metadata?.labels, [HASH_LABEL]: hash };
   template.metadata = { ...template.metadata, labels };
   const selector = { ...d.spec.selector, matchLabels: { ...d.spec.selector?.matchLabels, [HASH_LABEL]: hash } };

@@ -2,7 +2,11 @@
  * A value as Go's spew prints its struct: `(v1.PodTemplateSpec){ObjectMeta:(v1.ObjectMeta){Name:(string) …`. The hashes
  * in the names of ReplicaSets and revisions are made of this text. Source: k8s.io/utils/dump ForHash.
  */
+
+import { fieldsAbsentFromStructs } from "../../api/kinds/releases/index.js";
+import type { FieldNames, Release } from "../../api/kinds/releases/types.js";
 import { bareName, goType, mustStruct } from "../../api/kinds/schema/index.js";
+import { compiled } from "../../api/kinds/schema/schema.js";
 import type { FieldFact, TypeRef } from "../../api/kinds/schema/types.js";
 import { parseQuantity, type Quantity } from "../../api/machinery/quantity.js";
 
@@ -11,21 +15,21 @@ type StructFields = Readonly<Record<string, unknown>>;
 const NIL = "<nil>";
 
 /** Formats a value as the Go struct with this OpenAPI definition name, such as `io.k8s.api.core.v1.PodTemplateSpec`. */
-export const goDump = (struct: string, value: object): string =>
-  `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields)}`;
+export const goDump = (struct: string, value: object, release: Release): string =>
+  `(${goType({ k: "struct", name: struct })})${dumpStruct(struct, value as StructFields, fieldsAbsentFromStructs(release))}`;
 
-function dumpStruct(name: string, value: StructFields): string {
-  const { fields } = mustStruct(name);
+function dumpStruct(name: string, value: StructFields, absent: FieldNames): string {
+  const fields = mustStruct(name).fields.filter((field) => !absent[name]?.includes(field.name));
   const out: string[] = [];
   for (let i = 0; i < fields.length; i++) {
     const { inlineOf } = fields[i];
     if (inlineOf === undefined) {
-      out.push(dumpField(fields[i], value));
+      out.push(dumpField(fields[i], value, absent));
       continue;
     }
     // an embedded struct is a field of its own in Go
     const inner: string[] = [];
-    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value));
+    for (; fields[i]?.inlineOf === inlineOf; i++) inner.push(dumpField(fields[i], value, absent));
     i--;
     out.push(`${bareName(inlineOf)}:(${goType({ k: "struct", name: inlineOf })}){${inner.join(" ")}}`);
   }
@@ -33,34 +37,35 @@ function dumpStruct(name: string, value: StructFields): string {
 }
 
 /** Caches each field's `Name:(type)` prefix, and its full text when unset. */
-const labels = new WeakMap<FieldFact, readonly [label: string, unset: string]>();
+const getLabelCache = compiled((_absent: FieldNames) => new Map<FieldFact, readonly [label: string, unset: string]>());
 
-function dumpField(field: FieldFact, value: StructFields): string {
+function dumpField(field: FieldFact, value: StructFields, absent: FieldNames): string {
+  const labels = getLabelCache(absent);
   const { name, go, type, pointer } = field;
   let known = labels.get(field);
   if (!known) {
     const label = `${go}:(${pointer ? "*" : ""}${goType(type)})`;
-    known = [label, label + (pointer ? NIL : dumpValue(type, undefined))];
+    known = [label, label + (pointer ? NIL : dumpValue(type, undefined, absent))];
     labels.set(field, known);
   }
   const given = value[name];
-  return given === undefined || given === null ? known[1] : known[0] + dumpValue(type, given);
+  return given === undefined || given === null ? known[1] : known[0] + dumpValue(type, given, absent);
 }
 
-function dumpValue(type: TypeRef, value: unknown): string {
+function dumpValue(type: TypeRef, value: unknown, absent: FieldNames): string {
   switch (type.k) {
     case "scalar":
       return String(value ?? (type.name === "string" ? "" : type.name === "bool" ? false : 0));
     case "special":
       return dumpSpecialType(type.name, value);
     case "struct":
-      return dumpStruct(type.name, (value ?? {}) as StructFields);
+      return dumpStruct(type.name, (value ?? {}) as StructFields, absent);
     case "list":
-      return Array.isArray(value) ? `[${value.map((item) => dumpValue(type.of, item)).join(" ")}]` : NIL;
+      return Array.isArray(value) ? `[${value.map((item) => dumpValue(type.of, item, absent)).join(" ")}]` : NIL;
     case "map": {
       if (value === undefined || value === null) return NIL;
       const entries = Object.entries(value as StructFields).sort(([a], [b]) => (a < b ? -1 : 1));
-      return `map[${entries.map(([key, item]) => `${key}:${dumpValue(type.of, item)}`).join(" ")}]`;
+      return `map[${entries.map(([key, item]) => `${key}:${dumpValue(type.of, item, absent)}`).join(" ")}]`;
     }
   }
 }

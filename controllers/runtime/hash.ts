@@ -1,3 +1,4 @@
+import type { Release } from "../../api/kinds/releases/types.js";
 import { goDump } from "./go-dump.js";
 import { safeEncode } from "./safe-encode.js";
 
@@ -45,8 +46,8 @@ export function canonicalJson(value: unknown): string {
 }
 
 /** The hash of a pod template, the same as in a real cluster. Source: pkg/controller ComputeHash. */
-export function computeHash(template: object, collisionCount?: number): string {
-  const text = goDump("io.k8s.api.core.v1.PodTemplateSpec", template);
+export function computeHash(template: object, collisionCount: number | undefined, release: Release): string {
+  const text = goDump("io.k8s.api.core.v1.PodTemplateSpec", template, release);
   if (collisionCount === undefined) return safeEncode(String(fnv1a(text)));
   const count = Buffer.alloc(8);
   count.writeUInt32LE(collisionCount);

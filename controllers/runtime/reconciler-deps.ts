@@ -1,3 +1,4 @@
+import type { Release } from "../../api/kinds/releases/types.js";
 import type { Client, Informers } from "../../client/client.js";
 import { controllerClient } from "../../client/component/context.js";
 import type { DecisionNotes } from "../../client/component/journal.js";
@@ -8,6 +9,7 @@ export interface ReconcilerDeps {
   /** Sends its requests as the controller's service account. */
   readonly client: Client;
   readonly informers: Informers;
+  readonly release: Release;
   readonly clock: Clock;
   readonly recorder: EventRecorder;
   readonly notes: DecisionNotes;
@@ -19,6 +21,7 @@ export interface ReconcilerDeps {
 export const createReconcilerDeps = (ctx: ControllerContext, name: string, kind: string): ReconcilerDeps => ({
   client: controllerClient(ctx.client, name),
   informers: ctx.informers,
+  release: ctx.release,
   clock: ctx.clock,
   recorder: ctx.recorder(name),
   notes: ctx.journal.notes(name, kind),

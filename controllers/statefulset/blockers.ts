@@ -26,6 +26,14 @@ export type Blocker =
       readonly rule: "OrderedReady" | "RollingUpdate";
       readonly by: StatefulSetReplica;
     }
+  /** The update of this pod and all lower ordinals is blocked, because the replicas in `by` use up maxUnavailable. */
+  | {
+      readonly blocks: "budget";
+      readonly pod: Pod;
+      readonly by: readonly StatefulSetReplica[];
+      readonly unavailable: number;
+      readonly maxUnavailable: number;
+    }
   /** The rule keeps these pods at another revision. */
   | { readonly blocks: "update"; readonly pods: readonly Pod[]; readonly rule: "partition" | "OnDelete" }
   /** No operation is pending, but these pods are unavailable or still terminating. */
@@ -41,7 +49,7 @@ export interface BlockerInput {
 }
 
 /** The maximum number of pods that a blocker lists. */
-const MAX_NAMED_PODS = 3;
+export const MAX_NAMED_PODS = 3;
 export const NO_BLOCKERS: readonly Blocker[] = [];
 
 const partitionOf = (set: StatefulSet): number => set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
@@ -56,13 +64,13 @@ const outdatedPods = ({ update, replicas }: BlockerInput): Pod[] =>
     (replica): replica is Pod => !isMissing(replica) && revisionOf(replica) !== update && !isTerminating(replica),
   );
 
-/** The next pod to update among those with an index less than `below`. */
-function outdatedBelow(facts: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined {
-  const { set } = facts;
-  if (isOnDelete(set)) return undefined;
-  const pod = outdatedPods(facts).findLast((candidate) => indexOf(set, candidate) < below);
-  return pod && indexOf(set, pod) >= partitionOf(set) ? pod : undefined;
-}
+/** Returns the outdated pods that a rolling update has to replace, by ordinal. */
+export const podsToUpdate = (facts: BlockerInput): Pod[] =>
+  isOnDelete(facts.set) ? [] : outdatedPods(facts).filter((pod) => indexOf(facts.set, pod) >= partitionOf(facts.set));
+
+/** Returns the next pod to update among those with an index less than `below`. */
+export const outdatedBelow = (facts: BlockerInput, below = Number.POSITIVE_INFINITY): Pod | undefined =>
+  podsToUpdate(facts).findLast((pod) => indexOf(facts.set, pod) < below);
 
 /** The blockers of an OrderedReady set that waits for replica `by`. `next` is the next condemned pod to delete. */
 export function blockersForReplica(facts: BlockerInput, by: Pod, next: Pod | undefined): readonly Blocker[] {
@@ -91,16 +99,15 @@ export function blockersForScaleDown(
   return isMissing(by) ? NO_BLOCKERS : [{ blocks: "nothing", by: [by] }];
 }
 
-/** The blockers that remain after scaling. `by` is the replica that the rolling update waits for, if any. */
+/** The blockers that remain after scaling. `rollout` is the blocker of the rolling update, if any. */
 export function remainingBlockers(
   facts: BlockerInput,
-  by: StatefulSetReplica | undefined,
+  rollout: Blocker | undefined,
   condemned: readonly Pod[],
 ): readonly Blocker[] {
   const { set, replicas } = facts;
-  const blockers: Blocker[] = [];
-  const blockedPod = by && outdatedBelow(facts, indexOf(set, by));
-  if (blockedPod) blockers.push({ blocks: "update", pod: blockedPod, rule: "RollingUpdate", by });
+  const blockers = rollout ? [rollout] : [];
+  const explained = new Set(rollout && "by" in rollout ? [rollout.by].flat() : []);
   const kept = outdatedPods(facts).filter((pod) => isOnDelete(set) || indexOf(set, pod) < partitionOf(set));
   if (kept.length > 0)
     blockers.push({ blocks: "update", pods: kept, rule: isOnDelete(set) ? "OnDelete" : "partition" });
@@ -109,7 +116,7 @@ export function remainingBlockers(
     if (
       unavailable.length < MAX_NAMED_PODS &&
       !isMissing(replica) &&
-      !(blockedPod && replica === by) &&
+      !explained.has(replica) &&
       facts.isUnavailable(replica)
     )
       unavailable.push(replica);

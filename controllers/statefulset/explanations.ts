@@ -5,7 +5,7 @@ import { joinPhrases, type Phrase, say, verbatim } from "../../client/component/
 import { errorMessage, isAlreadyExists } from "../../client/errors.js";
 import { isPodActive, isPodReady, isPodTerminal, isTerminating, podReadyTime } from "../../client/helpers/pod-util.js";
 import { adviceForRejectedWrite, explainUnavailablePods, formatNameList } from "../runtime/explanations.js";
-import { type Blocker, isMissing, type StatefulSetReplica } from "./blockers.js";
+import { type Blocker, isMissing, MAX_NAMED_PODS, type StatefulSetReplica } from "./blockers.js";
 import { claimNames, ordinalOf, podName, replicasOf, startOrdinal } from "./identity.js";
 import type { StatefulSetStep } from "./plan.js";
 import type { ReplicaCounts } from "./status.js";
@@ -99,6 +99,25 @@ function explainStuckRollout(set: StatefulSet, pod: Pod): DecisionStatement {
   };
 }
 
+function explainExhaustedBudget(
+  set: StatefulSet,
+  { pod, by, unavailable, maxUnavailable }: Extract<Blocker, { blocks: "budget" }>,
+): DecisionStatement {
+  const named = by.slice(0, MAX_NAMED_PODS);
+  const causes = named.map((replica) => explainUnavailability(set, replica));
+  const reasons = joinPhrases(causes.map((cause) => cause.because));
+  const next = causes.find((cause) => cause.next)?.next;
+  return {
+    about: podRef(set, pod.metadata.name ?? ""),
+    state: NOT_UPDATED,
+    because: say`the budget of ${maxUnavailable} is used up with ${unavailable} of ${replicasOf(set)} pods unavailable: ${reasons}`,
+    rule: `RollingUpdate with maxUnavailable ${set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1}`,
+    waitsFor: named.map((replica) => podRef(set, nameOf(set, replica))),
+    unblocks: say`${replicasOf(set) - maxUnavailable + 1} of ${replicasOf(set)} pods are available, or you raise maxUnavailable`,
+    ...(next ? { next } : {}),
+  };
+}
+
 function explainPartialUpdate(
   set: StatefulSet,
   pods: readonly Pod[],
@@ -173,6 +192,8 @@ function explainBlocker(set: StatefulSet, blocker: Blocker, counts: ReplicaCount
       return isPodReady(blocker.pod)
         ? explainBlockedPod(set, blocker.pod.metadata.name ?? "", NOT_UPDATED, blocker.by, blocker.rule)
         : explainStuckRollout(set, blocker.pod);
+    case "budget":
+      return explainExhaustedBudget(set, blocker);
     case "nothing":
       return explainPendingPods(set, blocker.by, counts);
   }

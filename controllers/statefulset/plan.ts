@@ -1,4 +1,6 @@
 /** Computes the next steps for a StatefulSet. Pure. Source: updateStatefulSet in pkg/controller/statefulset. */
+
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isPodTerminal, isTerminating } from "../../client/helpers/pod-util.js";
 import { parseTime } from "../../client/helpers/time.js";
@@ -9,6 +11,7 @@ import {
   blockersForScaleDown,
   isMissing,
   NO_BLOCKERS,
+  outdatedBelow,
   remainingBlockers,
   type StatefulSetReplica,
 } from "./blockers.js";
@@ -23,11 +26,14 @@ import {
   startOrdinal,
   storageMatches,
 } from "./identity.js";
+import type { RollingUpdateStep } from "./max-unavailable.js";
+import { planUpdateWithinBudget } from "./max-unavailable.js";
 import { deletesWhenScaled, isClaimStale, isOwnerUpToDate } from "./retention.js";
 import { countPods, type ReplicaCounts } from "./status.js";
 
 interface PlanInput {
   readonly set: StatefulSet;
+  readonly features: Features;
   /** The revision for new pods below the partition. */
   readonly current: Revision;
   /** The revision of the set's template. */
@@ -65,7 +71,7 @@ export interface StatefulSetPlan {
   readonly phases: readonly StatefulSetPhase[];
   /** What is not done yet, and why. */
   readonly blockers: readonly Blocker[];
-  /** The status to write afterwards. The caller decrements `currentReplicas` if it deletes a pod for an update. */
+  /** The status to write afterwards. The caller decrements `currentReplicas` for each pod that it deletes for an update. */
   readonly status: ReplicaCounts;
 }
 
@@ -178,12 +184,13 @@ export function plan(input: PlanInput): StatefulSetPlan {
       condemnedPlan.by ? blockersForScaleDown(facts, condemnedPlan.by, condemnedPlan.blockedPod) : NO_BLOCKERS,
     );
 
-  const { outdated, by } =
-    set.spec.updateStrategy?.type === "OnDelete" ? ALL_UPDATED : nextToUpdate(input, members, isUnavailable);
-  if (outdated) phases.push({ ordered: true, work: [[{ do: "delete", pod: outdated, why: "update" }]] });
+  const { deletions, blocker } = input.features.MaxUnavailableStatefulSet
+    ? planUpdateWithinBudget(facts, input.features)
+    : planUpdateOfOnePod(input, members, facts);
+  phases.push({ ordered: true, work: deletions.map((pod) => [{ do: "delete", pod, why: "update" }]) });
   if (stale === NO_BLOCKERS && !firstUnavailable && status.updatedReplicas === pods.length)
     return finishPlan(NO_BLOCKERS);
-  return finishPlan([...stale, ...remainingBlockers(facts, by, condemned)]);
+  return finishPlan([...stale, ...remainingBlockers(facts, blocker, condemned)]);
 }
 
 /** Whether the claims' owners follow the policy; claims that do not exist yet do not matter. */
@@ -292,28 +299,22 @@ function planCondemned(
   return { work, blocked: false };
 }
 
-interface NextUpdate {
-  readonly outdated?: Pod;
-  /** The unavailable replica that blocks updates of lower ordinals. */
-  readonly by?: StatefulSetReplica;
-}
-const ALL_UPDATED: NextUpdate = {};
-
-/**
- * The highest replica above the partition that is not at the update revision, unless a higher one is not available yet.
- */
-function nextToUpdate(
+/** Selects the highest outdated replica at or above the partition, unless a higher replica is not available yet. */
+function planUpdateOfOnePod(
   input: PlanInput,
   members: ReadonlyMap<number, Pod>,
-  isUnavailable: (replica: StatefulSetReplica) => boolean,
-): NextUpdate {
+  facts: BlockerInput,
+): RollingUpdateStep {
   const { set } = input;
+  if (set.spec.updateStrategy?.type === "OnDelete") return { deletions: [] };
   const partition = set.spec.updateStrategy?.rollingUpdate?.partition ?? 0;
   for (let index = replicasOf(set) - 1; index >= partition; index--) {
     const replica = replicaAt(input, members, startOrdinal(set) + index);
     if (!isMissing(replica) && revisionOf(replica) !== input.update.name && !isTerminating(replica))
-      return { outdated: replica };
-    if (isUnavailable(replica)) return { by: replica };
+      return { deletions: [replica] };
+    if (!facts.isUnavailable(replica)) continue;
+    const pod = outdatedBelow(facts, index);
+    return { deletions: [], blocker: pod && { blocks: "update", pod, rule: "RollingUpdate", by: replica } };
   }
-  return ALL_UPDATED;
+  return { deletions: [] };
 }

@@ -27,6 +27,7 @@ import { type StatefulSetRevisions, syncRevisions } from "./revisions.js";
 import { completeRollingUpdate, isStatusStale, type ReplicaCounts, statusFields } from "./status.js";
 
 export function createReconcile(deps: ReconcilerDeps): Reconcile {
+  const { features } = deps.release;
   const sets = deps.informers.informer<StatefulSet>(STATEFUL_SETS);
   const pods = deps.informers.informer<Pod>(PODS);
   const claimInformer = deps.informers.informer<PersistentVolumeClaim>(CLAIMS);
@@ -74,7 +75,11 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
   const writeStatus = async (set: StatefulSet, counts: ReplicaCounts): Promise<void> => {
     if (!isStatusStale(set, counts)) return;
     const status = statusFields(counts);
-    await modifyIfSameUid(setClient, set, (current) => ({ ...current, status }), "status");
+    const withStatus = (current: StatefulSet): StatefulSet => {
+      const conditions = features.StatefulSetKeepsConditions ? current.status?.conditions : undefined;
+      return { ...current, status: conditions ? { ...status, conditions } : status };
+    };
+    await modifyIfSameUid(setClient, set, withStatus, "status");
   };
 
   const truncateHistory = async (
@@ -99,6 +104,7 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
     const revisions = await syncRevisions(history, set, history.list(set, selector));
     const { phases, blockers, status } = plan({
       set,
+      features,
       pods: members,
       claim: (claimName) => claimInformer.get(namespace, claimName),
       now,
@@ -107,26 +113,26 @@ export function createReconcile(deps: ReconcilerDeps): Reconcile {
 
     const errors: unknown[] = [];
     const failures: StepFailure[] = [];
-    const runStep = (step: StatefulSetStep): Promise<void> =>
-      effects.run(set, step).catch((error: unknown) => {
+    let { currentReplicas } = status;
+    const runStep = async (step: StatefulSetStep): Promise<void> => {
+      const isUpdate = step.do === "delete" && step.why === "update";
+      try {
+        await effects.run(set, step);
+        if (isUpdate) currentReplicas--;
+      } catch (error) {
+        // A pod that was already gone counts as deleted, but the error is still reported and retried.
+        if (isUpdate && isNotFound(error)) currentReplicas--;
         failures.push({ step, error });
         throw error;
-      });
-    let counts = status;
-    let last: StatefulSetPhase | undefined;
-    try {
-      for (const phase of phases) {
-        last = phase;
-        await runPhase(phase, runStep);
       }
+    };
+    try {
+      for (const phase of phases) await runPhase(phase, runStep);
     } catch (error) {
       errors.push(error);
     }
     deps.notes.state(key, explainStatefulSet(set, blockers, failures, status));
-    // Decrement currentReplicas even if the pod was already gone. That error is still reported and retried.
-    const updating = last?.work.some((steps) => steps.some((step) => step.do === "delete" && step.why === "update"));
-    if (updating && errors.every(isNotFound)) counts = { ...counts, currentReplicas: counts.currentReplicas - 1 };
-    counts = completeRollingUpdate(set, counts);
+    const counts = completeRollingUpdate(set, { ...status, currentReplicas }, features);
     // Writes the status even after an error, as the counts are still right.
     for (const finalStep of [() => writeStatus(set, counts), () => truncateHistory(set, members, revisions)]) {
       try {

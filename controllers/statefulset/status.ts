@@ -1,6 +1,8 @@
 /**
  * Computes a StatefulSet's status. Source: pkg/controller/statefulset/stateful_set_control.go, stateful_set_utils.go.
  */
+
+import type { Features } from "../../api/kinds/releases/types.js";
 import type { StatefulSetStatus } from "../../api/kinds/schema/api/apps.v1.js";
 import type { Pod, StatefulSet } from "../../client/api.js";
 import { isPodAvailable, isPodReady, isTerminating } from "../../client/helpers/pod-util.js";
@@ -62,10 +64,10 @@ export function countPods(
 }
 
 /** When all pods are updated and ready, the update revision becomes the current one. */
-export function completeRollingUpdate(set: StatefulSet, counts: ReplicaCounts): ReplicaCounts {
+export function completeRollingUpdate(set: StatefulSet, counts: ReplicaCounts, features: Features): ReplicaCounts {
   const replicas = replicasOf(set);
   const complete =
-    set.spec.updateStrategy?.type === "RollingUpdate" &&
+    (features.StatefulSetOnDeleteCompletion || set.spec.updateStrategy?.type === "RollingUpdate") &&
     counts.updatedReplicas === replicas &&
     counts.readyReplicas === replicas &&
     counts.replicas === replicas;

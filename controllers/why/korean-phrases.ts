@@ -256,6 +256,10 @@ export const KOREAN: Readonly<Record<string, string>> = {
   "it is at an old revision": "이전 리비전입니다",
   "they are deleted by hand": "직접 삭제하면",
   "you delete it": "직접 삭제하면",
+  "the budget of {0} is used up with {1} of {2} pods unavailable: {3}":
+    "파드 {2}개 중 {1}개를 사용할 수 없어 한도 {0}개에 도달했습니다: {3}",
+  "{0} of {1} pods are available, or you raise maxUnavailable":
+    "파드 {1}개 중 {0}개가 사용 가능해지거나 maxUnavailable 값을 높이면",
   "the partition is lowered": "partition 값을 낮추면",
   "a claim of the earlier {0} still exists, and is deleted first":
     "이전 {0}의 클레임이 아직 있고, 그것이 먼저 삭제됩니다",

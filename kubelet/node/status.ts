@@ -1,7 +1,7 @@
 import { HOSTNAME } from "../../api/kinds/core/node/labels.js";
 import { isExtendedResource } from "../../api/kinds/core/pod/resources.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { findRelease, lacks, NEWEST, type Release } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, getRelease, type Release } from "../../api/kinds/releases/index.js";
 import type { NodeAddress, NodeCondition, NodeStatus } from "../../api/kinds/schema/api/core.v1.js";
 import type { Node } from "../../client/api.js";
 import { isNodeReady, readyCondition } from "../../client/helpers/nodes.js";
@@ -169,16 +169,15 @@ function isOutdated({ status }: Pick<Node, "status">, release: Release): boolean
   if (status?.nodeInfo?.osImage !== OS_IMAGE) return false;
   const { kubeletVersion } = status.nodeInfo;
   // a version that a client has written stays
-  const isUpgraded =
-    kubeletVersion !== release.gitVersion && findRelease(kubeletVersion)?.gitVersion === kubeletVersion;
-  return isUpgraded || (status.declaredFeatures === undefined && !lacks(release, "NodeDeclaredFeatures"));
+  const isUpgraded = kubeletVersion !== release.gitVersion && getRelease(kubeletVersion).gitVersion === kubeletVersion;
+  return isUpgraded || (status.declaredFeatures === undefined && release.features.NodeDeclaredFeatures);
 }
 
 /** Whether the node must still report its first status. */
 export const needsStatus = (
   node: Pick<Node, "metadata" | "status">,
   reach?: KubeletEndpoint,
-  release = NEWEST,
+  release = DEFAULT_RELEASE,
 ): boolean =>
   !isNodeReady(node) ||
   hasMoved(node, reach) ||

@@ -1,7 +1,7 @@
 /** The kubelet's client for gRPC's health protocol. Source: pkg/probe/grpc, grpc's health.proto. */
 import { connect } from "node:http2";
 import type { Duplex } from "node:stream";
-import { NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { ProbeResult } from "./run-probe.js";
 
 const CHECK = "/grpc.health.v1.Health/Check";
@@ -48,7 +48,7 @@ export function isServing(connection: Duplex, service: string, signal: AbortSign
       ":path": CHECK,
       "content-type": "application/grpc",
       te: "trailers",
-      "user-agent": `kube-probe/${NEWEST.version}`,
+      "user-agent": `kube-probe/${DEFAULT_RELEASE.version}`,
     });
     const chunks: Buffer[] = [];
     let [code, text] = [0, ""];

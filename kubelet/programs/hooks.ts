@@ -1,6 +1,6 @@
 /** Runs the postStart and preStop hooks of containers. Source: pkg/kubelet/lifecycle/handlers.go. */
 
-import { NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { LifecycleHandler } from "../../api/kinds/schema/api/core.v1.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped } from "../../containers/container.js";
@@ -38,7 +38,7 @@ async function runHttpHook(
   // Source: resolvePort. The hook names a port that the container does not declare.
   if (port === undefined) return false;
   const isSecure = scheme === "HTTPS";
-  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${NEWEST.version}` };
+  const target = { isSecure, address: host, port, path, headers, agent: `kube-lifecycle/${DEFAULT_RELEASE.version}` };
   const network = host === ip ? containers : { connect: (to: string) => containers.dial(to, port, gatewayOf(ip)) };
   const send = (request: ProbeRequest): Promise<unknown> => get(network, request, new AbortController().signal);
   try {

@@ -1,6 +1,6 @@
 /** Sends a probe to the program of a container. Source: pkg/kubelet/prober/prober.go runProbe, with pkg/probe. */
 
-import { NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type { Clock } from "../../client/component/types.js";
 import type { Containers, OnSkipped, RunningContainer } from "../../containers/container.js";
 import { execID } from "../identity.js";
@@ -26,7 +26,7 @@ interface ProbeTarget {
   readonly clock: Clock;
 }
 
-const AGENT = `kube-probe/${NEWEST.version}`;
+const AGENT = `kube-probe/${DEFAULT_RELEASE.version}`;
 /** Source: pkg/probe/http RedirectChecker. */
 const MAX_REDIRECTS = 10;
 

@@ -4,7 +4,7 @@
  */
 
 import { ALL_VERBS, type Kind } from "../../api/kinds/kind.js";
-import { NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { type UpstreamResource, upstreamResources } from "../../api/kinds/upstream.js";
 import { LEFT_OUT } from "./notes.js";
 
@@ -59,7 +59,7 @@ function table(head: readonly string[], rows: readonly (readonly string[])[]): s
 }
 
 const summary = (rows: readonly CoverageRow[]): string =>
-  `kube-apiserver ${NEWEST.version} serves ${rows.length} resources and subresources by default. ` +
+  `kube-apiserver ${DEFAULT_RELEASE.version} serves ${rows.length} resources and subresources by default. ` +
   `mockube serves ${rows.filter((row) => row.served).length} of them.`;
 
 const omitted = (): string => table(["resources", "why"], Object.entries(LEFT_OUT));

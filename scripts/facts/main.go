@@ -10,7 +10,7 @@ import (
 	"fmt"
 	"os"
 	"reflect"
-	"runtime/debug"
+	"regexp"
 	"sort"
 	"strconv"
 	"strings"
@@ -35,18 +35,15 @@ import (
 	podsecurityv1 "k8s.io/pod-security-admission/admission/api/v1"
 )
 
-// Group versions that a default server serves or accepts in bodies. The Go types of others are left out.
-var served = map[string]bool{
-	"v1": true, "apps/v1": true, "batch/v1": true, "autoscaling/v1": true, "autoscaling/v2": true, "policy/v1": true,
-	"events.k8s.io/v1": true, "authentication.k8s.io/v1": true, "authorization.k8s.io/v1": true, "certificates.k8s.io/v1": true,
-	"networking.k8s.io/v1": true, "rbac.authorization.k8s.io/v1": true, "storage.k8s.io/v1": true, "admissionregistration.k8s.io/v1": true,
-	"scheduling.k8s.io/v1": true, "coordination.k8s.io/v1": true, "node.k8s.io/v1": true, "discovery.k8s.io/v1": true,
-	"resource.k8s.io/v1": true, "flowcontrol.apiserver.k8s.io/v1": true, "apiextensions.k8s.io/v1": true, "apiregistration.k8s.io/v1": true,
-	"admission.k8s.io/v1": true, "apidiscovery.k8s.io/v2": true, "apidiscovery.k8s.io/v2beta1": true, "meta.k8s.io/v1": true,
-	// Only for Eviction, which old clients still send.
-	"policy/v1beta1": true,
-	// On a real cluster, metrics-server serves it.
-	"metrics.k8s.io/v1beta1": true,
+var stableVersion = regexp.MustCompile(`^v\d+$`)
+
+// Beta versions that clients still send or request.
+var betaVersions = map[string]bool{"apidiscovery.k8s.io/v2beta1": true, "metrics.k8s.io/v1beta1": true}
+
+// isServed reports whether a default cluster serves a kind or accepts it in a body. Every stable API is on by default.
+func isServed(kind schema.GroupVersionKind) bool {
+	return stableVersion.MatchString(kind.Version) || betaVersions[kind.GroupVersion().String()] ||
+		kind == schema.GroupVersionKind{Group: "policy", Version: "v1beta1", Kind: "Eviction"}
 }
 
 // Types whose JSON differs from the Go struct, by package path and name.
@@ -319,12 +316,14 @@ func (p *printer) add(t reflect.Type) string {
 	return name
 }
 
+var schemes = []func(*runtime.Scheme) error{
+	clientscheme.AddToScheme, apiextensionsv1.AddToScheme, apiregistrationv1.AddToScheme,
+	admissionv1.AddToScheme, discoveryv2.AddToScheme, discoveryv2beta1.AddToScheme, metricsv1beta1.AddToScheme,
+}
+
 func main() {
 	scheme := runtime.NewScheme()
-	for _, add := range []func(*runtime.Scheme) error{
-		clientscheme.AddToScheme, apiextensionsv1.AddToScheme, apiregistrationv1.AddToScheme,
-		admissionv1.AddToScheme, discoveryv2.AddToScheme, discoveryv2beta1.AddToScheme, metricsv1beta1.AddToScheme,
-	} {
+	for _, add := range schemes {
 		if err := add(scheme); err != nil {
 			panic(err)
 		}
@@ -335,7 +334,7 @@ func main() {
 		kinds:       map[reflect.Type][]schema.GroupVersionKind{},
 	}
 	for kind, t := range scheme.AllKnownTypes() {
-		if !served[kind.GroupVersion().String()] || (kind.GroupVersion().String() == "policy/v1beta1" && kind.Kind != "Eviction") {
+		if !isServed(kind) {
 			continue
 		}
 		// The kinds of the meta group are registered in every group. The query options among them are never bodies.
@@ -364,18 +363,10 @@ func main() {
 			warn("not a struct: %s", t)
 		}
 	}
-	release := ""
-	if info, ok := debug.ReadBuildInfo(); ok {
-		for _, dep := range info.Deps {
-			if dep.Path == "k8s.io/kubernetes" {
-				release = dep.Version
-			}
-		}
-	}
 	var out bytes.Buffer
 	encoder := json.NewEncoder(&out)
 	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode(object{"version": release, "structs": p.structs}); err != nil {
+	if err := encoder.Encode(object{"structs": p.structs}); err != nil {
 		panic(err)
 	}
 	os.Stdout.Write(out.Bytes())

@@ -1,8 +1,6 @@
-// Writes api/kinds/rbac/policy/table.ts from the output of ./policy on stdin. api/kinds/rbac/policy/parse.ts reads the
-// table and explains its lines.
-import { readFileSync, writeFileSync } from "node:fs";
+// Renders the default roles and bindings as a table. api/kinds/rbac/policy/parse.ts documents its format.
+import { mergeOrdered } from "./schema.mjs";
 
-const policy = JSON.parse(readFileSync(0, "utf8"));
 const READ = ["get", "list", "watch"];
 const WRITE = ["create", "delete", "deletecollection", "patch", "update"];
 const AGGREGATE = "rbac.authorization.k8s.io/";
@@ -38,7 +36,7 @@ function role(object) {
   const selectors = (object.aggregationRule?.clusterRoleSelectors ?? []).map(
     (s) => ` <${Object.keys(s.matchLabels)[0].slice(AGGREGATE.length)}`,
   );
-  return [`${title(object)}${[...marks, ...selectors].join("")}`, ...(object.rules ?? []).map(rule)].join("\n");
+  return [`${title(object)}${[...marks, ...selectors].join("")}`, ...(object.rules ?? []).map(rule)];
 }
 
 const subject = ({ kind, namespace, name }) =>
@@ -54,16 +52,40 @@ function binding(object) {
   return `${title(object)}${to}${shown ? ` = ${shown}` : ""}`;
 }
 
-const roles = [...policy.clusterRoles, ...flat(policy.roles)].map(role);
-const bindings = [...policy.clusterRoleBindings, ...flat(policy.roleBindings)].map(binding).filter(Boolean);
-const text = `/** The roles and bindings of a new cluster. Written by scripts/facts/policy.mjs; parse.ts says how to read it. */
+/** Merges the lines of all versions. `toEntries` returns the lines of each role or binding, starting with its title. */
+function renderTable(versions, toEntries) {
+  const tables = versions.map(({ version, policy }) => ({
+    version,
+    // a role can repeat a rule, so the key counts the occurrences
+    lines: toEntries(policy).flatMap((lines) =>
+      lines.map((text, index) => ({
+        text,
+        key: [lines[0], text, lines.slice(0, index).filter((other) => other === text).length].join("\n"),
+      })),
+    ),
+  }));
+  return tables
+    .reduce((merged, { lines }) => mergeOrdered(merged, lines, ({ key }) => key), [])
+    .map(({ key, text }) => {
+      const owners = tables.filter(({ lines }) => lines.some((line) => line.key === key));
+      return owners.length === tables.length ? text : `${text} # ${owners.map(({ version }) => version).join(" ")}`;
+    })
+    .join("\n");
+}
+
+const roleEntries = (policy) => [...policy.clusterRoles, ...flat(policy.roles)].map(role);
+const bindingEntries = (policy) =>
+  [...policy.clusterRoleBindings, ...flat(policy.roleBindings)].map((object) => [binding(object)].filter(Boolean));
+
+export const renderPolicy = (
+  versions,
+) => `/** The roles and bindings of a new cluster. parse.ts describes the format. */
 
 export const ROLES = \`
-${roles.join("\n")}
+${renderTable(versions, roleEntries)}
 \`;
 
 export const BINDINGS = \`
-${bindings.join("\n")}
+${renderTable(versions, bindingEntries)}
 \`;
 `;
-writeFileSync(new URL("../../api/kinds/rbac/policy/table.ts", import.meta.url), text);

@@ -1,10 +1,7 @@
-// Writes api/kinds/schema/api/<group>.<version>.ts from api/kinds/schema/facts.json: one interface for each struct,
-// with the fields in Go's order. Run: node scripts/facts/types.mjs
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+// Writes api/kinds/schema/api/<group>.<version>.ts: one interface for each struct, with the fields in Go's order.
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 
-const schema = new URL("../../api/kinds/schema/", import.meta.url);
-const out = new URL("api/", schema);
-const { structs, version } = JSON.parse(readFileSync(new URL("facts.json", schema), "utf8"));
+const out = new URL("../../api/kinds/schema/api/", import.meta.url);
 
 /**
  * `io.k8s.api.core.v1.Pod` → file `core.v1`, `…meta.v1.ObjectMeta` → `meta.v1`, `…api.networking.v1.Ingress` →
@@ -35,79 +32,80 @@ const REFINED = {
   "ObjectMeta.creationTimestamp": "string | null",
 };
 
-const files = new Map();
-for (const name of Object.keys(structs).sort()) {
-  const { file, type } = locateType(name);
-  if (!files.has(file)) files.set(file, { imports: new Set(), body: [] });
-  const target = files.get(file);
+export function writeTypes(structs) {
+  const files = new Map();
+  for (const name of Object.keys(structs).sort()) {
+    const { file, type } = locateType(name);
+    if (!files.has(file)) files.set(file, { imports: new Set(), body: [] });
+    const target = files.get(file);
 
-  const refer = (definition) => {
-    const to = locateType(definition);
-    if (to.file === file) return to.type;
-    target.imports.add(to.file);
-    return `${alias(to.file)}.${to.type}`;
-  };
-  const typeOf = (ref) => {
-    switch (ref.k) {
-      case "scalar":
-        return { bool: "boolean", string: "string", bytes: "string" }[ref.name] ?? "number";
-      case "special":
-        if (ref.name === "JSONSchemaPropsOrBool") return "JSONSchemaProps | boolean";
-        if (ref.name === "JSONSchemaPropsOrArray") return "JSONSchemaProps | JSONSchemaProps[]";
-        if (ref.name === "JSONSchemaPropsOrStringArray") return "JSONSchemaProps | string[]";
-        return SPECIAL[ref.name];
-      case "struct":
-        return refer(ref.name);
-      case "list": {
-        const item = typeOf(ref.of);
-        return /[ |]/.test(item) ? `(${item})[]` : `${item}[]`;
+    const refer = (definition) => {
+      const to = locateType(definition);
+      if (to.file === file) return to.type;
+      target.imports.add(to.file);
+      return `${alias(to.file)}.${to.type}`;
+    };
+    const typeOf = (ref) => {
+      switch (ref.k) {
+        case "scalar":
+          return { bool: "boolean", string: "string", bytes: "string" }[ref.name] ?? "number";
+        case "special":
+          if (ref.name === "JSONSchemaPropsOrBool") return "JSONSchemaProps | boolean";
+          if (ref.name === "JSONSchemaPropsOrArray") return "JSONSchemaProps | JSONSchemaProps[]";
+          if (ref.name === "JSONSchemaPropsOrStringArray") return "JSONSchemaProps | string[]";
+          return SPECIAL[ref.name];
+        case "struct":
+          return refer(ref.name);
+        case "list": {
+          const item = typeOf(ref.of);
+          return /[ |]/.test(item) ? `(${item})[]` : `${item}[]`;
+        }
+        case "map":
+          return `Record<string, ${typeOf(ref.of)}>`;
       }
-      case "map":
-        return `Record<string, ${typeOf(ref.of)}>`;
-    }
-  };
+    };
 
-  const struct = structs[name];
-  const lines = struct.fields.map((field) => {
-    // Every object has metadata, and Go always writes the spec of a kind. Other fields are only reliable if OpenAPI
-    // requires them and Go always writes them.
-    const ofKind =
-      struct.gvk &&
-      ((field.name === "metadata" && field.type.name === `${META}ObjectMeta`) ||
-        (field.name === "spec" && field.type.k === "struct"));
-    const always = (ofKind || (field.required && !field.omitempty)) && !field.pointer;
-    const key = /^[A-Za-z_$][\w$]*$/.test(field.name) ? field.name : JSON.stringify(field.name);
-    // A list without omitempty is null if it was never set (`endpoints: null`), unless the server always sets it.
-    const open =
-      (field.type.k === "list" || field.type.k === "map") &&
-      !field.omitempty &&
-      !["items", "containers", "initContainers"].includes(field.name);
-    const fieldType = REFINED[`${type}.${field.name}`] ?? typeOf(field.type);
-    return `  ${key}${always ? "" : "?"}: ${fieldType}${open ? " | null" : ""};`;
-  });
-  const kinds = (struct.gvk ?? []).map((g) => `${g.group ? `${g.group}/` : ""}${g.version} ${g.kind}`);
-  if (kinds.length > 0 && kinds.length < 3) target.body.push(`/** ${kinds.join(", ")} */`);
-  target.body.push(
-    lines.length
-      ? `export interface ${type} {\n${lines.join("\n")}\n}\n`
-      : `export type ${type} = Record<string, never>;\n`,
-  );
-}
+    const struct = structs[name];
+    const lines = struct.fields.map((field) => {
+      // Every object has metadata, and Go always writes the spec of a kind. Other fields are only reliable if OpenAPI
+      // requires them and Go always writes them.
+      const ofKind =
+        struct.gvk &&
+        ((field.name === "metadata" && field.type.name === `${META}ObjectMeta`) ||
+          (field.name === "spec" && field.type.k === "struct"));
+      const always = (ofKind || (field.required && !field.omitempty)) && !field.pointer;
+      const key = /^[A-Za-z_$][\w$]*$/.test(field.name) ? field.name : JSON.stringify(field.name);
+      // A list without omitempty is null if it was never set (`endpoints: null`), unless the server always sets it.
+      const open =
+        (field.type.k === "list" || field.type.k === "map") &&
+        !field.omitempty &&
+        !["items", "containers", "initContainers"].includes(field.name);
+      const fieldType = REFINED[`${type}.${field.name}`] ?? typeOf(field.type);
+      return `  ${key}${always ? "" : "?"}: ${fieldType}${open ? " | null" : ""};`;
+    });
+    const kinds = (struct.gvk ?? []).map((g) => `${g.group ? `${g.group}/` : ""}${g.version} ${g.kind}`);
+    if (kinds.length > 0 && kinds.length < 3) target.body.push(`/** ${kinds.join(", ")} */`);
+    target.body.push(
+      lines.length
+        ? `export interface ${type} {\n${lines.join("\n")}\n}\n`
+        : `export type ${type} = Record<string, never>;\n`,
+    );
+  }
 
-mkdirSync(out, { recursive: true });
-for (const old of readdirSync(out)) rmSync(new URL(old, out));
-for (const [file, { imports, body }] of files) {
-  const head = [...imports].sort().map((to) => `import type * as ${alias(to)} from "./${to}.js";`);
+  mkdirSync(out, { recursive: true });
+  for (const old of readdirSync(out)) rmSync(new URL(old, out));
+  for (const [file, { imports, body }] of files) {
+    const head = [...imports].sort().map((to) => `import type * as ${alias(to)} from "./${to}.js";`);
+    writeFileSync(
+      new URL(`${file}.ts`, out),
+      `// Generated by scripts/facts/types.mjs. Do not edit.\n${head.join("\n")}${head.length ? "\n" : ""}\n${body.join("\n").trimEnd()}\n`,
+    );
+  }
   writeFileSync(
-    new URL(`${file}.ts`, out),
-    `// Generated from facts.json (Kubernetes ${version}) by scripts/facts/types.mjs. Do not edit.\n${head.join("\n")}${head.length ? "\n" : ""}\n${body.join("\n").trimEnd()}\n`,
+    new URL("index.ts", out),
+    `// Generated by scripts/facts/types.mjs. Do not edit.\n${[...files.keys()]
+      .sort()
+      .map((file) => `export type * as ${alias(file)} from "./${file}.js";`)
+      .join("\n")}\n`,
   );
 }
-writeFileSync(
-  new URL("index.ts", out),
-  `// Generated by scripts/facts/types.mjs. Do not edit.\n${[...files.keys()]
-    .sort()
-    .map((file) => `export type * as ${alias(file)} from "./${file}.js";`)
-    .join("\n")}\n`,
-);
-console.log(`${files.size} files, ${Object.keys(structs).length} types`);

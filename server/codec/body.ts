@@ -5,8 +5,8 @@
 
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
-import { knownIn } from "../../api/kinds/releases/rules.js";
+import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
+import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";
 import { internalPackage, isRetiredVersion } from "../../api/kinds/retired.js";
 import type { GroupVersionKind } from "../../api/kinds/schema/api/meta.v1.js";
 import { gvkType, schemaOfKind } from "../../api/kinds/schema/index.js";
@@ -16,6 +16,7 @@ import { decodeValue, JsonText } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import { type ExactJson, NumberText } from "./json.js";
 import { loadOnce } from "./lazy.js";
+import { decodeForRelease } from "./run.js";
 import { jsonTypeName } from "./specials.js";
 
 // loaded only for clients that use these formats
@@ -43,7 +44,7 @@ interface BodyOptions {
   readonly protobuf?: boolean;
   /** Whether strict decoding errors are thrown, as for `fieldValidation=Strict`. */
   readonly strict?: boolean;
-  /** The version of Kubernetes, which may not know all fields. Default: the newest. */
+  /** The version of Kubernetes, which may not know all fields. */
   readonly release?: Release;
 }
 
@@ -131,6 +132,7 @@ export async function decodeBody(
   expected: ExpectedType,
   options: BodyOptions = {},
 ): Promise<DecodedBody> {
+  const { release = DEFAULT_RELEASE } = options;
   let gvk: GroupVersionKind | undefined;
   try {
     const source = options.protobuf
@@ -144,7 +146,8 @@ export async function decodeBody(
     if (expected.schema.builtIn) {
       gvk = source.gvk(expected);
       if (gvk.version === "") throw missing("apiVersion");
-      decoded = source.decode(resolveSchema(gvk, expected), gvk);
+      const bodyType = gvk;
+      decoded = decodeForRelease(release, () => source.decode(resolveSchema(bodyType, expected), bodyType));
       checkConvertible(gvk, expected);
     } else {
       // a custom object must state its own kind and apiVersion
@@ -153,18 +156,16 @@ export async function decodeBody(
       gvk = input;
       decoded = source.decode(expected.schema, gvk);
     }
-    const known = knownIn(options.release ?? NEWEST, expected.schema, decoded.object);
-    // protobuf skips unknown fields in silence
-    const strictErrors = [
-      ...source.strictErrors,
-      ...decoded.strictErrors,
-      ...(options.protobuf ? [] : known.strictErrors),
-    ];
+    const strictErrors = [...source.strictErrors, ...decoded.strictErrors];
     if (options.strict && strictErrors.length > 0)
       throw new DecodeError(`strict decoding error: ${strictErrors.join(", ")}`);
     const accepted = expected.accepts?.includes(apiVersionText(gvk)) ?? false;
     if (accepted || (gvk.group === expected.group && gvk.version === expected.version))
-      return { object: known.object, strictErrors, gvk };
+      return {
+        object: options.protobuf ? withoutUnknownFields(release, expected.schema, decoded.object) : decoded.object,
+        strictErrors,
+        gvk,
+      };
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     if (!gvk)

@@ -4,6 +4,7 @@
  * `DecodeTracker`, decoding continues after errors and collects them, as in Go.
  */
 
+import type { FieldNames } from "../../api/kinds/releases/types.js";
 import { bareName, goType, isStoredAsJson, mustStruct } from "../../api/kinds/schema/index.js";
 import type { FieldFact, GoSpecial, TypeRef } from "../../api/kinds/schema/types.js";
 import { ZERO_TIME } from "../../api/kinds/time.js";
@@ -26,12 +27,15 @@ export const fastDecodeState: {
   unknown: number;
   storing: boolean;
   kept: ReadonlySet<unknown> | undefined;
+  /** The fields that the cluster's Kubernetes version lacks. They count as unknown in both modes. */
+  unknownFields: FieldNames | undefined;
 } = {
   counting: false,
   keys: 0,
   unknown: 0,
   storing: false,
   kept: undefined,
+  unknownFields: undefined,
 };
 
 /** Returns the canonical value; undefined for null, and for values that Go reads as the zero value. */
@@ -51,6 +55,7 @@ interface FieldSlot {
 }
 
 interface StructPlan {
+  readonly name: string;
   readonly go: string;
   readonly type: string;
   readonly slots: readonly FieldSlot[];
@@ -75,6 +80,7 @@ function getStructPlan(name: string): StructPlan {
     const fact = mustStruct(name);
     const slots = fact.fields.map((field) => compileSlot(field, name));
     plan = {
+      name,
       go: fact.go,
       type: goType({ k: "struct", name }),
       slots,
@@ -391,6 +397,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
   const { slots, index, always } = plan;
   const read: unknown[] = new Array(slots.length);
   let pendingBits = always ?? 0;
+  const unknownNames = fastDecodeState.unknownFields?.[plan.name];
   if (tracker) decodeFieldsTracked(plan, value, tracker, read);
   else
     for (const key in value) {
@@ -398,7 +405,7 @@ function decodeStruct(plan: StructPlan, value: ExactJson, tracker: DecodeTracker
       if (item === undefined) continue;
       if (fastDecodeState.counting) fastDecodeState.keys++;
       const i = index.get(key);
-      if (i === undefined) {
+      if (i === undefined || unknownNames?.includes(key)) {
         fastDecodeState.unknown++;
         continue;
       }
@@ -429,7 +436,7 @@ function decodeFieldsTracked(plan: StructPlan, value: object, tracker: DecodeTra
   for (const [key, item] of entries) {
     if (item === undefined) continue;
     const i = index.get(key);
-    if (i === undefined) {
+    if (i === undefined || fastDecodeState.unknownFields?.[plan.name]?.includes(key)) {
       tracker.addStrictError("unknown field", key);
       continue;
     }

@@ -1,5 +1,6 @@
 /** Runs a compiled decoder, in its fast or in its complete mode. */
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
 import { type Decoder, fastDecodeState, RETRY } from "./plan.js";
@@ -32,5 +33,15 @@ export function decodeFast(decoder: Decoder, value: ExactJson, counting: boolean
     throw error;
   } finally {
     fastDecodeState.counting = false;
+  }
+}
+
+/** Runs a synchronous decode in which the fields of other Kubernetes versions are unknown, whatever their values. */
+export function decodeForRelease<T>({ unknownFields }: Release, decode: () => T): T {
+  fastDecodeState.unknownFields = unknownFields;
+  try {
+    return decode();
+  } finally {
+    fastDecodeState.unknownFields = undefined;
   }
 }

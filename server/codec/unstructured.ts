@@ -13,6 +13,7 @@ import { decodeCustom } from "./custom.js";
 import { type Decoded, decodeLoosely, decodeValue } from "./decode.js";
 import { DecodeError } from "./errors.js";
 import type { ExactJson } from "./json.js";
+import { fastDecodeState } from "./plan.js";
 import { canonicalBase64, getOwnValue, InvalidSpecialValue, READERS } from "./specials.js";
 
 /** Like `decodeValue`, with the converter's errors. `value` has the types of JSON.parse. */
@@ -55,7 +56,9 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
   const object = value as Record<string, unknown>;
   let out: Record<string, unknown> | undefined;
   const childPath = (key: string): string => (path ? `${path}.${key}` : key);
+  const unknownNames = fastDecodeState.unknownFields?.[name];
   for (const field of mustStruct(name).fields) {
+    if (unknownNames?.includes(field.name)) continue;
     const input = getOwnValue(object, field.name);
     const converted = convertValue(field.type, input, childPath(field.name), unknown);
     if (converted === input) continue;
@@ -63,7 +66,8 @@ function convertStruct(name: string, value: unknown, path: string, unknown: stri
     out[field.name] = converted;
   }
   const fields = fieldsOf(name);
-  for (const key of Object.keys(object)) if (!fields.has(key)) unknown.push(`unknown field "${childPath(key)}"`);
+  for (const key of Object.keys(object))
+    if (!fields.has(key) || unknownNames?.includes(key)) unknown.push(`unknown field "${childPath(key)}"`);
   return out ?? object;
 }
 

@@ -5,6 +5,7 @@ import { isIP, type Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import { schemaOfKind } from "../../api/kinds/schema/index.js";
 import { compact } from "../../api/machinery/exact.js";
 import { escaped, goJson } from "../../api/machinery/go-json.js";
@@ -114,10 +115,10 @@ function sourceIPs({ headers, socket }: IncomingMessage): string[] {
 }
 
 /** Records the object in a request's body, with its defaults. Source: audit.LogRequestObject. */
-export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject): ApiObject {
+export function auditObject(request: FastifyRequest, kind: Kind, object: ApiObject, release: Release): ApiObject {
   request.audit?.logRequestObject(object.metadata, () => {
     const input = copyToEdit(object);
-    kind.defaults?.(input);
+    kind.defaults?.(input, release);
     const canonicalObject = canonicalize(
       { ...kind, schema: schemaOfKind(kind.group, kind.version, kind.kind) ?? kind.schema },
       input,

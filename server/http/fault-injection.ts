@@ -2,6 +2,7 @@
 import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { Kind } from "../../api/kinds/kind.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import { getAuthorizerAttributes } from "../auth/attributes.js";
 import type { ResourceAttributes } from "../auth/authorizer.js";
 import { createFaultError } from "../faults/errors.js";
@@ -36,7 +37,9 @@ export async function serveWithFaults(
     pathTarget.verb === "create" && pathTarget.name === ""
       ? server.services.kinds.find(path.group, path.version, path.resource)
       : undefined;
-  const target = kind ? { ...pathTarget, name: await readName(request, kind) } : pathTarget;
+  const target = kind
+    ? { ...pathTarget, name: await readName(request, kind, server.services.kinds.release) }
+    : pathTarget;
   const chosen = faults.choose(target);
   if (!chosen) return serve(server);
   const { fault, revision } = chosen.effect;
@@ -77,10 +80,15 @@ const DECODE_ONLY_CONTEXT: RequestContext = {
  * Reads the object's name from the body of a create request. The object is audited here, because a fault may keep the
  * handler from running.
  */
-async function readName(request: FastifyRequest, kind: Kind): Promise<string> {
+async function readName(request: FastifyRequest, kind: Kind, release: Release): Promise<string> {
   try {
     return (
-      auditObject(request, kind, await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT)).metadata.name ?? ""
+      auditObject(
+        request,
+        kind,
+        await decodeBody(request, kind.schema, kind, DECODE_ONLY_CONTEXT, { release }),
+        release,
+      ).metadata.name ?? ""
     );
   } catch {
     // the handler reports an invalid body

@@ -3,7 +3,6 @@ import type { Socket } from "node:net";
 import type { FastifyReply, FastifyRequest } from "fastify";
 import type { KindCatalogue } from "../../api/kinds/catalogue.js";
 import type { ApiGroup } from "../../api/kinds/groups.js";
-import { lacks } from "../../api/kinds/releases/index.js";
 import { goJson } from "../../api/machinery/go-json.js";
 import type { Aggregator, DiscoveredVersion } from "../aggregation/index.js";
 import type { OpenIdDocuments } from "../auth/serviceaccounts/discovery.js";
@@ -97,9 +96,9 @@ export function nonResourceHandler(options: NonResourceOptions): NonResourceHand
       case "readyz":
         return health.serve(head, call);
       case "statusz":
-        return parts.length > 1 || lacks(release, "ComponentStatusz") ? plainNotFound(reply) : pages.status(call);
+        return parts.length > 1 || !release.features.ComponentStatusz ? plainNotFound(reply) : pages.status(call);
       case "flagz":
-        return parts.length > 1 || lacks(release, "ComponentFlagz") ? plainNotFound(reply) : pages.flags(call);
+        return parts.length > 1 || !release.features.ComponentFlagz ? plainNotFound(reply) : pages.flags(call);
       case "version":
         if (parts.length > 1) throw unknownResource();
         if (request.method !== "GET") throw methodNotSupported();
@@ -244,8 +243,8 @@ function listRootPaths(options: NonResourceOptions): string[] {
   for (const group of options.services.kinds.groups)
     if (group.name) paths.push(`/apis/${group.name}`, ...group.versions.map((v) => `/apis/${group.name}/${v}`));
   if (options.openId?.()) paths.push("/.well-known/openid-configuration", "/openid/v1/jwks");
-  if (!lacks(options.services.kinds.release, "ComponentFlagz")) paths.push("/flagz");
-  if (!lacks(options.services.kinds.release, "ComponentStatusz")) paths.push("/statusz");
+  if (options.services.kinds.release.features.ComponentFlagz) paths.push("/flagz");
+  if (options.services.kinds.release.features.ComponentStatusz) paths.push("/statusz");
   return [
     ...paths,
     ...healthPaths(),

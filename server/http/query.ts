@@ -1,4 +1,4 @@
-import { lacks, NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { validateFieldManager } from "../../api/kinds/validation/metadata.js";
 import { type FieldError, forbidden, notSupported, notSupportedText, quote } from "../../api/machinery/field.js";
 import { badRequest, invalid } from "../errors.js";
@@ -60,8 +60,8 @@ export interface ListQuery extends ListParameters {
  * Parses and validates ListOptions. `forceWatch` is set for the legacy watch paths. Source: metav1.ListOptions,
  * internalversion defaults and validation.
  */
-export function parseListQuery(query: URLSearchParams, forceWatch = false, release = NEWEST): ListQuery {
-  const hasWatchList = !lacks(release, "WatchList");
+export function parseListQuery(query: URLSearchParams, forceWatch = false, release = DEFAULT_RELEASE): ListQuery {
+  const hasWatchList = release.features.WatchList;
   const watch = booleanParameter(query, "watch") === true;
   const resourceVersion = query.get("resourceVersion") ?? "";
   let sendInitialEvents = booleanParameter(query, "sendInitialEvents");

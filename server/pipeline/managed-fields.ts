@@ -1,6 +1,6 @@
 import { apiVersionOf, convert, type Kind, usesConversionWebhook } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { knownIn } from "../../api/kinds/releases/rules.js";
+import { withoutUnknownFields } from "../../api/kinds/releases/rules.js";
 import { isRetiredKindVersion } from "../../api/kinds/retired.js";
 import { DecodeError } from "../codec/errors.js";
 import { bareError } from "../errors.js";
@@ -83,7 +83,7 @@ export function trackUpdate<T extends ApiObject>(
     schema: kind.schema,
     live,
     // the built-in controllers may write fields that an older Kubernetes version lacks
-    next: knownIn(services.kinds.release, kind.schema, next).object,
+    next: withoutUnknownFields(services.kinds.release, kind.schema, next),
     manager: getFieldManager(ctx),
     subresource,
     apiVersion: apiVersionOf(kind),

@@ -177,8 +177,13 @@ function beforeUpdate(
   const { kind, subresource } = target;
   ensureNamespace(object, kind, target.namespace);
   const { release } = services.kinds;
-  dropDisabledFields(release, kind, object);
-  prepareForUpdate(kind, subresource, object, current, { now: services.now(), user: ctx.user.name });
+  const hasDroppedFields = dropDisabledFields(release, kind, object, current);
+  prepareForUpdate(kind, subresource, object, current, {
+    now: services.now(),
+    user: ctx.user.name,
+    release,
+    hasDroppedFields,
+  });
   const meta = object.metadata;
   const old = current.metadata;
   meta.uid ||= old.uid;
@@ -188,13 +193,7 @@ function beforeUpdate(
   if (old.deletionTimestamp) meta.deletionTimestamp = old.deletionTimestamp;
   meta.deletionGracePeriodSeconds ??= old.deletionGracePeriodSeconds;
   const hookErrors = getResourceHook(services, kind)?.validate?.(object, current, target, ctx, services);
-  const errors = errorsIn(
-    release,
-    kind,
-    validateUpdate(kind, subresource, object, current, hookErrors),
-    object,
-    current,
-  );
+  const errors = errorsIn(release, kind, validateUpdate(target, object, current, release, hookErrors), object, current);
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
   // the cluster's own components ignore warnings

@@ -27,7 +27,7 @@ export function initializeNewObject(
   const { kind } = target;
   const object = wipeSystemFields(input, target);
   setTypeMeta(object, kind);
-  kind.defaults?.(object);
+  kind.defaults?.(object, services.kinds.release);
   dedupOwnerReferences(object, ctx, false);
   return trackUpdate(services, ctx, { kind, subresource: "" }, undefined, object);
 }
@@ -84,7 +84,7 @@ export function prepareNewObject(
   const errors = errorsIn(
     release,
     kind,
-    validateCreate(kind, object, hook?.validate?.(object, undefined, target, ctx, services)),
+    validateCreate(kind, object, release, hook?.validate?.(object, undefined, target, ctx, services)),
     object,
   );
   if (errors.length) throw invalid(invalidKind(kind), meta.name ?? "", errors);

@@ -1,5 +1,11 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
-import { apiVersionOf, type Kind, storedKind, usesConversionWebhook } from "../../api/kinds/kind.js";
+import {
+  apiVersionOf,
+  defaultCustomObject,
+  type Kind,
+  storedKind,
+  usesConversionWebhook,
+} from "../../api/kinds/kind.js";
 import type { ApiObject, ObjectMeta, Unstructured } from "../../api/kinds/object.js";
 import type { KindSchema } from "../../api/kinds/schema/schema.js";
 import { cloneJson, RawText, setOwnProperty } from "../../api/machinery/exact.js";
@@ -157,7 +163,7 @@ export const isReadable = (entry: KeyValue, kind: Kind): boolean =>
  */
 function readWithSchema(entry: KeyValue, kind: Kind, stored: ApiObject): KeyValue {
   const read = decodeLoosely(kind.schema, stored);
-  kind.defaults?.(read);
+  defaultCustomObject(kind, read);
   return sameJson(read, stored) ? entry : new ServedEntry(entry, read, kind.schema);
 }
 
@@ -221,7 +227,7 @@ export function toStorageVersion(
   if (!usesConversionWebhook(kind)) return canonicalize(to, toStored(object));
   const stored = coerceConverted(to, convertInDecision(services, object, to));
   // upstream applies defaults when it reads the object from storage
-  to.defaults?.(stored);
+  defaultCustomObject(to, stored);
   return stored;
 }
 

@@ -1,8 +1,7 @@
 import { goPlain, isObject } from "../../api/kinds/go-fmt.js";
 import { apiVersionOf, convert, type Kind } from "../../api/kinds/kind.js";
 import type { ApiObject } from "../../api/kinds/object.js";
-import { NEWEST, type Release } from "../../api/kinds/releases/index.js";
-import { knownIn } from "../../api/kinds/releases/rules.js";
+import { DEFAULT_RELEASE, type Release } from "../../api/kinds/releases/index.js";
 import type { BuiltInSchema, KindSchema } from "../../api/kinds/schema/schema.js";
 import { invalid as invalidValue, quote } from "../../api/machinery/field.js";
 import { checkPatched } from "../codec/body.js";
@@ -12,6 +11,7 @@ import { stringify } from "../codec/encode.js";
 import { DecodeError } from "../codec/errors.js";
 import { parsePatch as parsePatchText } from "../codec/json.js";
 import { findDuplicateFields, parsePatchBody } from "../codec/patch-body.js";
+import { decodeForRelease } from "../codec/run.js";
 import { sortedDeep } from "../codec/specials.js";
 import { fromUnstructured } from "../codec/unstructured.js";
 import { type ApiError, badRequest, bareError, conflict, invalid, notFound, unsupportedMediaType } from "../errors.js";
@@ -80,27 +80,27 @@ export function patch(
       if (!current) throw notFound(resourceName(kind), target.name);
       const { kinds } = services;
       const next = applyPatch(ctx, { schema: kind.schema, release: kinds.release }, current, request, (input) =>
-        decodeInVersion(kind, kinds.formOf(kind, input.apiVersion ?? "") ?? kind, input),
+        decodeInVersion(kind, kinds.formOf(kind, input.apiVersion ?? "") ?? kind, input, kinds.release),
       );
       // a strategic patch is converted, not decoded, and upstream answers a failed conversion with code 500
       const error = kind.conversionFault?.(next);
       if (error !== undefined) throw bareError(error);
       ensureNamespace(next, kind, target.namespace);
       checkName(next, target);
-      kind.defaults?.(next);
+      kind.defaults?.(next, services.kinds.release);
       return trackUpdate(services, ctx, target, current, next);
     },
   });
 }
 
 /** Decodes a patched object, and converts it back if the patch changed its apiVersion. */
-function decodeInVersion(kind: Kind, version: Kind, input: ApiObject): Decoded {
+function decodeInVersion(kind: Kind, version: Kind, input: ApiObject, release: Release): Decoded {
   checkTypeMeta(kind, input);
   const decoded = decodeValue(version.schema, input);
   const error = version.conversionFault?.(decoded.object);
   if (error !== undefined) throw new DecodeError(error);
   if (version === kind) return decoded;
-  version.defaults?.(decoded.object);
+  version.defaults?.(decoded.object, release);
   return { object: canonicalize(kind, convert(decoded.object, version, kind)), strictErrors: decoded.strictErrors };
 }
 
@@ -110,7 +110,7 @@ function decodeInVersion(kind: Kind, version: Kind, input: ApiObject): Decoded {
  */
 function applyPatch(
   ctx: RequestContext,
-  { schema, release = NEWEST }: { readonly schema: KindSchema; readonly release?: Release },
+  { schema, release = DEFAULT_RELEASE }: { readonly schema: KindSchema; readonly release?: Release },
   current: ApiObject,
   request: PatchBody,
   decode = (input: ApiObject): Decoded => decodeValue(schema, input),
@@ -137,9 +137,9 @@ function applyPatch(
   let decoded: Decoded;
   try {
     // a strategic patch keeps the object's type, whatever its apiVersion and kind say
-    if (strategic) decoded = fromUnstructured(schema, value);
+    if (strategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
     else if (checkPatched(value, { ...gvkOf(current), schema }) === "versioned")
-      decoded = decodeInOrder(decode, value, quoted);
+      decoded = decodeForRelease(release, () => decodeInOrder(decode, value, quoted));
     else {
       // upstream decodes into a type that has none of these fields, so even the name is lost
       const unknown = Object.keys(value as object).filter((key) => key !== "kind" && key !== "apiVersion");
@@ -149,12 +149,11 @@ function applyPatch(
     if (error instanceof DecodeError) throw invalidPatch(error.message);
     throw error;
   }
-  const known = knownIn(release, schema, decoded.object);
-  const errors = [...strict, ...decoded.strictErrors, ...known.strictErrors];
+  const errors = [...strict, ...decoded.strictErrors];
   if (errors.length && ctx.fieldValidation === "Strict")
     throw invalidPatch(`strict decoding error: ${errors.join(", ")}`);
   if (ctx.fieldValidation === "Warn") for (const f of errors) ctx.warn(f);
-  return known.object;
+  return decoded.object;
 }
 
 /** Upstream decodes the text of the patched document, whose order of keys decides which errors come first. */
@@ -227,7 +226,7 @@ function applyServerSide(
   ensureNamespace(decoded, kind, target.namespace);
   checkName(decoded, target);
   // an unchanged object is not defaulted, although one converted from another version may lack defaults
-  if (merged || !current) kind.defaults?.(decoded);
+  if (merged || !current) kind.defaults?.(decoded, services.kinds.release);
   return decoded;
 }
 

@@ -1,6 +1,7 @@
 import { sameJson } from "../../api/kinds/go-fmt.js";
 import type { FieldRules, Kind, PrepareContext, ViewSubresource } from "../../api/kinds/kind.js";
 import type { ApiObject, SpecAndStatus, Unstructured } from "../../api/kinds/object.js";
+import type { Release } from "../../api/kinds/releases/types.js";
 import { SPEC_AND_METADATA, VIEW_VERBS } from "../../api/kinds/status.js";
 import {
   validateCommonFields,
@@ -11,6 +12,7 @@ import {
 import { collectErrors, type FieldError } from "../../api/machinery/field.js";
 import { type NameRule, nameIsDNSSubdomain, nameIsPathSegment } from "../../api/machinery/names.js";
 import { canonicalize, equalIgnoringEmpty } from "./objects.js";
+import type { RequestTarget } from "./types.js";
 
 /**
  * The strategy of a kind, with defaults where the kind defines nothing. Source: the strategies under pkg/registry and
@@ -104,19 +106,28 @@ function sameOutsideMetadataAndStatus(kind: Kind, object: Unstructured, old: Uns
  * Validates a new object; the hook's errors come first. Generic metadata errors are added only if the strategy found
  * none (rest.BeforeCreate).
  */
-export const validateCreate = (kind: Kind, object: ApiObject, hookErrors: readonly FieldError[] = []): FieldError[] =>
-  collectErrors(() => collectCreateErrors(kind, object, hookErrors));
+export const validateCreate = (
+  kind: Kind,
+  object: ApiObject,
+  release: Release,
+  hookErrors: readonly FieldError[] = [],
+): FieldError[] => collectErrors(() => collectCreateErrors(kind, object, release, hookErrors));
 
-function collectCreateErrors(kind: Kind, object: ApiObject, hookErrors: readonly FieldError[]): FieldError[] {
+function collectCreateErrors(
+  kind: Kind,
+  object: ApiObject,
+  release: Release,
+  hookErrors: readonly FieldError[],
+): FieldError[] {
   if (kind.metadataRules === "apart") {
-    const errors = [...hookErrors, ...(kind.validate?.(object) ?? [])];
+    const errors = [...hookErrors, ...(kind.validate?.(object, release) ?? [])];
     return errors.length ? errors : validateObjectMeta(object.metadata, kind.namespaced, nameIsPathSegment, "metadata");
   }
   const { validateName } = kind;
   const name: NameRule = validateName ? (text, prefix) => validateName(text, prefix, object) : nameIsDNSSubdomain;
   const validate = kind.metadataRules === "plain" ? validateObjectMeta : validateKubeObjectMeta;
   const found = [...hookErrors, ...validate(object.metadata, kind.namespaced, name, "metadata")];
-  const errors = [...found, ...(kind.validate?.(object, found) ?? [])];
+  const errors = [...found, ...(kind.validate?.(object, release, found) ?? [])];
   return errors.length ? errors : validateNamesAgain(object.metadata);
 }
 
@@ -125,22 +136,25 @@ function collectCreateErrors(kind: Kind, object: ApiObject, hookErrors: readonly
  * for many kinds validates metadata again.
  */
 export const validateUpdate = (
-  kind: Kind,
-  subresource: string,
+  target: Pick<RequestTarget, "kind" | "subresource">,
   object: ApiObject,
   old: ApiObject,
+  release: Release,
   hookErrors: readonly FieldError[] = [],
-): FieldError[] => collectErrors(() => collectUpdateErrors(kind, subresource, object, old, hookErrors));
+): FieldError[] => collectErrors(() => collectUpdateErrors(target, object, old, release, hookErrors));
 
 function collectUpdateErrors(
-  kind: Kind,
-  subresource: string,
+  { kind, subresource }: Pick<RequestTarget, "kind" | "subresource">,
   object: ApiObject,
   old: ApiObject,
+  release: Release,
   hookErrors: readonly FieldError[],
 ): FieldError[] {
   const errors = [...validateCommonFields(object.metadata, old.metadata, kind.namespaced), ...hookErrors];
   const view = subresource ? getSubresourceView(kind, subresource) : undefined;
-  if (view) return [...errors, ...view.validateUpdate(object, old)];
-  return [...errors, ...(kind.validateUpdate ? kind.validateUpdate(object, old) : (kind.validate?.(object) ?? []))];
+  if (view) return [...errors, ...view.validateUpdate(object, old, release)];
+  return [
+    ...errors,
+    ...(kind.validateUpdate ? kind.validateUpdate(object, old, release) : (kind.validate?.(object, release) ?? [])),
+  ];
 }

@@ -2,6 +2,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http";
 import type { MessagePort } from "node:worker_threads";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
+import type { GateOverrides } from "../../api/kinds/releases/types.js";
 import { ENGINE_ERRORS } from "../../api/machinery/engine-errors.js";
 import { StorageError } from "../../storage/errors.js";
 import { CompactedError, FutureRevisionError, type ListResult, type StoreListOptions } from "../../storage/store.js";
@@ -20,6 +21,7 @@ import { SimulatedServiceError, WebhookConfigError, WebhookError } from "../webh
 /** Settings that both servers need. */
 export interface ReplicaSettings {
   readonly kubernetesVersion?: KubernetesVersion;
+  readonly featureGates?: GateOverrides;
   readonly authorization?: "RBAC" | "AlwaysAllow";
   readonly ranges?: ServiceRanges;
   readonly admission?: AdmissionSettings;

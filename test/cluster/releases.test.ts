@@ -1,6 +1,6 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { findRelease } from "../../api/kinds/releases/index.js";
+import { parseKubernetesVersion } from "../../api/kinds/releases/index.js";
 import { startCluster } from "../../cluster/index.js";
 import { scratch } from "../storage/helpers.js";
 import { type Wired, wire } from "../support/cluster.js";
@@ -55,7 +55,7 @@ const service = (name: string, more?: object) => ({
 describe("the version of a cluster", () => {
   it("is parsed in the formats of kind and envtest", () => {
     expect(
-      ["1.33", "v1.34.9", "1.35.x", "1.32", "1.330", "33", ""].map((text) => findRelease(text)?.version).join(),
+      ["1.33", "v1.34.9", "1.35.x", "1.32", "1.330", "33", ""].map((text) => parseKubernetesVersion(text)).join(),
     ).toBe("1.33,1.34,1.35,,,,");
   });
 

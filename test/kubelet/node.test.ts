@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NEWEST } from "../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import { NODES, type Node } from "../../client/api.js";
 import { createNetwork } from "../../kubelet/network.js";
 import { runNodes } from "../../kubelet/node/index.js";
@@ -13,7 +13,7 @@ const LEASES = { group: "coordination.k8s.io", version: "v1", resource: "leases"
 async function clusterWith(node: Partial<Node> & { annotations?: Record<string, string> } = {}) {
   const world = new World();
   const { annotations = {}, ...more } = node;
-  const running = runNodes(world.ctx, { network: createNetwork(), release: NEWEST, leaseRenewMs: 10_000 });
+  const running = runNodes(world.ctx, { network: createNetwork(), release: DEFAULT_RELEASE, leaseRenewMs: 10_000 });
   await world.add(NODES, { metadata: { name: "n", annotations }, spec: {}, ...more });
   await world.settle();
   return {

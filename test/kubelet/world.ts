@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../api/kinds/object.js";
+import { DEFAULT_RELEASE } from "../../api/kinds/releases/index.js";
 import type {
   Client,
   ClientDeleteOptions,
@@ -100,6 +101,7 @@ export class World {
   failNext?: { verb: string; resource: string; error: Error };
 
   readonly ctx: ControllerContext = {
+    release: DEFAULT_RELEASE,
     client: this.clientAs("test", "test"),
     informers: {
       informer: (ref: ResourceRef) => this.store(ref) as unknown as Informer<never>,

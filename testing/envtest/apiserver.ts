@@ -5,7 +5,7 @@
 import { request } from "node:http";
 import type { Socket } from "node:net";
 import path from "node:path";
-import { releaseOf } from "../../api/kinds/releases/index.js";
+import { getRelease } from "../../api/kinds/releases/index.js";
 import { ArgumentError, type EnvtestFlags, getFlagList, getFlagValue, readArguments } from "./arguments.js";
 import { PROTOCOL } from "./etcd.js";
 import { klogError } from "./klog.js";
@@ -34,7 +34,7 @@ export async function runApiServer(args: readonly string[], { print, printError 
     if (!(error instanceof ArgumentError)) throw error;
     return fail(`Error: ${error.message}`);
   }
-  if (flags.has("version")) return void print(`Kubernetes ${releaseOf(kubernetesVersion()).gitVersion}`);
+  if (flags.has("version")) return void print(`Kubernetes ${getRelease(kubernetesVersion()).gitVersion}`);
   const etcd = getFlagList(flags, "etcd-servers")?.[0];
   if (!etcd) return fail(klogError("--etcd-servers must be specified"));
   const certDir = getFlagValue(flags, "cert-dir");

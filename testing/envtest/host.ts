@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import type { Socket } from "node:net";
 import path from "node:path";
-import { releaseOf } from "../../api/kinds/releases/index.js";
+import { getRelease } from "../../api/kinds/releases/index.js";
 import type { Logger } from "../../client/component/types.js";
 import { type AuditLog, openAuditLog } from "../../cluster/audit/flags.js";
 import { type Cluster, startCluster } from "../../cluster/index.js";
@@ -10,7 +10,7 @@ import { LAUNCHER_SETTINGS, type LauncherOptions } from "../../cluster/launcher-
 import { createControllerFilter } from "../../cluster/options/controller-names.js";
 import { getFlagValue, readArguments } from "./arguments.js";
 import type { Etcd } from "./etcd.js";
-import { describeIgnoredSettings } from "./ignored-settings.js";
+import { describeIgnoredSettings, selectFeatureGates } from "./ignored-settings.js";
 import { klogError, klogLine } from "./klog.js";
 import { removeLeftovers } from "./leftovers.js";
 import { type EnvtestStart, readMessages, sendMessage } from "./messages.js";
@@ -92,7 +92,8 @@ async function run(
     const auditFlags = toAuditFlags(flags, cwd);
     const log = createKlogLogger(verbosity, (stderr) => sendMessage(connection, { stderr }));
     audit = auditFlags && (await openAuditLog(auditFlags, (line) => log.warn({}, line)));
-    const warnings = describeIgnoredSettings(flags, releaseOf(kubernetesVersion).version);
+    const { version } = getRelease(kubernetesVersion);
+    const warnings = describeIgnoredSettings(flags, version);
     for (const warning of warnings) log.warn({}, warning);
     const nodePorts = parsePortRange(getFlagValue(flags, "service-node-port-range") ?? "");
     const options: LauncherOptions = {
@@ -105,6 +106,7 @@ async function run(
       webhooks: "strict",
       controllers: enabledControllers,
       kubernetesVersion,
+      featureGates: selectFeatureGates(flags, version),
       log,
       audit: audit?.settings,
       ...(await toClusterOptions(flags, cwd, warn)),

@@ -1,5 +1,7 @@
 /** Finds flags that are accepted but have no effect, so that users can be warned. */
-import { DEFAULT_GATES } from "../../api/kinds/releases/default-gates.js";
+
+import type { GateSettings } from "../../api/kinds/releases/gate-overrides.js";
+import { parseGateSettings, toGateOverrides } from "../../api/kinds/releases/gate-overrides.js";
 import type { KubernetesVersion } from "../../api/kinds/releases/index.js";
 import { FLAGS } from "../../server/http/flags.js";
 import { unimplementedPlugins } from "../../server/pipeline/admission/plugin-flags.js";
@@ -20,20 +22,27 @@ const ALWAYS_ON = ["allow-privileged", "enable-bootstrap-token-auth"];
 
 const isTrue = (value: string): boolean => /^(1|t|true)$/i.test(value.trim());
 
-/** Whether a setting such as `Gate=true` or `kube:Gate=true` changes a feature gate's default. */
-function changesGate(setting: string, version: KubernetesVersion): boolean {
-  const [name, value = ""] = setting.replace(/^\s*(kube)?:/, "").split("=");
-  const gate = name.trim();
-  // Beta gates have mixed defaults, so either value of AllBeta changes at least one gate.
-  if (gate === "AllBeta") return true;
-  return isTrue(value) !== (Object.hasOwn(DEFAULT_GATES, gate) && DEFAULT_GATES[gate].includes(version));
+/** Whether mockube can apply a setting such as `Gate=true` or `kube:Gate=true`. */
+function isSupportedGate(setting: string, version: KubernetesVersion): boolean {
+  try {
+    toGateOverrides(parseGateSettings(setting), version);
+    return true;
+  } catch {
+    return false;
+  }
 }
+
+/** Returns the part of `--feature-gates` that mockube can apply. `describeIgnoredSettings` warns about the rest. */
+export const selectFeatureGates = (flags: EnvtestFlags, version: KubernetesVersion): GateSettings =>
+  parseGateSettings(
+    (getFlagList(flags, "feature-gates") ?? []).filter((setting) => isSupportedGate(setting, version)).join(),
+  );
 
 function ignoredValues(flags: EnvtestFlags, name: string, version: KubernetesVersion): readonly string[] {
   const [value = "", list = []] = [getFlagValue(flags, name), getFlagList(flags, name)];
   switch (name) {
     case "feature-gates":
-      return list.filter((setting) => changesGate(setting, version));
+      return list.filter((setting) => !isSupportedGate(setting, version));
     case "runtime-config":
       return list;
     case "emulated-version":

@@ -6,6 +6,7 @@ import { cloneJson, setOwnProperty } from "../../machinery/exact.js";
 import { goPlain, sameJson } from "../go-fmt.js";
 import { compareVersions } from "../groups.js";
 import type { Conversion, Kind, ScaleSubresource, StoredAs, Verb, Versions, ViewSubresource } from "../kind.js";
+import { defaultCustomObject } from "../kind.js";
 import type { ApiObject, Unstructured } from "../object.js";
 import type {
   CustomResourceDefinition,
@@ -142,7 +143,7 @@ function makeKind(
     defaults,
     readBack,
     metadataRules: "plain",
-    validate: (object, found) => validateObject(rules, object, found),
+    validate: (object, _release, found) => validateObject(rules, object, found),
     validateUpdate(object, old) {
       const errors = validateObjectMetaUpdate(object.metadata, old.metadata);
       return [...errors, ...validateObjectUpdate(rules, object, old, errors)];
@@ -236,7 +237,7 @@ const storedAs = (kind: Kind, apiVersion: string, schema: LazySchema): StoredAs 
   toStored(object) {
     const stored = inVersion(object, `${kind.group}/${kind.version}`, (kind.schema as CustomSchema).structural);
     // upstream applies defaults when it reads the object from storage
-    kind.defaults?.(stored);
+    defaultCustomObject(kind, stored);
     return stored;
   },
   fromStored: (object) => inVersion(object, apiVersion, schema.structural),

@@ -4,60 +4,80 @@
  */
 import { isObject } from "../go-fmt.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
-import { fieldsOf, type TypeRef } from "../schema/index.js";
-import type { KindSchema } from "../schema/schema.js";
+import { structFact, type TypeRef } from "../schema/index.js";
+import { compiled, type KindSchema } from "../schema/schema.js";
 import type { FieldNames } from "./types.js";
 
 /** Field names and list indexes, from the object down. */
 export type FieldSteps = readonly (string | number)[];
 
-export interface Removal<T> {
-  /** The stripped value, or the original if no field was removed. */
-  readonly value: T;
-  readonly removed: readonly FieldSteps[];
-}
+/** The fields of one struct to visit. A field without `nested` is removed, and the others lead to removed fields. */
+type RemovalPlan = readonly { readonly name: string; readonly type: TypeRef; readonly nested?: RemovalPlan }[];
 
-interface FieldSearch {
-  readonly names: FieldNames;
-  readonly removed: FieldSteps[];
-}
-
-function inStruct(search: FieldSearch, struct: string, value: unknown, path: FieldSteps): unknown {
-  if (!isObject(value)) return value;
-  let changed: Record<string, unknown> | undefined;
-  for (const [name, child] of Object.entries(value)) {
-    const type = fieldsOf(struct).get(name)?.type;
-    if (child === undefined || type === undefined) continue;
-    const isRemoved = search.names[struct]?.includes(name) === true;
-    if (isRemoved) search.removed.push([...path, name]);
-    const pruned = isRemoved
-      ? undefined
-      : typeof child === "object"
-        ? inValue(search, type, child, [...path, name])
-        : child;
-    if (pruned === child) continue;
-    changed ??= { ...value };
-    if (isRemoved) delete changed[name];
-    else changed[name] = pruned;
+/** Returns a function that plans the removal of `names` from a struct, so that a write visits only relevant fields. */
+const getPlanner = compiled((names: FieldNames) => {
+  const plans = new Map<string, RemovalPlan>();
+  const planType = (type: TypeRef): RemovalPlan =>
+    type.k === "struct" ? planStruct(type.name) : "of" in type ? planType(type.of) : [];
+  function planStruct(struct: string): RemovalPlan {
+    let plan = plans.get(struct);
+    if (plan) return plan;
+    // stop the recursion in JSONSchemaProps, which is identical in all versions
+    plans.set(struct, []);
+    plan = (structFact(struct)?.fields ?? []).flatMap(({ name, type }): RemovalPlan => {
+      if (names[struct]?.includes(name)) return [{ name, type }];
+      const nested = planType(type);
+      return nested.length > 0 ? [{ name, type, nested }] : [];
+    });
+    plans.set(struct, plan);
+    return plan;
   }
-  return changed ?? value;
+  return planStruct;
+});
+
+/** Appends the paths of the fields to remove to `found`. `path` is a stack that leads to `value`. */
+function findInStruct(plan: RemovalPlan, value: unknown, path: (string | number)[], found: FieldSteps[]): void {
+  if (!isObject(value)) return;
+  for (const { name, type, nested } of plan) {
+    const child = value[name];
+    if (child === undefined) continue;
+    path.push(name);
+    if (!nested) found.push([...path]);
+    else if (type.k === "struct") findInStruct(nested, child, path, found);
+    else
+      for (const [key, item] of Array.isArray(child) ? child.entries() : Object.entries(isObject(child) ? child : {})) {
+        path.push(key);
+        findInStruct(nested, item, path, found);
+        path.pop();
+      }
+    path.pop();
+  }
 }
 
-function inValue(search: FieldSearch, type: TypeRef, value: unknown, path: FieldSteps): unknown {
-  if (type.k === "struct") return inStruct(search, type.name, value, path);
-  if (type.k === "scalar" || type.k === "special" || type.of.k !== "struct") return value;
-  const before = search.removed.length;
-  const inItem = (item: unknown, step: string | number): unknown => inValue(search, type.of, item, [...path, step]);
-  const items = Array.isArray(value)
-    ? value.map(inItem)
-    : Object.fromEntries(Object.entries(isObject(value) ? value : {}).map(([key, item]) => [key, inItem(item, key)]));
-  return search.removed.length > before ? items : value;
+/** Returns the paths of the named fields in a value. Parts with an unexpected type are skipped. */
+export function findFields(names: FieldNames, schema: KindSchema, value: unknown): readonly FieldSteps[] {
+  const found: FieldSteps[] = [];
+  if (schema.builtIn) findInStruct(getPlanner(names)(schema.name), value, [], found);
+  return found;
 }
 
-/** Removes the named fields from a value. Parts with an unexpected type are left unchanged. */
-export function withoutFields<T>(names: FieldNames, schema: KindSchema, value: T): Removal<T> {
-  const search: FieldSearch = { names, removed: [] };
-  return { value: schema.builtIn ? (inStruct(search, schema.name, value, []) as T) : value, removed: search.removed };
+/** Returns a copy with `replacement` at each path, or without these fields if it is undefined. Shares all other parts. */
+export function replaceFields<T>(value: T, paths: readonly FieldSteps[], replacement?: unknown): T {
+  if (paths.length === 0) return value;
+  const copies = new Set<unknown>();
+  const copyOnce = (parent: unknown): Record<string, unknown> => {
+    const copy = copies.has(parent) ? parent : Array.isArray(parent) ? [...parent] : { ...(parent as object) };
+    copies.add(copy);
+    return copy as Record<string, unknown>;
+  };
+  const root = copyOnce(value);
+  for (const path of paths) {
+    let parent = root;
+    for (const step of path.slice(0, -1)) parent = parent[step] = copyOnce(parent[step]);
+    if (replacement === undefined) delete parent[path[path.length - 1]];
+    else parent[path[path.length - 1]] = replacement;
+  }
+  return root as T;
 }
 
 /** Formats a field path, such as `spec.containers[0].restartPolicyRules`. */
@@ -66,12 +86,12 @@ export const stepsText = (steps: FieldSteps): string =>
 
 const CONTAINERS: FieldNames = { "io.k8s.api.core.v1.PodSpec": ["containers"] };
 
-/** The spec of a pod in an object, and where it is; undefined if the object has none. */
-export function podSpecIn(
+/** Finds the pod spec in a pod or workload, with its path. */
+export function findPodSpec(
   schema: KindSchema,
   object: unknown,
 ): { readonly spec: PodSpec; readonly steps: FieldSteps } | undefined {
-  const steps = withoutFields(CONTAINERS, schema, object).removed[0]?.slice(0, -1);
+  const steps = findFields(CONTAINERS, schema, object)[0]?.slice(0, -1);
   return steps && { spec: valueAt(object, steps) as PodSpec, steps };
 }
 

@@ -1,47 +1,94 @@
-/**
- * The Kubernetes versions that a cluster can emulate. Code checks a fact, such as a feature gate, instead of comparing
- * version numbers.
- */
-import { NEWEST_RELEASE, OLDER_RELEASES } from "./facts.js";
-import type { ReleaseFacts } from "./types.js";
+/** The Kubernetes versions that a cluster can emulate. Rules check `Release.features`, never a version number. */
+import { RELEASE_FACTS } from "./facts.js";
+import { FEATURE_GATES } from "./feature-gates.js";
+import { GATED_FIELDS } from "./gated-fields.js";
+import type {
+  Feature,
+  FeatureGate,
+  Features,
+  FieldNames,
+  GateOverrides,
+  GateState,
+  KubernetesVersion,
+  Release,
+} from "./types.js";
+import { UNGATED_FEATURES } from "./ungated-features.js";
 
-export type KubernetesVersion = keyof typeof OLDER_RELEASES | typeof NEWEST_RELEASE.version;
+export type { Feature, Features, KubernetesVersion, Release } from "./types.js";
 
-export interface Release extends ReleaseFacts {
-  readonly version: KubernetesVersion;
-}
+const keysOf = <Key extends string>(table: Partial<Record<Key, unknown>>): Key[] => Object.keys(table) as Key[];
 
-export const NEWEST: Release = {
-  ...NEWEST_RELEASE,
-  missingResources: [],
-  unknownFields: {},
-  disabledFields: {},
-  missingWarnings: [],
-  disabledGates: [],
-};
+/** The supported versions, oldest first. */
+export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = keysOf(RELEASE_FACTS);
 
-const RELEASES: readonly Release[] = [
-  ...Object.entries(OLDER_RELEASES).map(([version, facts]) => ({ version, ...facts }) as Release),
-  NEWEST,
-];
+/** The default does not follow the newest version, because users' tests match its messages. */
+export const DEFAULT_VERSION: KubernetesVersion = "1.36";
 
-export const KUBERNETES_VERSIONS: readonly KubernetesVersion[] = RELEASES.map(({ version }) => version);
+export const NEWEST_VERSION = KUBERNETES_VERSIONS[KUBERNETES_VERSIONS.length - 1];
 
 /**
  * Parses a version as kind and envtest accept it: `1.33`, `v1.33.4` or `1.33.x`. Ignores the patch version. Returns
  * undefined if the version is not supported.
  */
-export function findRelease(text: string): Release | undefined {
+export function parseKubernetesVersion(text: string): KubernetesVersion | undefined {
   const [, wanted] = /^v?(\d+\.\d+)(?:\.(?:\d+|x))?$/.exec(text) ?? [];
-  return RELEASES.find(({ version }) => version === wanted);
+  return KUBERNETES_VERSIONS.find((version) => version === wanted);
 }
 
-/** The release for an option that has been checked. */
-export const releaseOf = (text: string | undefined): Release => findRelease(text ?? NEWEST.version) ?? NEWEST;
+export const isOlderVersion = (a: KubernetesVersion, b: KubernetesVersion): boolean =>
+  KUBERNETES_VERSIONS.indexOf(a) < KUBERNETES_VERSIONS.indexOf(b);
 
-/** Whether a feature gate of the newest version is off in this one. */
-export const lacks = (release: Release, gate: string): boolean => release.disabledGates.includes(gate);
+export function getGateState(gate: FeatureGate, version: KubernetesVersion): GateState {
+  const history: Partial<Record<KubernetesVersion, GateState>> = FEATURE_GATES[gate];
+  for (let index = KUBERNETES_VERSIONS.indexOf(version); index >= 0; index--) {
+    const state = history[KUBERNETES_VERSIONS[index]];
+    if (state) return state;
+  }
+  return "unknown off";
+}
 
+/** Returns the fields of all feature gates that `isDisabled` selects. */
+export function collectGatedFields(isDisabled: (gate: FeatureGate, fields: FieldNames) => boolean): FieldNames {
+  const collected: Record<string, readonly string[]> = {};
+  for (const gate of keysOf(GATED_FIELDS)) {
+    const fields = GATED_FIELDS[gate] ?? {};
+    if (!isDisabled(gate, fields)) continue;
+    for (const struct in fields) collected[struct] = fields[struct].concat(collected[struct] ?? []);
+  }
+  return collected;
+}
+
+function resolveFeatures(version: KubernetesVersion, overrides: GateOverrides): Features {
+  const features: Partial<Record<Feature, boolean>> = {};
+  for (const gate of keysOf(FEATURE_GATES))
+    features[gate] = overrides[gate] ?? getGateState(gate, version).endsWith("on");
+  for (const name of keysOf(UNGATED_FEATURES)) features[name] = !isOlderVersion(version, UNGATED_FEATURES[name]);
+  return features as Features;
+}
+
+const releases = new Map<string, Release>();
+
+/** Returns the release for a version and feature gates that have been validated. */
+export function getRelease(versionText: string = DEFAULT_VERSION, gateOverrides: GateOverrides = {}): Release {
+  const version = parseKubernetesVersion(versionText) ?? DEFAULT_VERSION;
+  const key = [version, ...Object.entries(gateOverrides).sort()].join();
+  let release = releases.get(key);
+  if (!release) {
+    const features = resolveFeatures(version, gateOverrides);
+    const disabledFields = collectGatedFields((gate) => !features[gate]);
+    release = { version, ...RELEASE_FACTS[version], gateOverrides, features, disabledFields };
+    releases.set(key, release);
+  }
+  return release;
+}
+
+export const DEFAULT_RELEASE = getRelease();
+
+/** Returns the fields to omit where the layout of a Go struct is visible, as in hashes and error messages. */
+export const fieldsAbsentFromStructs = ({ compiledVersion }: Release): FieldNames =>
+  RELEASE_FACTS[compiledVersion].unknownFields;
+
+/** Whether a release serves a built-in resource, or a subresource such as `csinodes/status`. */
 export const serves = (
   release: Release,
   { group, version, resource }: Readonly<Record<"group" | "version" | "resource", string>>,

@@ -1,22 +1,14 @@
-/** What older versions of Kubernetes drop from a write. Each rule names the feature gate that changed it. */
-import { quote } from "../../machinery/field.js";
+/** Drops the fields that a release does not know, or whose feature gates are off. */
 import type { Kind } from "../kind.js";
-import type { ApiObject } from "../object.js";
+import { type ApiObject, overwriteObject } from "../object.js";
 import type { PodSpec } from "../schema/api/core.v1.js";
 import type { KindSchema } from "../schema/schema.js";
-import { type FieldSteps, podSpecIn, stepsText, withoutFields } from "./fields.js";
-import { lacks, NEWEST, type Release } from "./index.js";
+import { type FieldSteps, findFields, findPodSpec, replaceFields, valueAt } from "./fields.js";
+import { collectGatedFields, type Release } from "./index.js";
+import type { FieldNames } from "./types.js";
 
-/** Removes the fields that the release does not know, and returns a strict decoding error for each. */
-export function knownIn<T>(
-  release: Release,
-  schema: KindSchema,
-  object: T,
-): { readonly object: T; readonly strictErrors: readonly string[] } {
-  if (release === NEWEST) return { object, strictErrors: [] };
-  const { value, removed } = withoutFields(release.unknownFields, schema, object);
-  return { object: value, strictErrors: removed.map((steps) => `unknown field ${quote(stepsText(steps))}`) };
-}
+export const withoutUnknownFields = <T>(release: Release, schema: KindSchema, object: T): T =>
+  replaceFields(object, findFields(release.unknownFields, schema, object));
 
 type AnyContainer = Pick<PodSpec["containers"][number], "volumeMounts" | "restartPolicy">;
 
@@ -47,28 +39,46 @@ const withoutRestartPolicies = (spec: PodSpec): PodSpec =>
     isInit && container.restartPolicy === "Always" ? container : { ...container, restartPolicy: undefined },
   );
 
-const CONTAINER = "io.k8s.api.core.v1.Container";
-
 /** Removes the parts of a pod spec that depend on disabled fields. */
-function withoutDependents(release: Release, spec: PodSpec): PodSpec {
-  const kept = lacks(release, "ImageVolume") ? withoutImageVolumes(spec) : spec;
-  return release.disabledFields[CONTAINER]?.includes("restartPolicyRules") ? withoutRestartPolicies(kept) : kept;
+function withoutDependents(release: Release, disabled: FieldNames, schema: KindSchema, object: ApiObject): ApiObject {
+  const hasRestartRules = (names: FieldNames) => names["io.k8s.api.core.v1.Container"]?.includes("restartPolicyRules");
+  // a version that predates restart rules rejects the policies instead of dropping them
+  const dropsPolicies = hasRestartRules(disabled) && !hasRestartRules(release.unknownFields);
+  const dropsImageVolumes = disabled["io.k8s.api.core.v1.Volume"]?.includes("image");
+  const pod = (dropsPolicies || dropsImageVolumes) && findPodSpec(schema, object);
+  if (!pod) return object;
+  const spec = dropsImageVolumes ? withoutImageVolumes(pod.spec) : pod.spec;
+  return replaceFields(object, [pod.steps], dropsPolicies ? withoutRestartPolicies(spec) : spec);
 }
 
-/** A copy with another value at a path. */
-const replacedAt = (value: unknown, [step, ...rest]: FieldSteps, by: unknown): unknown =>
-  step === undefined
-    ? by
-    : { ...(value as object), [step]: replacedAt((value as Record<string, unknown>)[step], rest, by) };
+/** A lifecycle that has only a stop signal is dropped with it. Source: dropContainerStopSignals. */
+function widenToLifecycle(object: ApiObject, path: FieldSteps): FieldSteps {
+  if (path.at(-1) !== "stopSignal") return path;
+  const lifecycle = path.slice(0, -1);
+  return ["postStart", "preStop"].some((hook) => valueAt(object, [...lifecycle, hook])) ? path : lifecycle;
+}
+
+/** Returns the fields to drop. A feature that the stored object uses stays available for it, even if its gate is off. */
+function selectDisabledFields({ disabledFields, features }: Release, schema: KindSchema, old?: ApiObject): FieldNames {
+  const isInUse = (names: FieldNames): boolean => findFields(names, schema, old).length > 0;
+  return isInUse(disabledFields)
+    ? collectGatedFields((gate, names) => !features[gate] && !isInUse(names))
+    : disabledFields;
+}
 
 /**
- * Drops the fields whose feature gates are off, and unknown ones that admission has added. Source: the strategies'
- * dropDisabledFields.
+ * Drops the fields whose feature gates are off, and unknown fields that admission has added. Returns whether a disabled
+ * field had content. Source: the strategies' dropDisabledFields.
  */
-export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject): void {
-  if (release === NEWEST) return;
-  const known = knownIn(release, schema, object).object;
-  const pod = podSpecIn(schema, known);
-  const whole = pod ? replacedAt(known, pod.steps, withoutDependents(release, pod.spec)) : known;
-  Object.assign(object, withoutFields(release.disabledFields, schema, whole).value);
+export function dropDisabledFields(release: Release, { schema }: Kind, object: ApiObject, old?: ApiObject): boolean {
+  const disabled = selectDisabledFields(release, schema, old);
+  const pruned = withoutDependents(release, disabled, schema, withoutUnknownFields(release, schema, object));
+  const paths = findFields(disabled, schema, pruned).map((path) => widenToLifecycle(pruned, path));
+  const hadContent = paths.some((path) => !isEmptyCollection(valueAt(pruned, path)));
+  const result = replaceFields(pruned, paths);
+  if (result !== object) overwriteObject(object, result);
+  return hadContent;
 }
+
+const isEmptyCollection = (value: unknown): boolean =>
+  typeof value === "object" && Object.keys(value ?? {}).length === 0;

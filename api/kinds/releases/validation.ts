@@ -11,8 +11,8 @@ import type { ApiObject } from "../object.js";
 import type { Job } from "../schema/api/batch.v1.js";
 import type { Container } from "../schema/api/core.v1.js";
 import type { IngressSpec } from "../schema/api/networking.v1.js";
-import { podSpecIn, stepsText } from "./fields.js";
-import { lacks, NEWEST, type Release } from "./index.js";
+import { findPodSpec, stepsText } from "./fields.js";
+import type { Release } from "./index.js";
 
 interface ValidatedWrite {
   readonly release: Release;
@@ -26,7 +26,7 @@ const oldNameErrors = (field: string, name = ""): FieldError[] =>
 
 /** Older versions reject Service names that start with a digit. */
 function serviceNames({ release, kind, object, old }: ValidatedWrite): FieldError[] {
-  if (!lacks(release, "RelaxedServiceNameValidation")) return [];
+  if (release.features.RelaxedServiceNameValidation) return [];
   if (kind.kind === "Service") return old ? [] : oldNameErrors("metadata.name", object.metadata.name);
   if (!isKind(object, "Ingress", kind.kind)) return [];
   const { defaultBackend, rules = [] }: IngressSpec = object.spec ?? {};
@@ -43,7 +43,7 @@ function serviceNames({ release, kind, object, old }: ValidatedWrite): FieldErro
 
 function trafficDistribution({ release, kind, object }: ValidatedWrite): FieldError[] {
   const value =
-    isKind(object, "Service", kind.kind) && lacks(release, "PreferSameTrafficDistribution")
+    isKind(object, "Service", kind.kind) && !release.features.PreferSameTrafficDistribution
       ? object.spec?.trafficDistribution
       : undefined;
   return value === undefined || value === "PreferClose"
@@ -57,18 +57,19 @@ function containerErrors(
   path: string,
   isInit: boolean,
 ): FieldError[] {
-  if (restartPolicy !== undefined && lacks(release, "ContainerRestartRules")) {
+  if (restartPolicy !== undefined && !release.features.ContainerRestartRules) {
     if (!isInit) return [forbidden(`${path}.restartPolicy`, "may not be set for non-init containers")];
     if (restartPolicy !== "Always") return [notSupported(`${path}.restartPolicy`, restartPolicy, ["Always"])];
   }
-  if (!lacks(release, "RestartAllContainersOnContainerExits")) return [];
+  if (release.features.RestartAllContainersOnContainerExits) return [];
   return restartPolicyRules.flatMap(({ action }, i) =>
     action === "Restart" ? [] : [notSupported(`${path}.restartPolicyRules[${i}].action`, action ?? "", ["Restart"])],
   );
 }
 
 function restartRules({ release, kind, object }: ValidatedWrite): FieldError[] {
-  const pod = podSpecIn(kind.schema, object);
+  if (release.features.ContainerRestartRules && release.features.RestartAllContainersOnContainerExits) return [];
+  const pod = findPodSpec(kind.schema, object);
   const inList = (list: "containers" | "initContainers"): FieldError[] =>
     pod?.spec[list]?.flatMap((container, i) =>
       containerErrors(release, container, stepsText([...pod.steps, list, i]), list === "initContainers"),
@@ -82,7 +83,7 @@ function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldErro
     !old ||
     !isKind(object, "Job", kind.kind) ||
     !isKind(old, "Job", kind.kind) ||
-    !lacks(release, "MutablePodResourcesForSuspendedJobs")
+    release.features.MutablePodResourcesForSuspendedJobs
   )
     return [];
   const resourcesOf = ({ spec }: Job): unknown =>
@@ -91,7 +92,7 @@ function suspendedJob({ release, kind, object, old }: ValidatedWrite): FieldErro
     );
   if (sameJson(resourcesOf(object), resourcesOf(old))) return [];
   const resumed: Job = { ...old, spec: { ...old.spec, suspend: false } };
-  return kind.validateUpdate?.(object, resumed).filter(({ field }) => field.startsWith("spec.template")) ?? [];
+  return kind.validateUpdate?.(object, resumed, release).filter(({ field }) => field.startsWith("spec.template")) ?? [];
 }
 
 const RULES = [serviceNames, trafficDistribution, restartRules, suspendedJob];
@@ -108,14 +109,14 @@ export function errorsIn(
   object: ApiObject,
   old?: ApiObject,
 ): FieldError[] {
-  if (release === NEWEST || !kind.schema.builtIn) return found;
+  if (!kind.schema.builtIn) return found;
   const releaseErrors = RULES.flatMap((rule) => rule({ release, kind, object, old }));
-  const isLenient = lacks(release, "StrictIPCIDRValidation") && !STRICT_KINDS.includes(kind.kind);
+  const isLenient = !release.features.StrictIPCIDRValidation && !STRICT_KINDS.includes(kind.kind);
   const kept = found.filter(
     ({ field, message }) =>
       !(isLenient && STRICT_ADDRESS.test(message)) && !releaseErrors.some((error) => error.field === field),
   );
-  if (!lacks(release, "EnvFiles")) return [...releaseErrors, ...kept];
+  if (release.features.EnvFiles) return [...releaseErrors, ...kept];
   return [
     ...releaseErrors,
     ...kept.map((error) => ({
@@ -129,9 +130,8 @@ const NON_STANDARD_ADDRESS = /(: non-standard (?:IP address|CIDR value) \S+) is 
 
 /** Adjusts the newest version's warnings to `release`. */
 export function warningsIn(release: Release, found: readonly string[]): readonly string[] {
-  if (release === NEWEST) return found;
   const known = found.filter((text) => !release.missingWarnings.some((beginning) => text.startsWith(beginning)));
-  return lacks(release, "StrictIPCIDRValidation")
+  return !release.features.StrictIPCIDRValidation
     ? known.map((text) =>
         text.replace(NON_STANDARD_ADDRESS, "$1 will be considered invalid in a future Kubernetes release:"),
       )

@@ -1,4 +1,6 @@
 import { readFileSync } from "node:fs";
+import type { Release } from "../releases/types.js";
+import type { StructFact } from "./types.js";
 
 /**
  * The API's descriptions of its definitions, fields and query parameters, which `scripts/facts/descriptions` prints
@@ -12,11 +14,18 @@ export interface Descriptions {
    * `request` if it has none.
    */
   parameter(options: string, name: string): string | undefined;
+  /** Returns a struct if this version defines its fields differently from `facts.json`. */
+  struct?(name: string): StructFact | undefined;
 }
 
 /** The file format, which stores each description once and refers to it by index. */
 interface DescriptionsFile {
   readonly texts: readonly string[];
+  readonly versions: Readonly<Record<string, VersionDescriptions>>;
+}
+
+interface VersionDescriptions {
+  readonly structs: Readonly<Record<string, StructFact>>;
   /** For each definition, the index of its description (-1 if none) and the indexes of its fields' descriptions. */
   readonly definitions: Readonly<Record<string, readonly [number, Readonly<Record<string, number>>]>>;
   readonly parameters: Readonly<Record<string, Readonly<Record<string, number>>>>;
@@ -25,20 +34,17 @@ interface DescriptionsFile {
 /** The build copies the file next to the bundle. It is not imported, because few commands read it. */
 const FILE = "./descriptions.json";
 
-let loaded: Descriptions | undefined;
+let file: DescriptionsFile | undefined;
 
-/** Returns the descriptions, read on first use. Immutable, the same for every cluster. */
-export function descriptions(): Descriptions {
-  loaded ??= describe(JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile);
-  return loaded;
-}
-
-function describe(file: DescriptionsFile): Descriptions {
-  const textAt = (index: number | undefined): string | undefined =>
-    index === undefined ? undefined : file.texts[index];
+/** Returns a release's descriptions. The file is read on first use, and shared by all clusters. */
+export function descriptions({ compiledVersion }: Release): Descriptions {
+  file ??= JSON.parse(readFileSync(new URL(FILE, import.meta.url), "utf8")) as DescriptionsFile;
+  const { texts } = file;
+  const { definitions, parameters, structs } = file.versions[compiledVersion];
   return {
-    definition: (name) => textAt(file.definitions[name]?.[0]),
-    field: (name, field) => textAt(file.definitions[name]?.[1][field]),
-    parameter: (options, name) => textAt(file.parameters[options]?.[name]),
+    definition: (name) => texts[definitions[name]?.[0]],
+    field: (name, field) => texts[definitions[name]?.[1][field]],
+    parameter: (options, name) => texts[parameters[options]?.[name]],
+    struct: (name) => structs[name],
   };
 }

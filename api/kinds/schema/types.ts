@@ -102,7 +102,8 @@ export interface StructFact {
 
 /** The contents of `facts.json`. */
 export interface SchemaFacts {
-  /** The Kubernetes version that the data was generated from, such as `v1.36.3`. */
+  /** The newest Kubernetes version in the data, such as `v1.37.3`. */
   readonly version: string;
+  /** The structs and fields of all supported versions. */
   readonly structs: Readonly<Record<string, StructFact>>;
 }

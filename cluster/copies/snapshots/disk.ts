@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync } from "node:fs";
 import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import path from "node:path";
 import { KindCatalogue } from "../../../api/kinds/catalogue.js";
+import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import { serveDefinitions } from "../../../server/definitions.js";
 import { bareError } from "../../../server/errors.js";
 import { openStore, type Store } from "../../../storage/index.js";
@@ -106,7 +107,7 @@ export function createDiskSnapshots(plane: ControlPlane, { folder, store }: Snap
 
 /** The kinds in a snapshot. Objects are read as they were written, so no conversion is needed. */
 export function readStoredKinds(store: Store) {
-  const kinds = new KindCatalogue();
+  const kinds = new KindCatalogue(undefined, getRelease(NEWEST_VERSION));
   serveDefinitions(store, kinds, () => () => Promise.reject(new Error("a snapshot converts nothing"))).stop();
   return kinds.stored;
 }

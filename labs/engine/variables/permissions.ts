@@ -2,6 +2,7 @@
 
 import type { RbacObject } from "../../../api/kinds/rbac/common.js";
 import { bootstrapPolicy } from "../../../api/kinds/rbac/policy/parse.js";
+import { getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
 import type { PolicyRule, RoleBinding, Subject } from "../../../api/kinds/schema/api/rbac.v1.js";
 
 /** What one binding grants to one subject. */
@@ -73,7 +74,9 @@ export function addedPermissions(objects: readonly RbacObject[]): GrantedPermiss
   const grants = objects.reduce((sum, { subjects }) => sum + ((subjects as Subject[] | undefined)?.length ?? 0), 0);
   if (grants > MAX_GRANTS) return [{ subject: "*", namespace: "*", role: "*", actions: EVERYTHING }];
   const key = ({ subject, namespace, role }: GrantedPermissions): string => `${namespace} ${role} ${subject}`;
-  const defaults = new Map(collectGrants(bootstrapPolicy()).map((grant) => [key(grant), new Set(grant.actions)]));
+  const defaults = new Map(
+    collectGrants(bootstrapPolicy(getRelease(NEWEST_VERSION))).map((grant) => [key(grant), new Set(grant.actions)]),
+  );
   return collectGrants(objects).flatMap((grant) => {
     // Ignore control plane components, whose default roles vary between Kubernetes versions.
     if (grant.role.includes("/system:") && COMPONENT.test(grant.subject)) return [];

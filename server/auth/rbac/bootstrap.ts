@@ -27,7 +27,7 @@ export async function ensurePolicy(
   aggregate: boolean,
   extraRoles: readonly RbacObject[] = [],
 ): Promise<void> {
-  const policy = bootstrapPolicy();
+  const policy = bootstrapPolicy(services.kinds.release);
   const roles = [...policy.filter((o) => o.kind === "ClusterRole"), ...extraRoles].sort((a, b) =>
     (a.metadata.name ?? "") < (b.metadata.name ?? "") ? -1 : 1,
   );

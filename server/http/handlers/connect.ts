@@ -73,10 +73,12 @@ async function createSubresource(call: ResourceCall, connect: KindConnection, ve
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(query, "CreateOptions"));
   const posted = { ...kind, ...connect, printer: undefined } as Kind;
+  const { release } = services.kinds;
   const body = auditObject(
     request,
     { ...posted, defaults: connect.defaults },
-    await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts }),
+    await decodeBody(request, undefined, posted, ctx, { accepts: connect.accepts, release }),
+    release,
   );
   return call.send(await post(body, target, ctx, services), rendering, posted);
 }

@@ -35,11 +35,8 @@ async function write(
   const { kind, request, server, target } = call;
   const rendering = call.negotiate();
   const ctx = call.createRequestContext(parseWriteQuery(call.query, options));
-  const object = auditObject(
-    request,
-    kind,
-    await decodeBody(request, kind.schema, kind, ctx, { release: server.services.kinds.release }),
-  );
+  const { release } = server.services.kinds;
+  const object = auditObject(request, kind, await decodeBody(request, kind.schema, kind, ctx, { release }), release);
   return call.send(await verb(server.services, ctx, target, object), rendering);
 }
 

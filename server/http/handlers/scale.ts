@@ -23,7 +23,12 @@ async function updateScale(call: ResourceCall): Promise<void> {
     throw routing.scaleError(error);
   });
   return call.send(
-    await putScale(server.services, ctx, target, auditObject(request, routing.scale, scale)),
+    await putScale(
+      server.services,
+      ctx,
+      target,
+      auditObject(request, routing.scale, scale, server.services.kinds.release),
+    ),
     rendering,
     routing.scale,
   );

@@ -1,6 +1,6 @@
 import type { Kind } from "../../../api/kinds/kind.js";
-import { KINDS } from "../../../api/kinds/registry.js";
-import { NEWEST, type Release } from "../../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, DEFAULT_VERSION, type Release } from "../../../api/kinds/releases/index.js";
+import { getBuiltInKinds } from "../../../api/kinds/releases/kinds.js";
 import { type Descriptions, descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { escaped } from "../../../api/machinery/go-json.js";
 import { customRoutes, defineCustom } from "./custom.js";
@@ -94,15 +94,15 @@ export const renderV2 = (document: OpenApiDocument, now: Date): RenderedDocument
   );
 
 /** Whether the group version has all kinds of kube-apiserver. */
-const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion): boolean =>
+const hasAllUpstreamKinds = ({ group, version, kinds }: GroupVersion, release: Release): boolean =>
   sameKinds(
     kinds,
-    KINDS.filter((kind) => kind.group === group && kind.version === version),
+    getBuiltInKinds(release).filter((kind) => kind.group === group && kind.version === version),
   );
 
 /** The documents of these kinds in their current state. */
 export function createOpenApiDocuments(kinds: readonly Kind[], options: DocumentOptions = {}): OpenApiDocuments {
-  const { now = () => new Date(), text = descriptions(), before, release = NEWEST } = options;
+  const { now = () => new Date(), release = DEFAULT_RELEASE, text = descriptions(release), before } = options;
   const sources = { text, release };
   const groupVersions = new Map<string, GroupVersion>();
   for (const kind of kinds) {
@@ -120,7 +120,7 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
 
   const builders = new Map<string, () => RenderedDocument>();
   const knownHash = (name: string): string | undefined =>
-    options.text || release !== NEWEST ? undefined : HASHES[name];
+    options.text || release.version !== DEFAULT_VERSION ? undefined : HASHES[name];
   const build = (name: string, document: () => OpenApiDocument, hash = knownHash(name)): unknown =>
     builders.set(name, () => render(() => writeDocument(document()), now(), protobufV3, hash));
   for (const [name, route] of Object.entries(ROOT_DOCUMENTS))
@@ -128,7 +128,8 @@ export function createOpenApiDocuments(kinds: readonly Kind[], options: Document
   for (const group of groups) build(`apis/${group}`, () => buildDocument(sources, [groupRoute(group)], { version: 3 }));
   for (const [name, gv] of groupVersions) {
     if (gv.custom) builders.set(name, () => customDocument(gv, sources, now()));
-    else build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv) ? knownHash(name) : undefined);
+    else
+      build(name, () => versionDocument(gv, sources), hasAllUpstreamKinds(gv, release) ? knownHash(name) : undefined);
   }
 
   const kindsOf = (name: string): readonly Kind[] => (name === "v2" ? kinds : (groupVersions.get(name)?.kinds ?? []));

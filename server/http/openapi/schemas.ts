@@ -1,13 +1,11 @@
-import { NEWEST, type Release } from "../../../api/kinds/releases/index.js";
+import { DEFAULT_RELEASE, type Release } from "../../../api/kinds/releases/index.js";
+import type { Descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { type FieldFact, type StructFact, structFact, type TypeRef } from "../../../api/kinds/schema/index.js";
 import type { OpenApiDocument, Payload } from "./model.js";
 import { SCHEME_VERSIONS, SERVERS_ONLY } from "./scheme.js";
 
 /** Descriptions of definitions and their fields. */
-export interface SchemaText {
-  definition(name: string): string | undefined;
-  field(name: string, field: string): string | undefined;
-}
+export type SchemaText = Omit<Descriptions, "parameter">;
 
 const META = "io.k8s.apimachinery.pkg.apis.meta.v1";
 const APIEXTENSIONS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1";
@@ -79,7 +77,7 @@ export class Schemas {
   constructor(
     private readonly scope: OpenApiScope,
     private readonly text: SchemaText,
-    readonly release: Release = NEWEST,
+    readonly release: Release = DEFAULT_RELEASE,
   ) {
     this.prefix = scope.version === 2 ? "#/definitions/" : "#/components/schemas/";
   }
@@ -117,7 +115,7 @@ export class Schemas {
       });
       return;
     }
-    const struct = structFact(name);
+    const struct = this.text.struct?.(name) ?? structFact(name);
     if (!struct) throw new Error(`no schema facts of ${name}`);
     const doc: OpenApiDocument = {};
     // register the definition before building its properties, because types may be recursive
@@ -204,7 +202,7 @@ export class Schemas {
    */
   private element(ref: TypeRef): OpenApiDocument {
     const doc = this.type(ref);
-    if (this.scope.version === 2 || ref.ptr) return doc;
+    if (this.scope.version === 2 || ref.ptr || this.release.features.OpenAPIItemsWithoutDefaults) return doc;
     const zero = zeroOf(ref);
     if (zero === undefined) return doc;
     const { $ref, ...rest } = doc;

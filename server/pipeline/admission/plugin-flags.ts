@@ -1,5 +1,6 @@
 import type { PodSecuritySettings } from "../../../api/kinds/podsecurity/settings.js";
-import { lacks, type Release } from "../../../api/kinds/releases/index.js";
+import type { Release } from "../../../api/kinds/releases/index.js";
+import type { Feature } from "../../../api/kinds/releases/types.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /** The plugins in `--enable-admission-plugins` and `--disable-admission-plugins`. */
@@ -98,7 +99,7 @@ export const selectPlugins = (
 ): readonly AdmissionPlugin[] => plugins.filter(({ name }) => !isKnown(name) || isPluginEnabled(name, flags));
 
 /** Plugins that do nothing without a feature gate. */
-const GATES: Readonly<Record<string, string>> = {
+const GATES: Readonly<Record<string, Feature>> = {
   PodTopologyLabels: "PodTopologyLabelsAdmission",
   NodeDeclaredFeatureValidator: "NodeDeclaredFeatures",
   MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
@@ -106,4 +107,4 @@ const GATES: Readonly<Record<string, string>> = {
 
 /** The plugins that work in a version of Kubernetes. */
 export const pluginsForRelease = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
-  plugins.filter(({ name }) => !lacks(release, GATES[name] ?? ""));
+  plugins.filter(({ name }) => !(name in GATES) || release.features[GATES[name]]);

@@ -33,7 +33,8 @@ const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>
     if (subresource !== "" || ctx.trusted || isPrivileged(ctx.user)) return [];
     const text = check(object, old, ctx, services);
     if (text === undefined) return [];
-    const errors = old ? kind.validateUpdate?.(object, old) : kind.validate?.(object);
+    const { release } = services.kinds;
+    const errors = old ? kind.validateUpdate?.(object, old, release) : kind.validate?.(object, release);
     return errors?.length ? [] : [forbidden(path, text)];
   },
 });

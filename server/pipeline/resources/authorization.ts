@@ -6,6 +6,7 @@
 import { parseFieldSelector } from "../../../api/kinds/fields.js";
 import { labelSelectorAsSelector, parseLabelSelector } from "../../../api/kinds/labels.js";
 import type { ApiObject } from "../../../api/kinds/object.js";
+import type { Release } from "../../../api/kinds/releases/types.js";
 import type * as v1 from "../../../api/kinds/schema/api/authorization.v1.js";
 import type { LabelSelectorRequirement } from "../../../api/kinds/schema/api/meta.v1.js";
 import { collectErrors } from "../../../api/machinery/field.js";
@@ -21,7 +22,7 @@ const review = (
   userOf: (spec: v1.SubjectAccessReviewSpec, requester: UserInfo) => UserInfo,
 ): ResourceHook<v1.SubjectAccessReview> => ({
   review(object, target, ctx, services) {
-    validate(object, target);
+    validate(object, target, services.kinds.release);
     const spec = object.spec;
     const { allowed, reason } = services.authorizer.authorize(attributesFromSpec(spec, userOf(spec, ctx.user)));
     const evaluationError = selectorErrors(spec.resourceAttributes);
@@ -33,8 +34,8 @@ const review = (
 });
 
 /** Errors name no kind, because upstream validates the internal object, which has none. */
-function validate(object: ApiObject, { kind }: RequestTarget): void {
-  const errors = collectErrors(() => kind.validate?.(object) ?? []);
+function validate(object: ApiObject, { kind }: RequestTarget, release: Release): void {
+  const errors = collectErrors(() => kind.validate?.(object, release) ?? []);
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);
 }
 

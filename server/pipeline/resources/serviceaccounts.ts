@@ -36,7 +36,7 @@ function createToken(
   const { namespace, name } = target;
   setTypeMeta(input, tokenRequest);
   ensureNamespace(input, tokenRequest, namespace);
-  tokenRequest.defaults?.(input);
+  tokenRequest.defaults?.(input, services.kinds.release);
   dedupOwnerReferences(input, ctx, false);
   const request = trackUpdate(services, ctx, { kind: tokenRequest, subresource: target.subresource }, undefined, input);
   const { kind, subresource } = target;
@@ -71,7 +71,7 @@ function createToken(
   const now = services.now();
   Object.assign(metadata, { name, namespace, uid, creationTimestamp: timestamp(now) });
   request.status = undefined;
-  const errors = tokenRequest.validate?.(request) ?? [];
+  const errors = tokenRequest.validate?.(request, services.kinds.release) ?? [];
   if (errors.length) throw invalid(SUBJECT, "", errors);
   services.admission.validate(attributes, ctx, services);
 

@@ -246,7 +246,10 @@ class ServiceAllocation {
   /** Why the IPAddress object would be invalid: it contains the Service's name, which is not validated yet. */
   private validateAddressObject(address: string): string | undefined {
     const object = addressObject(address, this.object);
-    const errors = this.services.kinds.find("networking.k8s.io", "v1", "ipaddresses")?.validate?.(object) ?? [];
+    const errors =
+      this.services.kinds
+        .find("networking.k8s.io", "v1", "ipaddresses")
+        ?.validate?.(object, this.services.kinds.release) ?? [];
     if (errors.length === 0) return undefined;
     return invalid({ group: "networking.k8s.io", kind: "IPAddress" }, object.metadata.name ?? "", errors).message;
   }

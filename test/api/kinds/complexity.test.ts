@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../api/kinds/kind.js";
 import { findUncoveredRules } from "../../../api/kinds/rbac/escalation.js";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { MAX_FIELD_ERRORS } from "../../../api/machinery/field.js";
 import { validateCreate, validateUpdate } from "../../../server/pipeline/strategy.js";
 import { growthOf } from "../../support/reads.js";
@@ -65,10 +66,10 @@ describe("validation work", () => {
   it.each(LISTS)("grows linearly with the number of %s", (_name, name, make) => {
     const kind = kindOf(name);
     const object = (count: number) => made(kind, make(count) as Record<string, unknown>);
-    const create = growthOf(object, (given) => [validateCreate(kind, given), kind.warnings?.(given)]);
+    const create = growthOf(object, (given) => [validateCreate(kind, given, DEFAULT_RELEASE), kind.warnings?.(given)]);
     const update = growthOf(
       (count) => [object(count), object(count)] as const,
-      ([given, old]) => validateUpdate(kind, "", given, old),
+      ([given, old]) => validateUpdate({ kind, subresource: "" }, given, old, DEFAULT_RELEASE),
     );
     expect([create < 5, update < 5], `${create}, ${update}`).toEqual([true, true]);
   });

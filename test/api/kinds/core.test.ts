@@ -13,11 +13,12 @@ import { secret } from "../../../api/kinds/core/secret/index.js";
 import { serviceAccount } from "../../../api/kinds/core/serviceaccount/index.js";
 import { endpointSlice } from "../../../api/kinds/discovery/endpointslice/index.js";
 import type { Kind } from "../../../api/kinds/kind.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { storageClass } from "../../../api/kinds/storage/storageclass/index.js";
 import type { FieldError } from "../../../api/machinery/field.js";
 import type { Fixture } from "../../support/fixture.js";
 
-const ctx = { now: Date.parse("2024-05-01T00:00:00.250Z"), user: "test" };
+const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2024-05-01T00:00:00.250Z"), user: "test" };
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
 
 /** An object as it is after decoding, defaults and the create strategy. */
@@ -26,18 +27,18 @@ function made(kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["
     metadata: { name: "x", resourceVersion: "1", ...(kind.namespaced ? { namespace: "n" } : {}), ...meta },
     ...structuredClone(rest),
   };
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForCreate?.(object, ctx);
   return object;
 }
 const findings = (kind: Kind, rest: Record<string, unknown>, meta: Partial<Fixture["metadata"]> = {}): string[] =>
-  text(kind.validate?.(made(kind, rest, meta)) ?? []);
+  text(kind.validate?.(made(kind, rest, meta), DEFAULT_RELEASE) ?? []);
 function updated(kind: Kind, old: Fixture, change: (object: Fixture) => void): string[] {
   const object = structuredClone(old);
   change(object);
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForUpdate?.(object, old, ctx);
-  return text(kind.validateUpdate?.(object, old) ?? []);
+  return text(kind.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? []);
 }
 const base64 = (s: string): string => Buffer.from(s).toString("base64");
 
@@ -160,7 +161,7 @@ describe("Namespace and ServiceAccount", () => {
     namespace.prepareForUpdate?.(object, old, ctx);
     expect(object.spec.finalizers).toEqual(["kubernetes"]);
     object.spec = { finalizers: ["plain"] };
-    expect(text(namespace.views?.[0]?.validateUpdate(object, old) ?? [])).toEqual([
+    expect(text(namespace.views?.[0]?.validateUpdate(object, old, DEFAULT_RELEASE) ?? [])).toEqual([
       'spec.finalizers[0]: Invalid value: "plain": name is neither a standard finalizer name nor is it fully qualified',
     ]);
   });

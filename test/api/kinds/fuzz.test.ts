@@ -2,13 +2,14 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { seededRandom } from "../../../cluster/random.js";
 import { decodeJson } from "../../../server/codec/decode.js";
 import { DecodeError } from "../../../server/codec/errors.js";
 import { validateCreate } from "../../../server/pipeline/strategy.js";
 import { filled } from "../../server/codec/filled.js";
 
-const ctx = { now: 0, user: "test" };
+const ctx = { release: DEFAULT_RELEASE, now: 0, user: "test" };
 const ODD: readonly unknown[] = [null, {}, [], "", 0, -1, true, "x", [null], { "": null }];
 const ROUNDS = 12;
 
@@ -39,21 +40,21 @@ function drawn(kind: Kind, random: () => number): KubeObject | undefined {
 
 /** Every hook of a kind, as the pipeline calls them; only what is thrown counts. */
 function run(kind: Kind, object: KubeObject, old: KubeObject): void {
-  kind.defaults?.(object);
-  kind.defaults?.(old);
+  kind.defaults?.(object, DEFAULT_RELEASE);
+  kind.defaults?.(old, DEFAULT_RELEASE);
   const created = structuredClone(object);
   kind.prepareForCreate?.(created, ctx);
-  validateCreate(kind, created);
+  validateCreate(kind, created, DEFAULT_RELEASE);
   kind.warnings?.(created);
   const updated = structuredClone(object);
   kind.prepareForUpdate?.(updated, old, ctx);
-  kind.validateUpdate?.(updated, old);
+  kind.validateUpdate?.(updated, old, DEFAULT_RELEASE);
   kind.warnings?.(updated, old);
   if (typeof kind.generation === "function") kind.generation(updated, old);
   for (const view of [...(typeof kind.status === "object" ? [kind.status] : []), ...(kind.views ?? [])]) {
     const viewed = structuredClone(object);
     view.prepareForUpdate(viewed, old, ctx);
-    view.validateUpdate(viewed, old);
+    view.validateUpdate(viewed, old, DEFAULT_RELEASE);
   }
   kind.printer?.row(object, ctx);
   for (const field of Object.values(kind.selectable ?? {})) field(object);

@@ -2,11 +2,12 @@ import { describe, expect, it } from "vitest";
 import type { Kind } from "../../../api/kinds/kind.js";
 import type { KubeObject } from "../../../api/kinds/object.js";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { structFact } from "../../../api/kinds/schema/index.js";
 import { prepareForUpdate } from "../../../server/pipeline/strategy.js";
 
 const NOW = Date.parse("2024-05-01T00:00:00Z");
-const ctx = { now: NOW, user: "test" };
+const ctx = { release: DEFAULT_RELEASE, now: NOW, user: "test" };
 const all = KINDS.map((kind) => [`${kind.group || "core"}/${kind.version} ${kind.kind}`, kind] as const);
 
 /** An object with nothing but its name. */
@@ -29,24 +30,24 @@ describe("every kind in the registry", () => {
 
   it.each(all)("has idempotent defaults (%s)", (_, kind) => {
     const object = bare(kind);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     const once = structuredClone(object);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     expect(object).toEqual(once);
   });
 
   it.each(all)("prepares and validates an almost empty object without throwing (%s)", (_, kind) => {
     const object = bare(kind);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     kind.prepareForCreate?.(object, ctx);
-    expect(Array.isArray(kind.validate?.(object) ?? [])).toBe(true);
-    expect(Array.isArray(kind.validateUpdate?.(object, structuredClone(object)) ?? [])).toBe(true);
+    expect(Array.isArray(kind.validate?.(object, DEFAULT_RELEASE) ?? [])).toBe(true);
+    expect(Array.isArray(kind.validateUpdate?.(object, structuredClone(object), DEFAULT_RELEASE) ?? [])).toBe(true);
     expect(kind.warnings?.(object) ?? []).toEqual([]);
   });
 
   it.each(all)("prints as many cells as it has columns (%s)", (_, kind) => {
     const object = bare(kind);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     const { columns, row } = kind.printer as NonNullable<Kind["printer"]>;
     const { cells } = row(object, ctx);
     // an IPAddress has an age that no column shows
@@ -61,7 +62,7 @@ describe("every kind in the registry", () => {
     "keeps spec and status updates separate (%s)",
     (_, kind) => {
       const old = bare(kind);
-      kind.defaults?.(old);
+      kind.defaults?.(old, DEFAULT_RELEASE);
       old.spec = { ...old.spec, marker: "old" };
       old.status = { ...old.status, marker: "old" };
       const change = (): KubeObject => {
@@ -91,7 +92,7 @@ describe("every kind in the registry", () => {
     );
     expect(taken.map(([name]) => name).filter((name) => !["validateName", "unselectable"].includes(name))).toEqual([]);
     const object = bare(kind);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     const before = structuredClone(object);
     const stored = storedAs.toStored(object);
     expect(JSON.parse(JSON.stringify(storedAs.fromStored(stored)))).toEqual(JSON.parse(JSON.stringify(before)));
@@ -100,11 +101,11 @@ describe("every kind in the registry", () => {
 
   it.each(all)("does not mutate the stored object during an update (%s)", (_, kind) => {
     const old = bare(kind);
-    kind.defaults?.(old);
+    kind.defaults?.(old, DEFAULT_RELEASE);
     const frozen = structuredClone(old);
     const object = structuredClone(old);
     kind.prepareForUpdate?.(object, old, ctx);
-    kind.validateUpdate?.(object, old);
+    kind.validateUpdate?.(object, old, DEFAULT_RELEASE);
     expect(old).toEqual(frozen);
   });
 });

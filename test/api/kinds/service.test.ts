@@ -5,22 +5,23 @@ import {
   patchAllocatedValues,
   service,
 } from "../../../api/kinds/core/service/index.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import type { FieldError } from "../../../api/machinery/field.js";
 import type { Fixture } from "../../support/fixture.js";
 
-const ctx = { now: 0, user: "test" };
+const ctx = { release: DEFAULT_RELEASE, now: 0, user: "test" };
 const text = (list: readonly FieldError[]): string[] => list.map((e) => `${e.field}: ${e.message}`);
 const of = (spec: Record<string, unknown>): Fixture => {
   const object: Fixture = {
     metadata: { name: "s", namespace: "n", resourceVersion: "1" },
     spec: structuredClone(spec),
   };
-  service.defaults?.(object);
+  service.defaults?.(object, DEFAULT_RELEASE);
   normalizeClusterIPs(object);
   service.prepareForCreate?.(object, ctx);
   return object;
 };
-const findings = (spec: Record<string, unknown>): string[] => text(service.validate?.(of(spec)) ?? []);
+const findings = (spec: Record<string, unknown>): string[] => text(service.validate?.(of(spec), DEFAULT_RELEASE) ?? []);
 const port = { port: 80 };
 
 describe("Service", () => {
@@ -114,7 +115,7 @@ describe("Service", () => {
   it("keeps the allocated IP and node ports on update, and rejects a new clusterIP", () => {
     const old = of({ type: "NodePort", ports: [{ ...port, nodePort: 30001 }], clusterIP: "10.0.0.5" });
     const object: Fixture = { metadata: { ...old.metadata }, spec: { type: "NodePort", ports: [{ ...port }] } };
-    service.defaults?.(object);
+    service.defaults?.(object, DEFAULT_RELEASE);
     patchAllocatedValues(object, old);
     normalizeClusterIPs(object, old);
     expect(object.spec).toMatchObject({
@@ -124,7 +125,7 @@ describe("Service", () => {
     });
     object.spec.clusterIP = "10.0.0.6";
     normalizeClusterIPs(object, old);
-    expect(text(service.validateUpdate?.(object, old) ?? [])).toEqual([
+    expect(text(service.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? [])).toEqual([
       'spec.clusterIPs[0]: Invalid value: ["10.0.0.6"]: may not change once set',
     ]);
   });
@@ -137,7 +138,7 @@ describe("Service", () => {
     expect(object.spec.ports[0].nodePort).toBeUndefined();
     expect(object.spec.externalTrafficPolicy).toBeUndefined();
     expect(object.spec.allocateLoadBalancerNodePorts).toBeUndefined();
-    expect(text(service.validateUpdate?.(object, old) ?? [])).toEqual([]);
+    expect(text(service.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? [])).toEqual([]);
   });
 
   it.each([

@@ -1,10 +1,12 @@
 /** Helpers for table tests of kinds: they default, prepare and validate an object as the pipeline does. */
 
 import type { Kind } from "../../../api/kinds/kind.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
+import { dropDisabledFields } from "../../../api/kinds/releases/rules.js";
 import type { FieldError } from "../../../api/machinery/field.js";
 import type { Fixture } from "../../support/fixture.js";
 
-const ctx = { now: Date.parse("2026-01-02T03:04:05Z"), user: "test" };
+const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2026-01-02T03:04:05Z"), user: "test" };
 type Fields = Readonly<Record<string, unknown>>;
 
 export const texts = (errors: readonly FieldError[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);
@@ -16,22 +18,24 @@ export function made(kind: Kind, fields: Fields, metadata: Fields = {}): Fixture
     metadata: { name: "x", ...(kind.namespaced ? { namespace: "n" } : {}), resourceVersion: "1", ...metadata },
     ...rest,
   };
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   return object;
 }
 
 /** The validation errors of a create, excluding metadata. */
 export const onCreate = (kind: Kind, fields: Fields, metadata?: Fields): string[] =>
-  texts(kind.validate?.(made(kind, fields, metadata)) ?? []);
+  texts(kind.validate?.(made(kind, fields, metadata), DEFAULT_RELEASE) ?? []);
 
 /** The kind's own validation errors for an update. */
 export const onUpdate = (kind: Kind, old: Fields, fields: Fields): string[] =>
-  texts(kind.validateUpdate?.(made(kind, fields), made(kind, old)) ?? []);
+  texts(kind.validateUpdate?.(made(kind, fields), made(kind, old), DEFAULT_RELEASE) ?? []);
 
 /** The object after PUT's preparation. */
 export function updated(kind: Kind, old: Fields, fields: Fields, metadata?: Fields): Fixture {
   const object = made(kind, fields, metadata);
-  kind.prepareForUpdate?.(object, made(kind, old, metadata), ctx);
+  const stored = made(kind, old, metadata);
+  const hasDroppedFields = dropDisabledFields(DEFAULT_RELEASE, kind, object, stored);
+  kind.prepareForUpdate?.(object, stored, { ...ctx, hasDroppedFields });
   return object;
 }
 

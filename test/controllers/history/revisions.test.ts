@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { KubeObject } from "../../../api/kinds/object.js";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { daemonSetController } from "../../../controllers/daemonset/index.js";
 import { deploymentController } from "../../../controllers/deployment/index.js";
 import { computeHash } from "../../../controllers/runtime/hash.js";
@@ -78,7 +79,7 @@ describe("workload revisions", () => {
     await w.create("deployments/nginx", setOf(PLAIN.template));
     await w.settle();
     expect(names(w, "replicasets")).toEqual([`nginx-${PLAIN.hash}`]);
-    expect(computeHash(w.get("deployments/nginx").spec.template, 1)).toBe(PLAIN.afterCollision);
+    expect(computeHash(w.get("deployments/nginx").spec.template, 1, DEFAULT_RELEASE)).toBe(PLAIN.afterCollision);
     w.stop();
   });
 

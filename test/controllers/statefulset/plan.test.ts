@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../client/api.js";
 import { newPod, type Revision } from "../../../controllers/statefulset/identity.js";
 import { plan, type StatefulSetPlan } from "../../../controllers/statefulset/plan.js";
@@ -64,6 +65,7 @@ const run = (
   set.metadata.uid = "set";
   if (currentReplicas !== undefined) set.status = { replicas: currentReplicas, currentReplicas };
   return plan({
+    features: DEFAULT_RELEASE.features,
     set,
     current: OLD,
     update: NEW,
@@ -306,6 +308,7 @@ describe("StatefulSet planning", () => {
     const set = statefulSet();
     set.metadata.deletionTimestamp = READY_SINCE;
     const p = plan({
+      features: DEFAULT_RELEASE.features,
       set,
       current: OLD,
       update: NEW,
@@ -323,7 +326,16 @@ describe("StatefulSet planning", () => {
       const pod = podOf(set, `0:${state}`);
       pod.metadata.labels = { app: "nginx", "controller-revision-hash": "web-new" };
       return formatPlan(
-        plan({ set, current: OLD, update: NEW, collisionCount: 0, pods: [pod], claim: () => undefined, now: NOW }),
+        plan({
+          features: DEFAULT_RELEASE.features,
+          set,
+          current: OLD,
+          update: NEW,
+          collisionCount: 0,
+          pods: [pod],
+          claim: () => undefined,
+          now: NOW,
+        }),
       );
     };
     expect(stripped({}, "ready")).toBe("correct 0");

@@ -1,13 +1,15 @@
+import { DEFAULT_RELEASE } from "../../../api/kinds/releases/index.js";
 import { mustStruct } from "../../../api/kinds/schema/index.js";
 import type { TypeRef } from "../../../api/kinds/schema/types.js";
 
 const SCHEMA_PROPS = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
 
-/** Sets every field of a struct to a distinct value, derived from a counter. */
+/** Sets every field that a struct has in the default Kubernetes version to a distinct value, derived from a counter. */
 export function filled(struct: string, count: { n: number }, depth = 0): Record<string, unknown> {
   const out: Record<string, unknown> = {};
   for (const field of mustStruct(struct).fields)
-    if (field.proto !== undefined) out[field.name] = drawn(field.type, count, depth);
+    if (field.proto !== undefined && !DEFAULT_RELEASE.unknownFields[struct]?.includes(field.name))
+      out[field.name] = drawn(field.type, count, depth);
   return out;
 }
 

@@ -1,6 +1,8 @@
 import { createHash } from "node:crypto";
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../api/kinds/releases/index.js";
+import { descriptions } from "../../../api/kinds/schema/descriptions.js";
 import { facts, gvkType, mustStruct, structFact } from "../../../api/kinds/schema/index.js";
 import { builtIn } from "../../../api/kinds/schema/schema.js";
 import type { FieldFact } from "../../../api/kinds/schema/types.js";
@@ -94,9 +96,12 @@ describe("protobuf compatibility with Go", () => {
 });
 
 describe("protobuf encoding with all fields set", () => {
+  // The digests are those of the default Kubernetes version.
+  const isNewer = (name: string) =>
+    descriptions(getRelease(NEWEST_VERSION)).definition(name) && !descriptions(DEFAULT_RELEASE).definition(name);
   // WatchEvent is the only type that is never wrapped in an envelope.
   const types = Object.entries(facts().structs).flatMap(([name, struct]) =>
-    struct.gvk && !name.endsWith(".WatchEvent") ? [name] : [],
+    struct.gvk && !isNewer(name) && !name.endsWith(".WatchEvent") ? [name] : [],
   );
 
   it("has a reference digest for every type", () => {

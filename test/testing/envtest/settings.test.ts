@@ -9,8 +9,8 @@ const ignored = (flag: string, version: KubernetesVersion = "1.36"): string[] =>
 
 describe("the envtest launcher", () => {
   it.each([
-    "--feature-gates=MaxUnavailableStatefulSet=true",
-    "--feature-gates=kube:WatchList=false",
+    "--feature-gates=CrossNamespaceVolumeDataSource=true",
+    "--feature-gates=kube:SidecarContainers=false",
     "--feature-gates=AllAlpha=true",
     "--feature-gates=AllBeta=false",
     "--runtime-config=api/all=true",
@@ -24,6 +24,7 @@ describe("the envtest launcher", () => {
 
   it.each([
     "--feature-gates=",
+    "--feature-gates=MaxUnavailableStatefulSet=true,kube:WatchList=false",
     "--feature-gates=MaxUnavailableStatefulSet=false, WatchList=True,AllAlpha=false",
     "--emulated-version=kube=1.36",
     "--enable-admission-plugins=OwnerReferencesPermissionEnforcement,Priority",

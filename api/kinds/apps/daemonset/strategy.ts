@@ -4,7 +4,7 @@
  */
 
 import { type Int64, parseInt64, successor } from "../../../machinery/int64.js";
-import { dropDisabledTemplateFields, templateEqual } from "../../core/podtemplate/workload.js";
+import { templateEqual } from "../../core/podtemplate/workload.js";
 import type { DaemonSet } from "../../schema/api/apps.v1.js";
 import { keepStatus } from "../../status.js";
 import { validateInt64 } from "../../validation/numbers.js";
@@ -36,13 +36,11 @@ export function prepareForCreate(object: DaemonSet): void {
   object.status = { currentNumberScheduled: 0, numberMisscheduled: 0, desiredNumberScheduled: 0, numberReady: 0 };
   const generation = templateGeneration(object);
   setTemplateGeneration(object, generation < 1 ? 1 : generation);
-  dropDisabledTemplateFields(object.spec?.template);
 }
 
 /** Clients cannot change the template generation: it counts changes of the template. */
 export function prepareForUpdate(object: DaemonSet, old: DaemonSet): void {
   keepStatus(object, old);
-  dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
   const changed = !templateEqual(object.spec?.template, old.spec?.template);
   setTemplateGeneration(object, changed ? successor(templateGeneration(old)) : templateGeneration(old));
 }

@@ -3,9 +3,10 @@
 import { defaultPodTemplate } from "../../core/pod/defaults.js";
 import { roundAmounts } from "../../core/pod/resources.js";
 import { emptyStruct } from "../../object.js";
+import type { Release } from "../../releases/types.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
 
-export function defaultStatefulSet(object: StatefulSet): void {
+export function defaultStatefulSet(object: StatefulSet, { features }: Release): void {
   object.spec ??= emptyStruct();
   const spec = object.spec;
   spec.podManagementPolicy ||= "OrderedReady";
@@ -15,7 +16,10 @@ export function defaultStatefulSet(object: StatefulSet): void {
     strategy.type = "RollingUpdate";
     strategy.rollingUpdate ??= {};
   }
-  if (strategy.type === "RollingUpdate" && strategy.rollingUpdate) strategy.rollingUpdate.partition ??= 0;
+  if (strategy.type === "RollingUpdate" && strategy.rollingUpdate) {
+    strategy.rollingUpdate.partition ??= 0;
+    if (features.MaxUnavailableStatefulSet) strategy.rollingUpdate.maxUnavailable ??= 1;
+  }
   spec.persistentVolumeClaimRetentionPolicy ??= {};
   const retention = spec.persistentVolumeClaimRetentionPolicy;
   retention.whenDeleted ||= "Retain";

@@ -1,30 +1,16 @@
 /** Source: pkg/registry/apps/statefulset strategy.go. */
 
 import { claimSpecWarnings, podTemplateWarnings } from "../../core/pod/warnings.js";
-import { dropDisabledTemplateFields } from "../../core/podtemplate/workload.js";
 import type { StatefulSet } from "../../schema/api/apps.v1.js";
 import { keepStatus } from "../../status.js";
-
-/**
- * maxUnavailable is behind a feature gate that is off in 1.36: it is dropped without a warning, unless the stored
- * StatefulSet has it.
- */
-function dropMaxUnavailable(object: StatefulSet, old?: StatefulSet): void {
-  if (old?.spec?.updateStrategy?.rollingUpdate?.maxUnavailable !== undefined) return;
-  if (object.spec?.updateStrategy?.rollingUpdate) delete object.spec.updateStrategy.rollingUpdate.maxUnavailable;
-}
 
 export function prepareForCreate(object: StatefulSet): void {
   object.metadata.generation = 1;
   object.status = { replicas: 0, availableReplicas: 0 };
-  dropMaxUnavailable(object);
-  dropDisabledTemplateFields(object.spec?.template);
 }
 
 export function prepareForUpdate(object: StatefulSet, old: StatefulSet): void {
   keepStatus(object, old);
-  dropMaxUnavailable(object, old);
-  dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
 }
 
 /**

@@ -5,7 +5,7 @@
 
 import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
-import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
+import { workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
 import { emptyStruct } from "../../object.js";
 import type { CronJob } from "../../schema/api/batch.v1.js";
@@ -35,8 +35,6 @@ const zoneWarning = (schedule: string | undefined): string[] =>
       ]
     : [];
 
-const templateOf = (object: CronJob) => object.spec?.jobTemplate?.spec?.template;
-
 export const cronJob: Kind<CronJob> = {
   ...builtInKind("batch/v1", "CronJob"),
   shortNames: ["cj"],
@@ -46,11 +44,9 @@ export const cronJob: Kind<CronJob> = {
   prepareForCreate(object) {
     object.status = {};
     object.metadata.generation = 1;
-    dropDisabledTemplateFields(templateOf(object));
   },
   prepareForUpdate(object, old) {
     keepStatus(object, old);
-    dropDisabledTemplateFields(templateOf(object), templateOf(old));
   },
   validate: validateCronJob,
   validateUpdate: validateCronJobUpdate,

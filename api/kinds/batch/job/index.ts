@@ -4,7 +4,7 @@ import { quote } from "../../../machinery/field.js";
 import { builtInKind } from "../../builtin.js";
 import { specChanged } from "../../core/pod/internal.js";
 import { podTemplateWarnings } from "../../core/pod/warnings.js";
-import { dropDisabledTemplateFields, workloadWarnings } from "../../core/podtemplate/workload.js";
+import { workloadWarnings } from "../../core/podtemplate/workload.js";
 import type { Kind } from "../../kind.js";
 import type { Job, JobSpec } from "../../schema/api/batch.v1.js";
 import { keepStatus, statusView } from "../../status.js";
@@ -32,13 +32,11 @@ export const job: Kind<Job> = {
     if (!object.spec.manualSelector) generateSelector(object);
     object.status = {};
     object.metadata.generation = 1;
-    dropDisabledTemplateFields(object.spec.template);
   },
   // Default again, so that a Job without labels inherits the labels that were generated for its template.
   readBack: defaultJob,
   prepareForUpdate(object, old) {
     keepStatus(object, old);
-    dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
   },
   validate: validateJob,
   validateUpdate: validateJobUpdate,

@@ -6,12 +6,6 @@ import { AGE_COLUMN, column, objectPrinter } from "../../printing.js";
 import type { Lease } from "../../schema/api/coordination.v1.js";
 import { validateNonnegative, validateObjectMetaUpdate } from "../../validation/metadata.js";
 
-/** Coordinated leader election is off, so its fields are dropped unless they are stored already. */
-function dropElection(object: Lease, old?: Lease): void {
-  for (const field of ["strategy", "preferredHolder"] as const)
-    if (object.spec && (old?.spec?.[field] ?? null) === null) delete object.spec[field];
-}
-
 function validate(object: Lease): FieldError[] {
   const { leaseDurationSeconds: duration, leaseTransitions: transitions } = object.spec ?? {};
   const out: FieldError[] = [];
@@ -28,8 +22,6 @@ export const lease: Kind<Lease> = {
   ...builtInKind("coordination.k8s.io/v1", "Lease"),
   namespaced: true,
   metadataRules: "plain",
-  prepareForCreate: (object) => dropElection(object),
-  prepareForUpdate: (object, old) => dropElection(object, old),
   validate,
   validateUpdate: (object, old) => [...validateObjectMetaUpdate(object.metadata, old.metadata), ...validate(object)],
   allowUnconditionalUpdate: false,

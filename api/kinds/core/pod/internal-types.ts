@@ -3,6 +3,8 @@
  * and zero values are part of the API's behaviour. Most internal types have the fields of v1, which come from
  * `schema/facts.json`.
  */
+
+import { DEFAULT_RELEASE, fieldsAbsentFromStructs } from "../../releases/index.js";
 import { bareName, mustStruct, structFact, type TypeRef } from "../../schema/index.js";
 
 export interface InternalField {
@@ -66,9 +68,12 @@ export function internalFields(type: string): readonly InternalField[] {
   const different = INTERNAL_TYPES[type];
   if (different === undefined) {
     const group = GROUPS.find((name) => structFact(`io.k8s.api.${name}.v1.${type}`));
-    return mustStruct(`io.k8s.api.${group}.v1.${type}`).fields.map(({ go, name, type: ref, pointer }) =>
-      name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: toTypeCode(ref, pointer) },
-    );
+    const absent = fieldsAbsentFromStructs(DEFAULT_RELEASE)[`io.k8s.api.${group}.v1.${type}`];
+    return mustStruct(`io.k8s.api.${group}.v1.${type}`)
+      .fields.filter(({ name }) => !absent?.includes(name))
+      .map(({ go, name, type: ref, pointer }) =>
+        name === "metadata" ? { go: "~", json: "", type: "" } : { go, json: name, type: toTypeCode(ref, pointer) },
+      );
   }
   return different.split(" ").map((part) => {
     const [go = "", json = "", kind = ""] = part.split(":");

@@ -59,19 +59,6 @@ function prepareStatusUpdate(object: Pod, old: Pod): void {
   const before = old.status ?? {};
   if (!status.qosClass && before.qosClass) status.qosClass = before.qosClass;
   keepObservedGeneration(status, before);
-  dropDisabledStatusFields(status, before);
-}
-
-/** Drops fields of alpha feature gates that are off in 1.36, unless the stored status has them. */
-function dropDisabledStatusFields(status: PodStatus, old: PodStatus | undefined): void {
-  const lists = (s: PodStatus | undefined): ContainerStatus[] => [
-    ...(s?.containerStatuses ?? []),
-    ...(s?.initContainerStatuses ?? []),
-    ...(s?.ephemeralContainerStatuses ?? []),
-  ];
-  const hasVolumeStatus = lists(old).some((c) => (c.volumeMounts ?? []).some((m) => m.volumeStatus));
-  if (!hasVolumeStatus) for (const c of lists(status)) for (const m of c.volumeMounts ?? []) delete m.volumeStatus;
-  if (!old?.nodeAllocatableResourceClaimStatuses?.length) delete status.nodeAllocatableResourceClaimStatuses;
 }
 
 /** Whether a policy restarts a container after `exitCode`; undefined for unknown policies. */

@@ -1,38 +1,14 @@
 /**
- * How the server prepares a pod before it is stored. Source: pkg/registry/core/pod strategy.go, pkg/api/pod
- * dropDisabledFields.
+ * How the server prepares a pod before it is stored. Source: pkg/registry/core/pod strategy.go.
  */
 import type { GracefulDeletion, PrepareContext } from "../../kind.js";
-import { lacks, NEWEST } from "../../releases/index.js";
-import type { Container, Pod, PodAffinityTerm, PodSpec, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
+import type { Pod, PodAffinityTerm, TopologySpreadConstraint } from "../../schema/api/core.v1.js";
 import { formatTime } from "../../time.js";
 import { APPARMOR_PREFIX, appArmorFromAnnotation } from "./annotations.js";
 import { internalEqual } from "./internal.js";
 import { podQOS } from "./resources.js";
 import { validateAppArmorProfile } from "./security.js";
 import { visitContainers } from "./visit.js";
-
-const projections = (spec: PodSpec) => (spec.volumes ?? []).flatMap((v) => v.projected?.sources ?? []);
-const projects = (spec: PodSpec | undefined, what: "clusterTrustBundle" | "podCertificate"): boolean =>
-  spec?.volumes?.some((v) => v.projected?.sources?.some((source) => source[what])) === true;
-const lifecycles = ({ initContainers, containers, ephemeralContainers }: Partial<PodSpec> = {}): Container[] =>
-  [initContainers, containers, ephemeralContainers].flatMap((some) => some?.filter((c) => c.lifecycle) ?? []);
-
-/**
- * Drops fields whose feature gates are off by default in 1.36, unless the stored spec uses them: projected trust
- * bundles and pod certificates, container stop signals, scheduling groups. For pods and templates.
- */
-export function dropDisabledPodFields(spec: PodSpec, old: PodSpec | undefined): void {
-  for (const field of ["clusterTrustBundle", "podCertificate"] as const)
-    if (projects(spec, field) && !projects(old, field)) for (const source of projections(spec)) delete source[field];
-  if (!lifecycles(old).some((c) => c.lifecycle?.stopSignal !== undefined))
-    for (const c of lifecycles(spec)) {
-      if (c.lifecycle?.stopSignal === undefined) continue;
-      delete c.lifecycle.stopSignal;
-      if (!c.lifecycle.postStart && !c.lifecycle.preStop) delete c.lifecycle;
-    }
-  if (!old?.schedulingGroup) delete spec.schedulingGroup;
-}
 
 type Selecting =
   | Pick<PodAffinityTerm, "labelSelector" | "matchLabelKeys" | "mismatchLabelKeys">
@@ -78,7 +54,6 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
   pod.metadata.generation = 1;
   // a QoS class from the client is kept (qos.GetPodQOS)
   pod.status = { phase: "Pending", qosClass: pod.status?.qosClass || podQOS(spec) };
-  dropDisabledPodFields(spec, undefined);
   if (spec.schedulingGates?.length)
     pod.status.conditions = [
       {
@@ -96,14 +71,13 @@ export function preparePodForCreate(pod: Pod, ctx: Pick<PrepareContext, "now" | 
     for (const t of affinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [])
       mergeLabelKeys(t, pod.metadata.labels);
   }
-  if (!lacks(ctx.release ?? NEWEST, "MatchLabelKeysInPodTopologySpreadSelectorMerge"))
+  if (ctx.release.features.MatchLabelKeysInPodTopologySpreadSelectorMerge)
     for (const c of spec.topologySpreadConstraints ?? []) mergeLabelKeys(c, pod.metadata.labels);
   applyAppArmorAnnotations(pod, pod.metadata.annotations, ctx.warn);
 }
 
 export function preparePodForUpdate(object: Pod, old: Pod): void {
   object.status = old.status;
-  dropDisabledPodFields(object.spec, old.spec);
 }
 
 /** Every change of the spec increments the generation, through any subresource. */

@@ -13,7 +13,6 @@ import { MIRROR_POD, validatePodAnnotationsUpdate } from "./annotations.js";
 import { internalDiff, internalEqual } from "./internal.js";
 import { podValidationOptions } from "./options.js";
 import { podQOS } from "./resources.js";
-import { dropDisabledPodFields } from "./strategy.js";
 import { validatePodAgain } from "./validate.js";
 import { isSidecar } from "./visit.js";
 
@@ -27,7 +26,6 @@ export const ephemeralContainersView: ViewSubresource<Pod> = {
     if (ephemeralContainers === undefined) delete object.spec.ephemeralContainers;
     object.status = old.status;
     resetMetadataForStatus(object, old);
-    dropDisabledPodFields(object.spec, old.spec);
   },
   validateUpdate(pod, oldObject) {
     const old = oldObject;
@@ -99,7 +97,6 @@ function prepareResize(object: Pod, old: Pod): void {
     object.status = old.status;
     resetMetadataForStatus(object, old);
   }
-  dropDisabledPodFields(object.spec, stored);
 }
 
 type OptionalAmounts = Readonly<Record<string, string>> | undefined;

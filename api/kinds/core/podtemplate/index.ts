@@ -8,7 +8,7 @@ import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { defaultPodTemplate } from "../pod/defaults.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
 import { podTemplateWarnings } from "../pod/warnings.js";
-import { dropDisabledTemplateFields, templateEqual, templateOptions } from "./workload.js";
+import { templateEqual, templateOptions } from "./workload.js";
 
 const validate = (object: PodTemplate, old?: PodTemplate): FieldError[] =>
   validatePodTemplateSpec(object.template ?? {}, "template", templateOptions(old?.template));
@@ -20,8 +20,6 @@ export const podTemplate: Kind<PodTemplate> = {
     object.template ??= {};
     defaultPodTemplate(object.template);
   },
-  prepareForCreate: (object) => dropDisabledTemplateFields(object.template),
-  prepareForUpdate: (object, old) => dropDisabledTemplateFields(object.template, old.template),
   generation: (object, old) => !templateEqual(object.template, old.template),
   validate: (object) => validate(object),
   validateUpdate: (object, old) => [

@@ -18,7 +18,6 @@ import { FIELD_IS_IMMUTABLE } from "../../validation/metadata.js";
 import { internalEqual, selectorsEqual, showSelector } from "../pod/internal.js";
 import { type PodValidationOptions, podValidationOptions } from "../pod/options.js";
 import { validatePodTemplateSpec } from "../pod/spec.js";
-import { dropDisabledPodFields } from "../pod/strategy.js";
 
 /**
  * Returns the validation options for a pod template. `old` is the stored template on updates. Source:
@@ -26,11 +25,6 @@ import { dropDisabledPodFields } from "../pod/strategy.js";
  */
 export const templateOptions = (old?: PodTemplateSpec): PodValidationOptions =>
   podValidationOptions(false, old?.spec, old?.metadata);
-
-/** Drops fields of disabled feature gates, unless the stored template has them. */
-export function dropDisabledTemplateFields(template: PodTemplateSpec | undefined, old?: PodTemplateSpec): void {
-  if (template?.spec) dropDisabledPodFields(template.spec, old?.spec);
-}
 
 /** Whether two templates are semantically equal: quantities compare by value, missing lists equal empty ones. */
 export const templateEqual = (a: PodTemplateSpec | undefined, b: PodTemplateSpec | undefined): boolean =>
@@ -43,11 +37,9 @@ export const workloadStrategy = <T extends TemplateOwner>(
   prepareForCreate(object) {
     object.metadata.generation = 1;
     object.status = { ...status };
-    dropDisabledTemplateFields(object.spec?.template);
   },
   prepareForUpdate(object, old) {
     keepStatus(object, old);
-    dropDisabledTemplateFields(object.spec?.template, old.spec?.template);
   },
 });
 

@@ -9,6 +9,8 @@
  * A binding is a line with its name, `-> role` if the role has another name, and `= subjects`. Every ClusterRole
  * system:controller:x is bound to the service account x in kube-system.
  */
+
+import type { Release } from "../../releases/types.js";
 import type { PolicyRule, Subject } from "../../schema/api/rbac.v1.js";
 import type { RbacObject } from "../common.js";
 import { RBAC_GROUP } from "../common.js";
@@ -29,17 +31,25 @@ const GROUPS: Readonly<Record<string, string[]>> = { core: [""], "core,events.k8
 export const AUTO_UPDATE = "rbac.authorization.kubernetes.io/autoupdate";
 
 /** Builds fresh copies of the default roles, followed by the default bindings. */
-export function bootstrapPolicy(): RbacObject[] {
-  const roles = parseRoles(ROLES);
+export function bootstrapPolicy(release: Release): RbacObject[] {
+  const roles = parseRoles(selectLines(ROLES, release));
   const controllers = roles.filter((r) => r.kind === "ClusterRole" && r.metadata.name?.startsWith(CONTROLLER));
   return [
     ...roles,
-    ...lines(BINDINGS).map(parseBinding),
+    ...selectLines(BINDINGS, release).map(parseBinding),
     ...controllers.map((r) => controllerBinding(r.metadata.name as string)),
   ];
 }
 
-const lines = (text: string): string[] => text.trim().split("\n");
+/** Returns the lines that apply to a release. A line that ends with `# 1.37` exists only in the listed versions. */
+function selectLines(table: string, { compiledVersion }: Release): string[] {
+  const selectLine = (_: string, line: string, versions: string): string =>
+    versions.split(" ").includes(compiledVersion) ? `${line}\n` : "";
+  return table
+    .replace(/^(.*) # (.*)\n/gm, selectLine)
+    .trim()
+    .split("\n");
+}
 
 function parseHeading(
   title: string,
@@ -59,9 +69,9 @@ function parseHeading(
   };
 }
 
-function parseRoles(table: string): RbacObject[] {
+function parseRoles(lines: readonly string[]): RbacObject[] {
   const out: RbacObject[] = [];
-  for (const line of lines(table)) {
+  for (const line of lines) {
     if (line.startsWith(" ")) {
       out.at(-1)?.rules?.push(parseRule(line.trim()));
       continue;

@@ -9,8 +9,6 @@ import { formatTime } from "../../time.js";
 import { validateKubeObjectMetaUpdate } from "../../validation/metadata.js";
 import { validateSliceSpec } from "./validate.js";
 
-const LISTS = ["ints", "bools", "strings", "versions"] as const;
-
 const COLUMNS: readonly TableColumn[] = [
   column(
     "Node",
@@ -38,31 +36,18 @@ function setTaintTimes(object: ResourceSlice, ctx: PrepareContext): void {
     for (const taint of device.taints ?? []) taint.timeAdded ??= formatTime(ctx.now);
 }
 
-/**
- * Drops the fields of disabled feature gates (DRAListTypeAttributes, DRANodeAllocatableResources). No stored slice can
- * have them, so updates need no exception.
- */
-function dropDisabled(object: ResourceSlice): void {
-  for (const device of devicesOf(object)) {
-    delete device.nodeAllocatableResourceMappings;
-    for (const attribute of Object.values(device.attributes ?? {})) for (const list of LISTS) delete attribute[list];
-  }
-}
-
 export const resourceSlice: Kind<ResourceSlice> = {
   ...builtInKind("resource.k8s.io/v1", "ResourceSlice"),
   namespaced: false,
   prepareForCreate(object, ctx) {
     object.metadata.generation = 1;
     setTaintTimes(object, ctx);
-    dropDisabled(object);
   },
   prepareForUpdate(object, old, ctx) {
     setTaintTimes(object, ctx);
-    // Upstream compares before dropping disabled fields, so changing such a field also increments the generation.
-    if (!internalEqual("ResourceSliceSpec", object.spec, old.spec))
+    // Upstream compares before dropping disabled fields, so setting such a field also increments the generation.
+    if (ctx.hasDroppedFields || !internalEqual("ResourceSliceSpec", object.spec, old.spec))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;
-    dropDisabled(object);
   },
   validate: (object) => validateSliceSpec(object.spec ?? {}, undefined, "spec"),
   validateUpdate: (object, old) => [

@@ -48,12 +48,6 @@ const requestsOf = (object: CSIDriver): TokenRequest[] =>
   (object.spec?.tokenRequests ?? []).map((r: TokenRequest) => ({ ...r, audience: r.audience ?? "" }));
 const comparable = (object: CSIDriver): object => ({ ...object.spec, tokenRequests: requestsOf(object) });
 
-/** VolumeLimitScaling is off, so its field is dropped unless it is stored already. */
-function dropDisabled(object: CSIDriver, old?: CSIDriver): void {
-  if (object.spec && (old?.spec?.preventPodSchedulingIfMissing ?? null) === null)
-    delete object.spec.preventPodSchedulingIfMissing;
-}
-
 export const csiDriver: Kind<CSIDriver> = {
   ...builtInKind("storage.k8s.io/v1", "CSIDriver"),
   namespaced: false,
@@ -68,9 +62,7 @@ export const csiDriver: Kind<CSIDriver> = {
     spec.requiresRepublish ??= false;
     spec.seLinuxMount ??= false;
   },
-  prepareForCreate: (object) => dropDisabled(object),
   prepareForUpdate(object, old) {
-    dropDisabled(object, old);
     // A new CSIDriver has no generation, so the first spec change sets it to 1.
     if (!semanticEqual(comparable(object), comparable(old)))
       object.metadata.generation = (old.metadata.generation ?? 0) + 1;

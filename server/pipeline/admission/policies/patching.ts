@@ -10,6 +10,7 @@ import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
 import { decodeLoosely, decodeValue } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
+import { decodeForRelease } from "../../../codec/run.js";
 import { internalError } from "../../../errors.js";
 import { canonicalize } from "../../objects.js";
 import { mergeConfiguration, Unfit } from "../../patch/apply/index.js";
@@ -33,10 +34,10 @@ export function applyPolicyPatch(
   const next = canonicalize(
     type,
     "operations" in patch
-      ? applyPatchOperations(patch.operations, type, object)
+      ? decodeForRelease(services.kinds.release, () => applyPatchOperations(patch.operations, type, object))
       : applyMutation(patch.configuration, type, object, services),
   );
-  type.defaults?.(next);
+  type.defaults?.(next, services.kinds.release);
   return next;
 }
 

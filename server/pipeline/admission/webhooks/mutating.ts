@@ -124,7 +124,13 @@ class WebhookDispatch {
     addWebhookAnnotations(ctx, hook.name, verdict.auditAnnotations);
     for (const warning of verdict.warnings) ctx.warn(warning);
     if (!verdict.allowed) throw webhookDeniedError(hook.name, verdict.result);
-    const change = applyWebhookPatch(hook.name, versioned, verdict, this.accessor.hasExactTimes);
+    const change = applyWebhookPatch(
+      hook.name,
+      versioned,
+      verdict,
+      this.accessor.hasExactTimes,
+      this.services.kinds.release,
+    );
     if (!change) return false;
     const patch = {
       configuration: hook.configuration,

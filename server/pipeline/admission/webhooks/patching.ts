@@ -6,6 +6,7 @@ import type { AdmissionWebhookResult } from "../../../../api/kinds/admissionregi
 import { isObject, jsonKind } from "../../../../api/kinds/go-fmt.js";
 import { apiVersionOf } from "../../../../api/kinds/kind.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
+import type { Release } from "../../../../api/kinds/releases/types.js";
 import { schemaOfKind } from "../../../../api/kinds/schema/index.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
@@ -14,6 +15,7 @@ import { withSortedKeys } from "../../../codec/custom.js";
 import { decodeLoosely } from "../../../codec/decode.js";
 import { DecodeError } from "../../../codec/errors.js";
 import { parsePatch } from "../../../codec/json.js";
+import { decodeForRelease } from "../../../codec/run.js";
 import { bareError, internalError } from "../../../errors.js";
 import { canonicalize, equalIgnoringEmpty } from "../../objects.js";
 import { applyOperations, JsonPatchError } from "../../patch/json-patch.js";
@@ -77,6 +79,7 @@ export function applyWebhookPatch(
   { type, object }: VersionedAttributes,
   { patch, patchType }: AdmissionWebhookResult,
   hasExactTimes: boolean,
+  release: Release,
 ): WebhookPatchResult | undefined {
   const operations = patch === "" ? [] : decodePatch(patch);
   if (operations.length === 0) return undefined;
@@ -89,9 +92,12 @@ export function applyWebhookPatch(
     const next = applyOperations(object, operations);
     checkType(type, next);
     // upstream drops unknown fields of custom objects only when it reads them from storage
-    const decoded = canonicalize(type, type.schema.builtIn ? decodeLoosely(type.schema, next) : next);
+    const decoded = canonicalize(
+      type,
+      type.schema.builtIn ? decodeForRelease(release, () => decodeLoosely(type.schema, next)) : next,
+    );
     const isChanged = hasExactTimes || !equalIgnoringEmpty(object, decoded);
-    type.defaults?.(decoded);
+    type.defaults?.(decoded, release);
     return { object: decoded, operations, isChanged };
   } catch (error) {
     throw error instanceof JsonPatchError || error instanceof DecodeError ? internalError(error.message) : error;

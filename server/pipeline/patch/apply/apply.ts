@@ -5,8 +5,9 @@
 
 import { isObject } from "../../../../api/kinds/go-fmt.js";
 import type { ApiObject } from "../../../../api/kinds/object.js";
-import { valueAt, withoutFields } from "../../../../api/kinds/releases/fields.js";
-import { NEWEST, type Release } from "../../../../api/kinds/releases/index.js";
+import type { FieldSteps } from "../../../../api/kinds/releases/fields.js";
+import { findFields, valueAt } from "../../../../api/kinds/releases/fields.js";
+import { DEFAULT_RELEASE, type Release } from "../../../../api/kinds/releases/index.js";
 import { bareName } from "../../../../api/kinds/schema/index.js";
 import { expectedMessage } from "../../../../api/machinery/engine-errors.js";
 import { quote } from "../../../../api/machinery/field.js";
@@ -147,14 +148,18 @@ function hasManagedFields({ metadata }: ApiObject): boolean {
 
 /** Returns a predicate for the fields of the configuration that an older version of Kubernetes does not have. */
 function unknownFieldPredicate({
-  release = NEWEST,
+  release = DEFAULT_RELEASE,
   schema,
   patchObject,
 }: ApplyContext): ((object: object, name: string) => boolean) | undefined {
-  if (release === NEWEST) return undefined;
-  const { removed } = withoutFields(release.unknownFields, schema, patchObject);
-  return (object, name) =>
-    removed.some((steps) => steps.at(-1) === name && valueAt(patchObject, steps.slice(0, -1)) === object);
+  const paths = findFields(release.unknownFields, schema, patchObject);
+  if (paths.length === 0) return undefined;
+  const namesByParent = new Map<unknown, FieldSteps>();
+  for (const path of paths) {
+    const parent = valueAt(patchObject, path.slice(0, -1));
+    namesByParent.set(parent, path.slice(-1).concat(namesByParent.get(parent) ?? []));
+  }
+  return (object, name) => namesByParent.get(object)?.includes(name) === true;
 }
 
 /**

@@ -3,6 +3,7 @@ import { mutatingAdmissionPolicy } from "../../../../api/kinds/admissionregistra
 import { mutatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/mutatingadmissionpolicybinding/index.js";
 import { validatingAdmissionPolicy } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicy/index.js";
 import { validatingAdmissionPolicyBinding } from "../../../../api/kinds/admissionregistration/validatingadmissionpolicybinding/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { jsonPathError } from "../../../../api/kinds/validation/jsonpath.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { cells, onCreate, onUpdate } from "../support.js";
@@ -229,6 +230,7 @@ describe("ValidatingAdmissionPolicy", () => {
         .validateUpdate(
           { metadata: {}, status: { typeChecking: { expressionWarnings: [{ fieldRef, warning: "w" }] } } } as Fixture,
           { metadata: {} } as Fixture,
+          DEFAULT_RELEASE,
         )
         .map((e) => e.message);
     expect(judge("spec.validations[0].expression")).toEqual([]);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { mutatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/mutatingwebhookconfiguration/index.js";
 import { validatingWebhookConfiguration } from "../../../../api/kinds/admissionregistration/validatingwebhookconfiguration/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { prepareForUpdate } from "../../../../server/pipeline/strategy.js";
 import { cells, made, onCreate, onUpdate } from "../support.js";
 
@@ -311,7 +312,7 @@ describe("webhook configuration strategy", () => {
     const generation = (webhooks: object[]): number | undefined => {
       const object = made(mutatingWebhookConfiguration, { webhooks });
       const old = made(mutatingWebhookConfiguration, { webhooks: [HOOK] }, { generation: 1 });
-      prepareForUpdate(mutatingWebhookConfiguration, "", object, old, { now: 0, user: "" });
+      prepareForUpdate(mutatingWebhookConfiguration, "", object, old, { release: DEFAULT_RELEASE, now: 0, user: "" });
       return object.metadata.generation;
     };
     expect(generation([])).toBe(2);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { JSONSchemaProps } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { created, definition, errorsOnCreate, errorsOnUpdate, version, withField } from "./definitions.js";
@@ -386,7 +387,7 @@ describe("CRD update", () => {
     const object = changed(old, (spec) =>
       spec.versions.splice(0, 1, { ...version(), storage: false }, { ...version("v2"), storage: true }),
     );
-    kind.prepareForUpdate?.(object, old, { now: 0, user: "" });
+    kind.prepareForUpdate?.(object, old, { release: DEFAULT_RELEASE, now: 0, user: "" });
     expect(object.status.storedVersions).toEqual(["v1", "v2"]);
   });
 });

@@ -1,12 +1,14 @@
 /** CRD builders and validation helpers. */
+
 import { customResourceDefinition as kind } from "../../../../api/kinds/apiextensions/customresourcedefinition/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type {
   CustomResourceDefinitionSpec,
   JSONSchemaProps,
 } from "../../../../api/kinds/schema/api/apiextensions.v1.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const CONTEXT = { now: Date.parse("2026-01-01T00:00:00Z"), user: "tester" };
+const CONTEXT = { release: DEFAULT_RELEASE, now: Date.parse("2026-01-01T00:00:00Z"), user: "tester" };
 export const { now } = CONTEXT;
 
 export const version = (
@@ -43,7 +45,7 @@ const texts = (errors: readonly { readonly field: string; readonly message: stri
 /** The definition as it is stored. */
 export function created(given: Fixture): Fixture {
   const object = structuredClone(given);
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForCreate?.(object, CONTEXT);
   return object;
 }
@@ -54,12 +56,12 @@ export const errorsOnCreate = (given: Fixture): string[] => {
     field: "metadata.name",
     message,
   }));
-  return texts([...name, ...(kind.validate?.(object) ?? [])]);
+  return texts([...name, ...(kind.validate?.(object, DEFAULT_RELEASE) ?? [])]);
 };
 
 export function errorsOnUpdate(given: Fixture, old: Fixture): string[] {
   const object = structuredClone(given);
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForUpdate?.(object, old, CONTEXT);
-  return texts(kind.validateUpdate?.(object, old) ?? []);
+  return texts(kind.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? []);
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { kindOf, kindsOf } from "../../../../api/kinds/apiextensions/kind.js";
 import { jsonPath } from "../../../../api/kinds/apiextensions/objects/jsonpath.js";
 import type { KubeObject } from "../../../../api/kinds/object.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type {
   CustomResourceColumnDefinition,
   CustomResourceDefinition,
@@ -47,7 +48,7 @@ const thing = (more: object = {}): KubeObject => ({
   metadata: { name: "x", creationTimestamp: "2026-01-01T00:00:00Z" },
   ...more,
 });
-const ctx = { now: Date.parse("2026-01-01T01:00:00Z"), user: "" };
+const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2026-01-01T01:00:00Z"), user: "" };
 
 describe("a kind built from a CRD", () => {
   it("has the CRD's names and a storage path", () => {

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { apiService } from "../../../../api/kinds/apiregistration/apiservice/index.js";
 import { builtInPriority } from "../../../../api/kinds/apiregistration/priorities.js";
 import { KINDS } from "../../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { planAvailability } from "../../../../controllers/apiservice/plan.js";
 import { validateCreate } from "../../../../server/pipeline/strategy.js";
 import type { Fixture } from "../../../support/fixture.js";
@@ -89,8 +90,8 @@ describe("APIService", () => {
   });
 
   it("requires the name version.group", () => {
-    expect(validateCreate(apiService, made(apiService, { spec }, { name: NAME }))).toEqual([]);
-    expect(texts(validateCreate(apiService, made(apiService, { spec }, { name: "x" })))).toEqual([
+    expect(validateCreate(apiService, made(apiService, { spec }, { name: NAME }), DEFAULT_RELEASE)).toEqual([]);
+    expect(texts(validateCreate(apiService, made(apiService, { spec }, { name: "x" }), DEFAULT_RELEASE))).toEqual([
       'metadata.name: Invalid value: "x": must be `spec.version+"."+spec.group`: "v1.g.example.com"',
     ]);
   });
@@ -98,7 +99,7 @@ describe("APIService", () => {
   it("is Available on creation if it is local", () => {
     const create = (fields: object): unknown => {
       const object = made(apiService, { spec: { ...spec, ...fields } });
-      apiService.prepareForCreate?.(object, { now: 0, user: "" });
+      apiService.prepareForCreate?.(object, { release: DEFAULT_RELEASE, now: 0, user: "" });
       return object.status;
     };
     expect(create({})).toMatchObject({

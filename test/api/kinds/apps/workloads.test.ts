@@ -6,10 +6,12 @@ import { replicaSet } from "../../../../api/kinds/apps/replicaset/index.js";
 import { statefulSet } from "../../../../api/kinds/apps/statefulset/index.js";
 import { podTemplate } from "../../../../api/kinds/core/podtemplate/index.js";
 import type { Kind } from "../../../../api/kinds/kind.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { dropDisabledFields } from "../../../../api/kinds/releases/rules.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-03-01T12:00:00Z");
-const CTX = { now: NOW, user: "tester" };
+const CTX = { release: DEFAULT_RELEASE, now: NOW, user: "tester" };
 const template = (extra: object = {}) => ({
   metadata: { labels: { app: "web" } },
   spec: { containers: [{ name: "app", image: "registry.local/app:1" }], ...extra },
@@ -28,13 +30,14 @@ function raw(kind: Kind, spec: object = {}, metadata: object = {}): Fixture {
 }
 function created(kind: Kind, spec: object = {}, metadata: object = {}): Fixture {
   const object = raw(kind, spec, { uid: "u", resourceVersion: "1", generation: 1, ...metadata });
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
+  dropDisabledFields(DEFAULT_RELEASE, kind, object);
   kind.prepareForCreate?.(object, CTX);
   return object;
 }
 const texts = (errors: readonly { field: string; message: string }[] = []) =>
   errors.map((e) => `${e.field}: ${e.message}`);
-const createErrors = (kind: Kind, spec: object = {}) => texts(kind.validate?.(created(kind, spec)));
+const createErrors = (kind: Kind, spec: object = {}) => texts(kind.validate?.(created(kind, spec), DEFAULT_RELEASE));
 function updated(
   kind: Kind,
   old: Fixture,
@@ -42,9 +45,10 @@ function updated(
 ): { object: Fixture; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
+  dropDisabledFields(DEFAULT_RELEASE, kind, object, old);
   kind.prepareForUpdate?.(object, old, CTX);
-  const errors = texts(kind.validateUpdate?.(object, old));
+  const errors = texts(kind.validateUpdate?.(object, old, DEFAULT_RELEASE));
   return { object, errors, moved: typeof kind.generation === "function" && kind.generation(object, old) };
 }
 function statusErrors(kind: Kind, status: object, before: object = {}): string[] {
@@ -54,7 +58,7 @@ function statusErrors(kind: Kind, status: object, before: object = {}): string[]
   object.status = status;
   if (!kind.status || kind.status === true) throw new Error("no status view");
   kind.status.prepareForUpdate(object, old, CTX);
-  return texts(kind.status.validateUpdate(object, old));
+  return texts(kind.status.validateUpdate(object, old, DEFAULT_RELEASE));
 }
 
 const ALL = [statefulSet, deployment, replicaSet, daemonSet];
@@ -62,9 +66,9 @@ const ALL = [statefulSet, deployment, replicaSet, daemonSet];
 describe("workload defaulting", () => {
   it.each(ALL.map((k) => [k.kind, k] as const))("is idempotent for %s", (_name, kind) => {
     const object = raw(kind);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     const once = structuredClone(object);
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     expect(object).toEqual(once);
   });
 
@@ -72,7 +76,7 @@ describe("workload defaulting", () => {
     const object = raw(kind, {
       template: template({ containers: [{ name: "app", image: "i", resources: { limits: { cpu: "1" } } }] }),
     });
-    kind.defaults?.(object);
+    kind.defaults?.(object, DEFAULT_RELEASE);
     const { spec } = object.spec.template;
     expect(spec.enableServiceLinks).toBeUndefined();
     expect(spec.containers[0].resources).toEqual({ limits: { cpu: "1" } });
@@ -434,7 +438,7 @@ describe("workload printers", () => {
 
 describe("ControllerRevision and PodTemplate validation", () => {
   const errors = (data: unknown) =>
-    texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as Fixture));
+    texts(controllerRevision.validate?.({ metadata: { name: "r" }, revision: 1, data } as Fixture, DEFAULT_RELEASE));
 
   it("requires a revision's data to be an immutable JSON object", () => {
     expect(errors({ spec: {} })).toEqual([]);
@@ -445,7 +449,7 @@ describe("ControllerRevision and PodTemplate validation", () => {
       revision: 1,
       data: { a: 1 },
     } as unknown as Fixture;
-    expect(texts(controllerRevision.validateUpdate?.({ ...old, data: { a: 2 } }, old))).toEqual([
+    expect(texts(controllerRevision.validateUpdate?.({ ...old, data: { a: 2 } }, old, DEFAULT_RELEASE))).toEqual([
       'data: Invalid value: {"a":2}: field is immutable',
     ]);
   });
@@ -455,8 +459,8 @@ describe("ControllerRevision and PodTemplate validation", () => {
       metadata: { name: "t" },
       template: template({ ephemeralContainers: [{ name: "e", image: "i" }] }),
     } as unknown as Fixture;
-    podTemplate.defaults?.(object);
-    expect(texts(podTemplate.validate?.(object))).toEqual([
+    podTemplate.defaults?.(object, DEFAULT_RELEASE);
+    expect(texts(podTemplate.validate?.(object, DEFAULT_RELEASE))).toEqual([
       "template.spec.ephemeralContainers: Forbidden: ephemeral containers not allowed in pod template",
     ]);
   });

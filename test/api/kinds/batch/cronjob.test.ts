@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { cronJob } from "../../../../api/kinds/batch/cronjob/index.js";
 import { parseSchedule } from "../../../../api/kinds/batch/cronjob/schedule.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { loadLocation } from "../../../../api/machinery/time-zone.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
+const CTX = { release: DEFAULT_RELEASE, now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 const template = { spec: { restartPolicy: "OnFailure", containers: [{ name: "c", image: "i:1" }] } };
 
 function created(spec: object = {}, metadata: object = {}): Fixture {
@@ -12,22 +13,22 @@ function created(spec: object = {}, metadata: object = {}): Fixture {
     metadata: { name: "cj", namespace: "shop", uid: "u1", resourceVersion: "1", ...metadata },
     spec: { schedule: "@daily", jobTemplate: { spec: { template } }, ...spec },
   });
-  cronJob.defaults?.(object);
+  cronJob.defaults?.(object, DEFAULT_RELEASE);
   cronJob.prepareForCreate?.(object, CTX);
   return object;
 }
 const texts = (errors: readonly { field: string; message: string }[] = []): string[] =>
   errors.map((e) => `${e.field}: ${e.message}`);
 const createErrors = (spec: object, metadata: object = {}): string[] =>
-  texts(cronJob.validate?.(created(spec, metadata)));
+  texts(cronJob.validate?.(created(spec, metadata), DEFAULT_RELEASE));
 function updated(old: Fixture, spec: object): { errors: string[]; warnings: string[]; moved: boolean } {
   const object = structuredClone(old);
   Object.assign(object.spec, spec);
-  cronJob.defaults?.(object);
+  cronJob.defaults?.(object, DEFAULT_RELEASE);
   cronJob.prepareForUpdate?.(object, old, CTX);
   const moved = typeof cronJob.generation === "function" && cronJob.generation(object, old);
   return {
-    errors: texts(cronJob.validateUpdate?.(object, old)),
+    errors: texts(cronJob.validateUpdate?.(object, old, DEFAULT_RELEASE)),
     warnings: cronJob.warnings?.(object, old) ?? [],
     moved,
   };

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { job } from "../../../../api/kinds/batch/job/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const NOW = Date.parse("2026-03-01T12:00:00Z");
-const CTX = { now: NOW, user: "tester" };
+const CTX = { release: DEFAULT_RELEASE, now: NOW, user: "tester" };
 const container = { name: "c", image: "registry.local/app:1" };
 const template = (pod: object = {}, labels?: Record<string, string>) => ({
   ...(labels ? { metadata: { labels } } : {}),
@@ -15,14 +16,15 @@ function created(spec: object = {}, metadata: object = {}): Fixture {
     metadata: { name: "j", namespace: "shop", uid: "u1", resourceVersion: "1", ...metadata },
     spec: { template: template(), ...spec },
   });
-  job.defaults?.(object);
+  job.defaults?.(object, DEFAULT_RELEASE);
   job.prepareForCreate?.(object, CTX);
   return object;
 }
 const texts = (errors: readonly { field: string; message: string }[] = []): string[] => [
   ...new Set(errors.map((e) => `${e.field}: ${e.message}`)),
 ];
-const createErrors = (spec: object, metadata: object = {}): string[] => texts(job.validate?.(created(spec, metadata)));
+const createErrors = (spec: object, metadata: object = {}): string[] =>
+  texts(job.validate?.(created(spec, metadata), DEFAULT_RELEASE));
 
 function updated(
   old: Fixture,
@@ -30,11 +32,11 @@ function updated(
 ): { object: Fixture; errors: string[]; moved: boolean } {
   const object = structuredClone(old);
   change(object);
-  job.defaults?.(object);
+  job.defaults?.(object, DEFAULT_RELEASE);
   job.prepareForUpdate?.(object, old, CTX);
   return {
     object,
-    errors: texts(job.validateUpdate?.(object, old)),
+    errors: texts(job.validateUpdate?.(object, old, DEFAULT_RELEASE)),
     moved: typeof job.generation === "function" && job.generation(object, old),
   };
 }
@@ -75,7 +77,7 @@ describe("job: defaults", () => {
     const object = created({ podFailurePolicy: { rules: [{ action: "Ignore", onPodConditions: [{ type: "X" }] }] } });
     job.readBack?.(object);
     const once = structuredClone(object);
-    job.defaults?.(object);
+    job.defaults?.(object, DEFAULT_RELEASE);
     expect(object).toEqual(once);
     expect(object.spec.podFailurePolicy.rules[0].onPodConditions[0].status).toBe("True");
   });
@@ -377,7 +379,7 @@ function statusErrors(status: Status, before: Status = {}, spec: object = {}): s
   old.status = before;
   const object = { ...structuredClone(old), status };
   if (!job.status || job.status === true) throw new Error("no status view");
-  return texts(job.status.validateUpdate(object, old));
+  return texts(job.status.validateUpdate(object, old, DEFAULT_RELEASE));
 }
 
 describe("job: status", () => {

@@ -3,6 +3,7 @@ import { certificateSigningRequest as kind } from "../../../../api/kinds/certifi
 import { pemBlocks } from "../../../../api/kinds/certificates/pem.js";
 import { checkSignature, parseCertificateRequest } from "../../../../api/kinds/certificates/request.js";
 import type { ViewSubresource } from "../../../../api/kinds/kind.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { cells } from "../support.js";
 import { base64, CERTIFICATE, EC, ED25519, MASTERS, pem, RSA512, SECP256K1, turned } from "./samples.js";
@@ -18,7 +19,7 @@ const made = (spec: object, status?: object): Fixture => ({
   spec,
   ...(status ? { status } : {}),
 });
-const found = (spec: object): string[] => texts(kind.validate?.(made(spec)) ?? []);
+const found = (spec: object): string[] => texts(kind.validate?.(made(spec), DEFAULT_RELEASE) ?? []);
 
 const NO_PEM = "PEM block type must be CERTIFICATE REQUEST";
 const fault = (request: string): string | undefined => {
@@ -167,7 +168,13 @@ describe("CertificateSigningRequest", () => {
       { ...SPEC, username: "eve", uid: "7", groups: ["x"], extra: { a: ["b"] } },
       { conditions: [{ type: "Approved", status: "True" }] },
     );
-    kind.prepareForCreate?.(object, { now: 0, user: "me", groups: ["g"], extra: { k: ["v"] } });
+    kind.prepareForCreate?.(object, {
+      release: DEFAULT_RELEASE,
+      now: 0,
+      user: "me",
+      groups: ["g"],
+      extra: { k: ["v"] },
+    });
     expect(object.spec).toEqual({ ...SPEC, username: "me", groups: ["g"], extra: { k: ["v"] } });
     expect(object.status).toEqual({});
   });
@@ -182,10 +189,12 @@ describe("CertificateSigningRequest", () => {
   const through = (view: ViewSubresource | undefined, before: object, given: object | undefined) => {
     const old = made(SPEC, structuredClone(before));
     const object = made({ ...SPEC, signerName: "other.com/x" }, structuredClone(given));
-    const ctx = { now: NOW, user: "me" };
+    const ctx = { release: DEFAULT_RELEASE, now: NOW, user: "me" };
     if (view) view.prepareForUpdate(object, old, ctx);
     else kind.prepareForUpdate?.(object, old, ctx);
-    const errors = view ? view.validateUpdate(object, old) : (kind.validateUpdate?.(object, old) ?? []);
+    const errors = view
+      ? view.validateUpdate(object, old, DEFAULT_RELEASE)
+      : (kind.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? []);
     expect(object.spec).toEqual(SPEC);
     return { status: object.status, found: texts(errors) };
   };

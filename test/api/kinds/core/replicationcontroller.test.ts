@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { replicationController as kind } from "../../../../api/kinds/core/replicationcontroller/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
+const CTX = { release: DEFAULT_RELEASE, now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 const template = (extra: object = {}) => ({
   metadata: { labels: { app: "web" } },
   spec: { containers: [{ name: "c", image: "i" }], ...extra },
@@ -13,21 +14,21 @@ function created(spec: object = {}, metadata: object = {}): Fixture {
     metadata: { name: "web", namespace: "shop", uid: "u", resourceVersion: "1", ...metadata },
     spec: { template: template(), ...spec },
   } as Fixture;
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForCreate?.(object, CTX);
   return object;
 }
 const texts = (errors: readonly { field: string; message: string }[] = []) =>
   errors.map((e) => `${e.field}: ${e.message}`);
-const errors = (spec: object) => texts(kind.validate?.(created(spec)));
+const errors = (spec: object) => texts(kind.validate?.(created(spec), DEFAULT_RELEASE));
 function updated(old: Fixture, change: (o: Fixture) => void): { object: Fixture; errors: string[]; moved: unknown } {
   const object = structuredClone(old);
   change(object);
-  kind.defaults?.(object);
+  kind.defaults?.(object, DEFAULT_RELEASE);
   kind.prepareForUpdate?.(object, old, CTX);
   return {
     object,
-    errors: texts(kind.validateUpdate?.(object, old)),
+    errors: texts(kind.validateUpdate?.(object, old, DEFAULT_RELEASE)),
     moved: typeof kind.generation === "function" && kind.generation(object, old),
   };
 }

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { ingress } from "../../../../api/kinds/networking/ingress/index.js";
 import { ingressClass } from "../../../../api/kinds/networking/ingressclass/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { cells, made, onCreate, onUpdate, texts } from "../support.js";
 
 const service = { service: { name: "s", port: { number: 80 } } };
@@ -134,7 +135,13 @@ describe("Ingress", () => {
     const view = typeof ingress.status === "object" ? ingress.status : undefined;
     const old = at([{ ip: "010.0.0.1" }]);
     expect(
-      texts(view?.validateUpdate(at([{ ip: "010.0.0.1" }, { ip: "01.2.3.4" }, { hostname: "1.2.3.4" }]), old) ?? []),
+      texts(
+        view?.validateUpdate(
+          at([{ ip: "010.0.0.1" }, { ip: "01.2.3.4" }, { hostname: "1.2.3.4" }]),
+          old,
+          DEFAULT_RELEASE,
+        ) ?? [],
+      ),
     ).toEqual([
       'status.loadBalancer.ingress[1].ip: Invalid value: "01.2.3.4": must not have leading 0s',
       'status.loadBalancer.ingress[2].hostname: Invalid value: "1.2.3.4": must be a DNS name, not an IP address',

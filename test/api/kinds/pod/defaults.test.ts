@@ -1,11 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { imageTag } from "../../../../api/kinds/core/pod/image.js";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { rawPod } from "./fixtures.js";
 
 const defaulted = (spec: object = {}, container: object = {}) => {
   const object = rawPod(spec, container);
-  pod.defaults?.(object);
+  pod.defaults?.(object, DEFAULT_RELEASE);
   return object.spec;
 };
 
@@ -52,9 +53,9 @@ const RICH_CONTAINER = {
 describe("pod defaulting", () => {
   it("is idempotent", () => {
     const object = rawPod(RICH, RICH_CONTAINER);
-    pod.defaults?.(object);
+    pod.defaults?.(object, DEFAULT_RELEASE);
     const once = structuredClone(object);
-    pod.defaults?.(object);
+    pod.defaults?.(object, DEFAULT_RELEASE);
     expect(object).toEqual(once);
   });
 

@@ -1,4 +1,6 @@
 import { pod } from "../../../../api/kinds/core/pod/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { dropDisabledFields } from "../../../../api/kinds/releases/rules.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
 import type { Fixture } from "../../../support/fixture.js";
 
@@ -22,27 +24,30 @@ export function storedPod(spec: object = {}, container: object = {}, metadata: o
     creationTimestamp: "2026-03-01T11:00:00Z",
     ...metadata,
   });
-  pod.defaults?.(object);
+  pod.defaults?.(object, DEFAULT_RELEASE);
   object.metadata.generation = 1;
-  pod.prepareForCreate?.(object, { now: NOW, user: "tester" });
+  dropDisabledFields(DEFAULT_RELEASE, pod, object);
+  pod.prepareForCreate?.(object, { release: DEFAULT_RELEASE, now: NOW, user: "tester" });
   return object;
 }
 
 /** Findings on creating a pod, as "field: message". */
 export function createErrors(spec: object = {}, container: object = {}, metadata: object = {}): string[] {
   const object = rawPod(spec, container, metadata);
-  pod.defaults?.(object);
-  pod.prepareForCreate?.(object, { now: NOW, user: "tester" });
-  return texts(pod.validate?.(object) ?? []);
+  pod.defaults?.(object, DEFAULT_RELEASE);
+  dropDisabledFields(DEFAULT_RELEASE, pod, object);
+  pod.prepareForCreate?.(object, { release: DEFAULT_RELEASE, now: NOW, user: "tester" });
+  return texts(pod.validate?.(object, DEFAULT_RELEASE) ?? []);
 }
 
 /** Findings on an update that `change` makes to a stored pod. */
 export function updateErrors(old: Fixture, change: (object: Fixture) => void): string[] {
   const object = structuredClone(old);
   change(object);
-  pod.defaults?.(object);
-  pod.prepareForUpdate?.(object, old, { now: NOW, user: "tester" });
-  return texts(pod.validateUpdate?.(object, old) ?? []);
+  pod.defaults?.(object, DEFAULT_RELEASE);
+  dropDisabledFields(DEFAULT_RELEASE, pod, object, old);
+  pod.prepareForUpdate?.(object, old, { release: DEFAULT_RELEASE, now: NOW, user: "tester" });
+  return texts(pod.validateUpdate?.(object, old, DEFAULT_RELEASE) ?? []);
 }
 
 export const texts = (errors: readonly FieldError[]): string[] => errors.map((e) => `${e.field}: ${e.message}`);

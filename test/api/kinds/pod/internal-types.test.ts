@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { INTERNAL_TYPES } from "../../../../api/kinds/core/pod/internal-types.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { read } from "../../../repository/files.js";
 
 interface Facts {
@@ -27,7 +28,9 @@ it("the internal types have every field of the API's types, or updates could cha
       .filter(
         (name) => name.endsWith(`.${type}`) && /api\.(core|apps|batch|policy|resource|flowcontrol)\.v1\./.test(name),
       )
-      .flatMap((name) => structs[name].fields)
+      .flatMap((name) =>
+        structs[name].fields.filter((field) => !DEFAULT_RELEASE.unknownFields[name]?.includes(field.name)),
+      )
       .filter(({ name }) => !names.has(name) && !ELSEWHERE.test(`${type}.${name}`))
       .map(({ name }) => `${type}.${name}`);
   });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
 import { internalEqual } from "../../../../api/kinds/core/pod/internal.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { takeStartSnapshot } from "../../../../kubelet/programs/launch-config/start.js";
 import type { PodEnvironment } from "../../../../kubelet/programs/types.js";
 import { encodeMessage } from "../../../../server/codec/protobuf/members.js";
@@ -25,7 +26,7 @@ describe("processing a pod with long lists", () => {
 
   it("reads few properties per container when validating", () => {
     const object = made(pod, { spec: { containers: list(MANY, (i) => ({ name: `c${i}`, image: "a" })) } });
-    const reads = readsOf(object, (given) => [validateCreate(pod, given), pod.warnings?.(given)]);
+    const reads = readsOf(object, (given) => [validateCreate(pod, given, DEFAULT_RELEASE), pod.warnings?.(given)]);
     expect(Math.round(reads / MANY)).toBeLessThan(60);
   });
 

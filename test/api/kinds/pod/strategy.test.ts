@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { unifiedDiff } from "../../../../api/kinds/core/pod/diff.js";
 import { pod } from "../../../../api/kinds/core/pod/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 import { NOW, rawPod, storedPod, texts } from "./fixtures.js";
 
@@ -14,9 +15,9 @@ const view = (name: string) => {
 function through(name: string, old: Fixture, change: (o: Fixture) => void): { object: Fixture; errors: string[] } {
   const object = structuredClone(old);
   change(object);
-  pod.defaults?.(object);
-  view(name).prepareForUpdate(object, old, { now: NOW, user: "tester" });
-  return { object, errors: texts(view(name).validateUpdate(object, old)) };
+  pod.defaults?.(object, DEFAULT_RELEASE);
+  view(name).prepareForUpdate(object, old, { release: DEFAULT_RELEASE, now: NOW, user: "tester" });
+  return { object, errors: texts(view(name).validateUpdate(object, old, DEFAULT_RELEASE)) };
 }
 
 const res = (requests: object, limits: object = {}) => ({ resources: { requests, limits } });
@@ -105,7 +106,12 @@ describe("pod strategy", () => {
     const prepared = (container: object): [appArmorProfile: object, warnings: string[]] => {
       const object = rawPod({}, container, { annotations: { [key]: "localhost/profile" } });
       const warnings: string[] = [];
-      pod.prepareForCreate?.(object, { now: NOW, user: "tester", warn: (text) => warnings.push(text) });
+      pod.prepareForCreate?.(object, {
+        release: DEFAULT_RELEASE,
+        now: NOW,
+        user: "tester",
+        warn: (text) => warnings.push(text),
+      });
       return [object.spec.containers[0].securityContext.appArmorProfile, warnings];
     };
     const appArmorProfile = { type: "Localhost", localhostProfile: "profile" };

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { podDisruptionBudget } from "../../../../api/kinds/policy/poddisruptionbudget/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const CTX = { now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
+const CTX = { release: DEFAULT_RELEASE, now: Date.parse("2026-03-01T12:00:00Z"), user: "tester" };
 function created(spec: object): Fixture {
   const object: Fixture = { metadata: { name: "b", namespace: "shop" }, spec, status: { disruptionsAllowed: 7 } };
   podDisruptionBudget.prepareForCreate?.(object, CTX);
@@ -41,12 +42,14 @@ describe("PodDisruptionBudget", () => {
         'spec.unhealthyPodEvictionPolicy: Unsupported value: "Never": supported values: "AlwaysAllow", "IfHealthyBudget"',
       ],
     ],
-  ])("%s", (_, spec, want) => expect(texts(podDisruptionBudget.validate?.(created(spec)))).toEqual(want));
+  ])("%s", (_, spec, want) =>
+    expect(texts(podDisruptionBudget.validate?.(created(spec), DEFAULT_RELEASE))).toEqual(want),
+  );
 
   it("allows invalid selector values that were already stored", () => {
     const odd = { selector: { matchExpressions: [{ key: "a", operator: "In", values: ["not ok"] }] } };
-    expect(texts(podDisruptionBudget.validate?.(created(odd)))).toHaveLength(1);
-    expect(texts(podDisruptionBudget.validateUpdate?.(created(odd), created(odd)))).toEqual([]);
+    expect(texts(podDisruptionBudget.validate?.(created(odd), DEFAULT_RELEASE))).toHaveLength(1);
+    expect(texts(podDisruptionBudget.validateUpdate?.(created(odd), created(odd), DEFAULT_RELEASE))).toEqual([]);
   });
 
   it.each<[string, object, object, boolean]>([
@@ -73,7 +76,7 @@ describe("PodDisruptionBudget", () => {
     const old = created({ minAvailable: 1 });
     view.prepareForUpdate(object, old, CTX);
     expect(object.spec).toEqual({ minAvailable: 1 });
-    expect(texts(view.validateUpdate(object, old))).toEqual([
+    expect(texts(view.validateUpdate(object, old, DEFAULT_RELEASE))).toEqual([
       "status.conditions[0].lastTransitionTime: Required value",
       "status.conditions[0].reason: Required value",
       "status.currentHealthy: Invalid value: -1: must be greater than or equal to 0",

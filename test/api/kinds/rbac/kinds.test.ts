@@ -4,13 +4,14 @@ import { clusterRole } from "../../../../api/kinds/rbac/clusterrole/index.js";
 import { clusterRoleBinding } from "../../../../api/kinds/rbac/clusterrolebinding/index.js";
 import { role } from "../../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../../api/kinds/rbac/rolebinding/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
 const GROUP = "rbac.authorization.k8s.io";
 const findings = (kind: Kind, object: object): string[] => {
   const given = { metadata: {}, ...object } as Fixture;
-  kind.defaults?.(given);
-  return (kind.validate?.(given) ?? []).map((e) => `${e.field}: ${e.message}`);
+  kind.defaults?.(given, DEFAULT_RELEASE);
+  return (kind.validate?.(given, DEFAULT_RELEASE) ?? []).map((e) => `${e.field}: ${e.message}`);
 };
 
 describe("Role and ClusterRole", () => {
@@ -66,7 +67,7 @@ describe("RoleBinding and ClusterRoleBinding", () => {
   it("defaults the apiGroup of roleRef, users and groups", () => {
     const subjects = ["User", "Group", "ServiceAccount", "Robot"].map((kind) => ({ kind, name: "x" }));
     const object = { metadata: {}, roleRef: { ...REF }, subjects } as unknown as Fixture;
-    roleBinding.defaults?.(object);
+    roleBinding.defaults?.(object, DEFAULT_RELEASE);
     expect(object.roleRef.apiGroup).toBe(GROUP);
     expect(object.subjects.map((s: { apiGroup?: string }) => s.apiGroup)).toEqual([GROUP, GROUP, undefined, undefined]);
   });
@@ -138,8 +139,8 @@ describe("RoleBinding and ClusterRoleBinding", () => {
     };
     const old = { ...meta, roleRef: { ...REF, apiGroup: GROUP } } as unknown as Fixture;
     const now = { ...meta, roleRef: { ...REF, apiGroup: GROUP, name: "edit" } } as unknown as Fixture;
-    expect(roleBinding.validateUpdate?.(old, old)).toEqual([]);
-    expect(roleBinding.validateUpdate?.(now, old).map((e) => `${e.field}: ${e.message}`)).toEqual([
+    expect(roleBinding.validateUpdate?.(old, old, DEFAULT_RELEASE)).toEqual([]);
+    expect(roleBinding.validateUpdate?.(now, old, DEFAULT_RELEASE).map((e) => `${e.field}: ${e.message}`)).toEqual([
       `roleRef: Invalid value: {"APIGroup":"${GROUP}","Kind":"ClusterRole","Name":"edit"}: cannot change roleRef`,
     ]);
   });

@@ -6,9 +6,10 @@ import { bootstrapPolicy } from "../../../../api/kinds/rbac/policy/parse.js";
 import { reconcilePolicy } from "../../../../api/kinds/rbac/policy/reconcile.js";
 import { role } from "../../../../api/kinds/rbac/role/index.js";
 import { roleBinding } from "../../../../api/kinds/rbac/rolebinding/index.js";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import type { Fixture } from "../../../support/fixture.js";
 
-const policy = bootstrapPolicy();
+const policy = bootstrapPolicy(DEFAULT_RELEASE);
 const find = (kind: string, name: string, namespace?: string): KubeObject =>
   policy.find((o) => o.kind === kind && o.metadata.name === name && o.metadata.namespace === namespace) as KubeObject;
 const count = (kind: string): number => policy.filter((o) => o.kind === kind).length;
@@ -28,9 +29,12 @@ describe("the RBAC bootstrap policy", () => {
     for (const object of policy) {
       const kind = KINDS[object.kind as keyof typeof KINDS];
       const before = structuredClone(object);
-      kind.defaults?.(object as Fixture);
+      kind.defaults?.(object as Fixture, DEFAULT_RELEASE);
       expect(object).toEqual(before);
-      expect([object.metadata.name, kind.validate?.(object as Fixture)]).toEqual([object.metadata.name, []]);
+      expect([object.metadata.name, kind.validate?.(object as Fixture, DEFAULT_RELEASE)]).toEqual([
+        object.metadata.name,
+        [],
+      ]);
       if (object.roleRef)
         expect(find(object.roleRef.kind, object.roleRef.name, object.metadata.namespace)).toBeDefined();
     }

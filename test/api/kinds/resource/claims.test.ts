@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
 import { resourceClaim } from "../../../../api/kinds/resource/resourceclaim/index.js";
 import { resourceClaimTemplate } from "../../../../api/kinds/resource/resourceclaimtemplate/index.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
@@ -17,7 +18,7 @@ const claim = (devices: object, more: object = {}): Fixture => {
     spec: { devices },
     ...more,
   };
-  resourceClaim.defaults?.(object);
+  resourceClaim.defaults?.(object, DEFAULT_RELEASE);
   return object;
 };
 const gpu = { name: "r", exactly: { deviceClassName: "gpu" } };
@@ -145,14 +146,14 @@ describe("ResourceClaim spec", () => {
     ],
   ];
   it.each(table)("%s", (_, devices, errors) => {
-    expect(text(resourceClaim.validate?.(claim(devices)))).toEqual(errors);
+    expect(text(resourceClaim.validate?.(claim(devices), DEFAULT_RELEASE))).toEqual(errors);
   });
 
   it("is immutable, with Go field names in the error", () => {
     const old = claim({ requests: [gpu] });
-    expect(text(resourceClaim.validateUpdate?.(structuredClone(old), old))).toEqual([]);
+    expect(text(resourceClaim.validateUpdate?.(structuredClone(old), old, DEFAULT_RELEASE))).toEqual([]);
     const next = claim({ requests: [], config: [{ opaque: { driver: "d", parameters: { k: "<" } } }] });
-    expect(text(resourceClaim.validateUpdate?.(next, old))).toEqual([
+    expect(text(resourceClaim.validateUpdate?.(next, old, DEFAULT_RELEASE))).toEqual([
       'spec: Invalid value: {"Devices":{"Requests":[],"Constraints":null,"Config":[{"Requests":null,"Opaque":{"Driver":"d","Parameters":{"k":"\\u003c"}}}]}}: field is immutable',
     ]);
   });
@@ -166,7 +167,7 @@ describe("ResourceClaimTemplate", () => {
 
   it("allows only labels and annotations in spec.metadata", () => {
     const object = template({ labels: { a: "b" }, name: "x", uid: "u", finalizers: ["x"] }, { requests: [{}] });
-    expect(text(resourceClaimTemplate.validate?.(object)).slice(0, 3)).toEqual([
+    expect(text(resourceClaimTemplate.validate?.(object, DEFAULT_RELEASE)).slice(0, 3)).toEqual([
       "spec.metadata.name: Forbidden: cannot be set",
       "spec.metadata.uID: Forbidden: cannot be set",
       "spec.metadata.finalizers: Forbidden: cannot be set",
@@ -175,10 +176,12 @@ describe("ResourceClaimTemplate", () => {
 
   it("has an immutable spec", () => {
     const old = template({}, {});
-    expect(text(resourceClaimTemplate.validateUpdate?.(template({ labels: { a: "b" } }, {}), old))).toEqual([
+    expect(
+      text(resourceClaimTemplate.validateUpdate?.(template({ labels: { a: "b" } }, {}), old, DEFAULT_RELEASE)),
+    ).toEqual([
       'spec: Invalid value: {"labels":{"a":"b"},"Spec":{"Devices":{"Requests":null,"Constraints":null,"Config":null}}}: field is immutable',
     ]);
-    expect(resourceClaimTemplate.validateUpdate?.(template({}, {}), old)).toEqual([]);
+    expect(resourceClaimTemplate.validateUpdate?.(template({}, {}), old, DEFAULT_RELEASE)).toEqual([]);
   });
 });
 
@@ -196,7 +199,7 @@ describe("ResourceClaim status", () => {
 
   it("is cleared on create", () => {
     const object = withStatus({ allocation });
-    resourceClaim.prepareForCreate?.(object, { now: 0, user: "u" });
+    resourceClaim.prepareForCreate?.(object, { release: DEFAULT_RELEASE, now: 0, user: "u" });
     expect(object.status).toEqual({});
   });
 
@@ -301,7 +304,7 @@ describe("ResourceClaim status", () => {
     ["allows deallocation", withStatus({}), withStatus({ allocation }), []],
   ];
   it.each(table)("%s", (_, next, old, errors) => {
-    expect(text(status.validateUpdate(next, old))).toEqual(errors);
+    expect(text(status.validateUpdate(next, old, DEFAULT_RELEASE))).toEqual(errors);
   });
 
   it("ignores spec and metadata changes, and drops the status of deallocated devices", () => {
@@ -311,7 +314,7 @@ describe("ResourceClaim status", () => {
     );
     const next = withStatus({ devices: old.status.devices }, { labels: { a: "c" } });
     next.spec = {};
-    status.prepareForUpdate(next, old, { now: 0, user: "u" });
+    status.prepareForUpdate(next, old, { release: DEFAULT_RELEASE, now: 0, user: "u" });
     expect(next.spec).toEqual(old.spec);
     expect(next.metadata.labels).toEqual({ a: "b" });
     expect(next.status).toEqual({});

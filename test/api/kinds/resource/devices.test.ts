@@ -1,4 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { DEFAULT_RELEASE } from "../../../../api/kinds/releases/index.js";
+import { dropDisabledFields } from "../../../../api/kinds/releases/rules.js";
 import { deviceClass } from "../../../../api/kinds/resource/deviceclass/index.js";
 import { resourceSlice } from "../../../../api/kinds/resource/resourceslice/index.js";
 import type { FieldError } from "../../../../api/machinery/field.js";
@@ -6,7 +8,7 @@ import type { Fixture } from "../../../support/fixture.js";
 
 const text = (errors: readonly FieldError[] | undefined): string[] =>
   (errors ?? []).map((e) => `${e.field}: ${e.message}`);
-const ctx = { now: Date.parse("2024-05-01T00:00:00.500Z"), user: "u" };
+const ctx = { release: DEFAULT_RELEASE, now: Date.parse("2024-05-01T00:00:00.500Z"), user: "u" };
 const ONE_OF = "exactly one of `nodeName`, `nodeSelector`, `allNodes`, `perDeviceNodeSelection` is required";
 
 const slice = (spec: object): Fixture => ({
@@ -129,7 +131,7 @@ describe("ResourceSlice", () => {
     ],
   ];
   it.each(table)("%s", (_, object, errors) => {
-    expect(text(resourceSlice.validate?.(object))).toEqual(errors);
+    expect(text(resourceSlice.validate?.(object, DEFAULT_RELEASE))).toEqual(errors);
   });
 
   const policies: readonly [what: string, policy: object, errors: readonly string[]][] = [
@@ -182,15 +184,15 @@ describe("ResourceSlice", () => {
   ];
   it.each(policies)("%s in a requestPolicy", (_, requestPolicy, errors) => {
     const object = device({ allowMultipleAllocations: true, capacity: { m: { value: "10", requestPolicy } } });
-    expect(text(resourceSlice.validate?.(object))).toEqual(
+    expect(text(resourceSlice.validate?.(object, DEFAULT_RELEASE))).toEqual(
       errors.map((e) => `spec.devices[0].capacity[m].requestPolicy${e}`),
     );
   });
 
   it("requires allowMultipleAllocations for a requestPolicy", () => {
-    expect(text(resourceSlice.validate?.(device({ capacity: { m: { value: "10", requestPolicy: {} } } })))).toEqual([
-      "spec.devices[0].capacity[m].requestPolicy: Forbidden: allowMultipleAllocations must be true",
-    ]);
+    expect(
+      text(resourceSlice.validate?.(device({ capacity: { m: { value: "10", requestPolicy: {} } } }), DEFAULT_RELEASE)),
+    ).toEqual(["spec.devices[0].capacity[m].requestPolicy: Forbidden: allowMultipleAllocations must be true"]);
   });
 
   it("rejects changes to driver, pool name and nodeName", () => {
@@ -200,7 +202,7 @@ describe("ResourceSlice", () => {
       allNodes: undefined,
       pool: { name: "q", generation: 1, resourceSliceCount: 1 },
     });
-    expect(text(resourceSlice.validateUpdate?.(next, slice({})))).toEqual([
+    expect(text(resourceSlice.validateUpdate?.(next, slice({}), DEFAULT_RELEASE))).toEqual([
       'spec.pool.name: Invalid value: "q": field is immutable',
       'spec.driver: Invalid value: "e.example.com": field is immutable',
       'spec.nodeName: Invalid value: "n": field is immutable',
@@ -216,6 +218,7 @@ describe("ResourceSlice", () => {
       ],
       nodeAllocatableResourceMappings: { cpu: {} },
     });
+    dropDisabledFields(DEFAULT_RELEASE, resourceSlice, object);
     resourceSlice.prepareForCreate?.(object, ctx);
     expect(object.spec.devices[0]).toEqual({
       name: "d1",
@@ -247,7 +250,7 @@ describe("DeviceClass", () => {
       ['spec.extendedResourceName: Invalid value: "kubernetes.io/gpu": must be a valid extended resource name'],
     ],
   ])("validates the extendedResourceName %s", (extendedResourceName, errors) => {
-    expect(text(deviceClass.validate?.(cls({ extendedResourceName })))).toEqual(errors);
+    expect(text(deviceClass.validate?.(cls({ extendedResourceName }), DEFAULT_RELEASE))).toEqual(errors);
   });
 
   it.each([
@@ -259,14 +262,14 @@ describe("DeviceClass", () => {
     ["device.driver", "must evaluate to bool or the unknown type, not string"],
     ["device.model", "compilation failed: ERROR: <input>:1:7: undefined field 'model'\n | device.model\n | ......^"],
   ])("type-checks the selector %s", (expression, fault) => {
-    expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] })))).toEqual(
+    expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] }), DEFAULT_RELEASE))).toEqual(
       fault ? [`spec.selectors[0].cel.expression: Invalid value: ${JSON.stringify(expression)}: ${fault}`] : [],
     );
   });
 
   it("rejects an expression above 10 KiB", () => {
     const expression = `"${"x".repeat(10 * 1024)}" == 1`;
-    expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] })))).toEqual([
+    expect(text(deviceClass.validate?.(cls({ selectors: [{ cel: { expression } }] }), DEFAULT_RELEASE))).toEqual([
       "spec.selectors[0].cel.expression: Too long: may not be more than 10240 bytes",
     ]);
   });
@@ -274,11 +277,11 @@ describe("DeviceClass", () => {
   it("allows oversized parameters only if they were already stored", () => {
     const large = { config: [{ opaque: { driver: "d", parameters: { a: "x".repeat(10 * 1024) } } }] };
     const found = ["spec.config[0].opaque.parameters: Too long: may not be more than 10240 bytes"];
-    expect(text(deviceClass.validate?.(cls(large)))).toEqual(found);
-    expect(text(deviceClass.validateUpdate?.(cls(large), cls({})))).toEqual(found);
-    expect(text(deviceClass.validateUpdate?.(cls({ ...large, extendedResourceName: "a.b/c" }), cls(large)))).toEqual(
-      [],
-    );
+    expect(text(deviceClass.validate?.(cls(large), DEFAULT_RELEASE))).toEqual(found);
+    expect(text(deviceClass.validateUpdate?.(cls(large), cls({}), DEFAULT_RELEASE))).toEqual(found);
+    expect(
+      text(deviceClass.validateUpdate?.(cls({ ...large, extendedResourceName: "a.b/c" }), cls(large), DEFAULT_RELEASE)),
+    ).toEqual([]);
   });
 
   it("validates the name, but not generateName", () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { NEWEST } from "../../../../api/kinds/releases/index.js";
+import { getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index.js";
 import {
   facts,
   fieldFact,
@@ -19,8 +19,8 @@ const leaves = (type: TypeRef): TypeRef => (type.k === "list" || type.k === "map
 describe("the generated schema", () => {
   const structs = Object.entries(facts().structs);
 
-  it("covers the types of the newest supported release", () => {
-    expect(facts().version).toBe(NEWEST.gitVersion);
+  it("covers the types of the supported releases", () => {
+    expect(facts().version).toBe(getRelease(NEWEST_VERSION).gitVersion);
     expect(structs.length).toBeGreaterThan(600);
     expect(structs.reduce((n, [, s]) => n + s.fields.length, 0)).toBeGreaterThan(2600);
   });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { KINDS } from "../../../../api/kinds/registry.js";
+import { DEFAULT_RELEASE, getRelease, NEWEST_VERSION } from "../../../../api/kinds/releases/index.js";
 import { descriptions } from "../../../../api/kinds/schema/descriptions.js";
 import { facts } from "../../../../api/kinds/schema/index.js";
 import { createOpenApiDocuments } from "../../../../server/http/openapi/documents.js";
@@ -116,7 +117,7 @@ describe("openapi: protobuf", () => {
 });
 
 describe("openapi: descriptions", () => {
-  const text = descriptions();
+  const text = descriptions(DEFAULT_RELEASE);
 
   it("finds definitions, fields and parameters", () => {
     expect(text.definition("io.k8s.api.apps.v1.StatefulSetSpec")).toMatch(/StatefulSet/);
@@ -144,7 +145,7 @@ describe("openapi: descriptions", () => {
     const { structs } = facts();
     const silent = KINDS.flatMap(({ schema: { name: schema } }) =>
       (structs[schema]?.fields ?? [])
-        .filter((field) => !text.field(schema, field.name))
+        .filter((field) => !descriptions(getRelease(NEWEST_VERSION)).field(schema, field.name))
         .map((f) => `${schema} ${f.name}`),
     );
     // upstream has no description for this field either

@@ -1,0 +1,75 @@
+/** Parses and validates `--feature-gates`. */
+import { FEATURE_GATES } from "./feature-gates.js";
+import { getGateState } from "./index.js";
+import type { FeatureGate, GateOverrides, KubernetesVersion } from "./types.js";
+
+/** Settings by gate name, before validation. */
+export type GateSettings = Readonly<Record<string, boolean>>;
+
+/**
+ * The gates for which mockube implements both behaviours. A gate that adds an API or changes the default roles cannot be
+ * listed, because those follow only the version.
+ */
+export const SWITCHABLE_GATES: readonly FeatureGate[] = [
+  "ComponentFlagz",
+  "ComponentStatusz",
+  "DeploymentReplicaSetTerminatingReplicas",
+  "EnvFiles",
+  "HPAConfigurableTolerance",
+  "HostnameOverride",
+  "ImageVolume",
+  "MatchLabelKeysInPodTopologySpreadSelectorMerge",
+  "MaxUnavailableStatefulSet",
+  "MutablePodResourcesForSuspendedJobs",
+  "PodObservedGenerationTracking",
+  "PodTopologyLabelsAdmission",
+  "PreferSameTrafficDistribution",
+  "RelaxedServiceNameValidation",
+  "RestartAllContainersOnContainerExits",
+  "StrictIPCIDRValidation",
+  "WatchList",
+];
+
+const isFeatureGate = (name: string): name is FeatureGate => Object.hasOwn(FEATURE_GATES, name);
+
+/** Parses `A=true,kube:B=false`. Throws if it is malformed. Source: component-base featuregate Set. */
+export function parseGateSettings(text: string): GateSettings {
+  const settings = text.split(",").filter((setting) => setting.trim() !== "");
+  return Object.fromEntries(
+    settings.map((setting) => {
+      const [, name, on] = /^(?:(?:kube)?:)?(\w+)\s*=\s*(?:(1|t|true)|0|f|false)$/i.exec(setting.trim()) ?? [];
+      if (!name) throw new Error(`expected NAME=true or NAME=false, but got ${JSON.stringify(setting.trim())}`);
+      return [name, on !== undefined];
+    }),
+  );
+}
+
+export const formatGateSettings = (settings: GateOverrides): string =>
+  Object.entries(settings)
+    .map(([name, isOn]) => `${name}=${isOn}`)
+    .sort()
+    .join(",");
+
+/** Returns the reason why a gate cannot have a value, or undefined if it can. A gate's default is always accepted. */
+export function validateGate(name: string, isOn: boolean, version: KubernetesVersion): string | undefined {
+  if (name === "AllAlpha" && !isOn) return undefined;
+  if (name === "AllAlpha" || name === "AllBeta") return "mockube switches only individual gates";
+  if (!isFeatureGate(name)) return `Kubernetes ${version} has no such gate`;
+  const state = getGateState(name, version);
+  if (state.endsWith("on") === isOn) return undefined;
+  if (state.startsWith("unknown")) return `Kubernetes ${version} has no such gate`;
+  if (state.startsWith("locked")) return `it is locked to ${!isOn} in Kubernetes ${version}`;
+  return SWITCHABLE_GATES.includes(name)
+    ? undefined
+    : `mockube simulates only ${name}=${!isOn} in Kubernetes ${version}`;
+}
+
+/** Returns the settings of switchable gates. Throws if any setting cannot take effect. */
+export function toGateOverrides(settings: GateSettings, version: KubernetesVersion): GateOverrides {
+  const errors = Object.entries(settings).flatMap(([name, isOn]) => {
+    const reason = validateGate(name, isOn, version);
+    return reason ? [`cannot set feature gate ${name} to ${isOn}: ${reason}`] : [];
+  });
+  if (errors.length > 0) throw new Error(errors.join("; "));
+  return Object.fromEntries(SWITCHABLE_GATES.filter((gate) => gate in settings).map((gate) => [gate, settings[gate]]));
+}

@@ -1,0 +1,26 @@
+import type { Kind } from "../kind.js";
+import { KINDS } from "../registry.js";
+import { compiled } from "../schema/schema.js";
+import { type Release, serves } from "./index.js";
+
+/** Adapts a kind to a release. Returns the kind itself if nothing differs. */
+function adaptKind(base: Kind, release: Release): Kind {
+  const overrides = base.overrides?.(release.features);
+  const kind = overrides ? { ...base, ...overrides } : base;
+  const { group, version, resource, status, scale, views, connect } = kind;
+  const prefix = `${group}/${version}/${resource}/`;
+  if (!release.missingResources.some((name) => name.startsWith(prefix))) return kind;
+  const isServed = (subresource: string): boolean => !release.missingResources.includes(prefix + subresource);
+  return {
+    ...kind,
+    status: isServed("status") ? status : undefined,
+    scale: isServed("scale") ? scale : undefined,
+    views: views?.filter(({ name }) => isServed(name)),
+    connect: connect?.filter(({ name }) => isServed(name)),
+  };
+}
+
+/** Returns the built-in kinds that a release serves, with only the subresources that it has. */
+export const getBuiltInKinds = compiled((release: Release): readonly Kind[] =>
+  KINDS.filter((kind) => serves(release, kind)).map((kind) => adaptKind(kind, release)),
+);

@@ -1,0 +1,41 @@
+/**
+ * Plans a rolling update with the MaxUnavailableStatefulSet feature. Pure. Source:
+ * updateStatefulSetAfterInvariantEstablished in pkg/controller/statefulset.
+ */
+import type { Features } from "../../api/kinds/releases/index.js";
+import type { Pod, StatefulSet } from "../../client/api.js";
+import { type Blocker, type BlockerInput, isMissing, podsToUpdate } from "./blockers.js";
+import { replicasOf } from "./identity.js";
+
+export interface RollingUpdateStep {
+  /** The outdated pods to delete now, in order. */
+  readonly deletions: readonly Pod[];
+  /** What the other outdated pods wait for. */
+  readonly blocker?: Blocker;
+}
+
+/** Resolves `maxUnavailable` to a number of pods. A percentage rounds down, but to at least 1. */
+function resolveMaxUnavailable(set: StatefulSet): number {
+  const value = set.spec.updateStrategy?.rollingUpdate?.maxUnavailable ?? 1;
+  return Math.max(
+    typeof value === "number" ? value : Math.floor((Number.parseInt(value, 10) * replicasOf(set)) / 100),
+    1,
+  );
+}
+
+export function planUpdateWithinBudget(input: BlockerInput, features: Features): RollingUpdateStep {
+  const { set, replicas, isUnavailable } = input;
+  const outdated = podsToUpdate(input).reverse();
+  if (outdated.length === 0) return { deletions: [] };
+  const maxUnavailable = resolveMaxUnavailable(set);
+  // Every replica counts, including missing ones and those below the partition.
+  const unavailable = replicasOf(set) - replicas.filter((replica) => !isUnavailable(replica)).length;
+  const budget = Math.max(maxUnavailable - unavailable, 0);
+  // Only a Parallel set gets here with unavailable pods. Replacing them does not reduce its availability.
+  const deletions = features.StatefulSetReplacesUnavailablePods
+    ? [...outdated.filter(isUnavailable), ...outdated.filter((pod) => !isUnavailable(pod)).slice(0, budget)]
+    : outdated.slice(0, budget);
+  if (deletions.length > 0) return { deletions };
+  const by = replicas.filter(isUnavailable).sort((a, b) => Number(isMissing(a)) - Number(isMissing(b)));
+  return { deletions, blocker: { blocks: "budget", pod: outdated[0], by, unavailable, maxUnavailable } };
+}
