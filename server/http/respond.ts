@@ -24,7 +24,7 @@ export interface ResponseOptions {
   includeObject(): IncludeObject;
 }
 
-/** The parameter `includeObject`. Throws a 400 as in metav1 ValidateTableOptions. */
+/** Parses the parameter `includeObject`. Throws a 400 as in metav1 ValidateTableOptions. */
 export function parseIncludeObject(query: URLSearchParams): IncludeObject {
   const value = query.get("includeObject") ?? "";
   if (value === "" || value === "Metadata") return "Metadata";
@@ -42,7 +42,7 @@ interface ResponseBody {
   /** The Status, if the response is one. */
   readonly status?: Status;
   json(): Buffer;
-  /** undefined when there is no protobuf form: then JSON is sent. */
+  /** Encodes the body as protobuf. Returns undefined for types without protobuf support, which are sent as JSON. */
   protobuf(encoder: ProtobufResponseEncoder): Buffer | undefined;
 }
 
@@ -82,8 +82,7 @@ async function send(
 }
 
 /**
- * Sends bytes; compresses them when there are many and the client accepts it. Source: responsewriters
- * deferredResponseWriter.
+ * Sends a body, gzipping it if it is large and the client accepts gzip. Source: responsewriters deferredResponseWriter.
  */
 async function sendBytes(reply: FastifyReply, bytes: Buffer): Promise<void> {
   if (bytes.length <= GZIP_THRESHOLD || !acceptsGzip(reply.request.headers["accept-encoding"])) {
@@ -105,7 +104,7 @@ async function sendList(reply: FastifyReply, list: ListParts): Promise<void> {
       .send(await compressList(list));
 }
 
-/** A value that contains its own apiVersion and kind. */
+/** Wraps an object that has apiVersion and kind as a response body. */
 const valueBody = (value: object): ResponseBody => ({
   status: (value as Status).kind === "Status" ? (value as Status) : undefined,
   json: () => Buffer.from(stringify(value)),

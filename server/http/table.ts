@@ -24,8 +24,8 @@ const definition = (c: TableColumn): object => ({
 });
 
 /**
- * A metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a single
- * object. Source: rest.TableConvertor and handlers.asTable.
+ * Builds a metav1.Table for objects of one kind. `listMeta` is the list's metadata, or `{ resourceVersion }` for a
+ * single object. Source: rest.TableConvertor and handlers.asTable.
  */
 export function toTable(kind: Kind, objects: readonly ApiObject[], listMeta: object, options: TableOptions): object {
   const printer: Printer = kind.printer ?? DEFAULT_PRINTER;

@@ -103,7 +103,9 @@ type RequestWithContext = IncomingMessage & { [SERVER_CONTEXT]?: ServerContext }
 /** The routes can be shared, because they look up the cluster from each request's server. */
 let routes: FastifyInstance | undefined;
 
-/** An API server for connections that other code accepts, and passes with `server.emit("connection", socket)`. */
+/**
+ * Creates an API server for connections that other code accepts, and passes with `server.emit("connection", socket)`.
+ */
 export async function createAttachedServer(
   options: AppOptions,
 ): Promise<{ readonly server: Server; closeStreams(): void }> {

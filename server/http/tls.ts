@@ -15,13 +15,13 @@ export interface TlsOptions {
 
 const peerCertificates = new WeakMap<Socket, readonly X509Certificate[]>();
 
-/** The client's certificate, then the intermediate ones that it sent; undefined without one. */
+/** Returns the client's certificate chain, leaf first, or undefined if it sent none. */
 export const getPeerCertificates = (socket: Socket): readonly X509Certificate[] | undefined =>
   peerCertificates.get(socket);
 
 /**
- * Client certificates are optional. Clients with several certificates choose by the names of the authorities. The
- * certificate is verified with each request, where a refusal can be explained. Source: apiserver
+ * Builds the TLS server options. Client certificates are optional, and the CA names are advertised so that clients can
+ * pick a certificate. Verification happens per request, where a failure can be reported. Source: apiserver
  * pkg/server/secure_serving.go.
  */
 export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
@@ -34,7 +34,7 @@ export const tlsSettings = ({ key, cert, clients }: TlsOptions): object => ({
   ALPNProtocols: ["http/1.1"],
 });
 
-/** Stores the certificates of clients, and sends new clients the changed list of authorities. */
+/** Records each connection's client certificates, and updates the advertised CAs when they change. */
 export function trackClientCertificates(server: Server | TlsServer, options: TlsOptions): void {
   let advertised = options.clients();
   // before the TLS handshake
@@ -53,7 +53,7 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
   });
 }
 
-/** Intermediate certificates that clients sent. A resumed session has only the client's own certificate. */
+/** Caches clients' intermediate certificates, because a resumed TLS session provides only the leaf. */
 class CertificateChainCache {
   readonly #sent = new Map<string, readonly Buffer[]>();
   /** With more clients than this, some resumed sessions are refused. Sessions last for minutes. */

@@ -48,8 +48,8 @@ export function routeUpgrades(server: Server, routing: FastifyInstance["routing"
 }
 
 /**
- * Runs after the responses to earlier requests were sent. Node ensures this order for other requests, but not for
- * these.
+ * Calls `run` once the socket's earlier responses are sent. Node keeps this order for ordinary requests, but not for
+ * upgrades.
  */
 function afterPendingResponses(socket: Socket, run: () => void): void {
   const { _httpMessage: response } = socket as Socket & { readonly _httpMessage?: ServerResponse | null };

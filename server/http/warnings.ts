@@ -12,8 +12,8 @@ const CONTROL = /\p{Cc}/u;
 const LONE_SURROGATE = /[\ud800-\udfff]/u;
 
 /**
- * A warning in the format of RFC 7234, as bytes; undefined for text that a header cannot contain. Source:
- * net.NewWarningHeader.
+ * Formats an RFC 7234 Warning header. Returns undefined if the message has characters that a header cannot contain.
+ * Source: net.NewWarningHeader.
  */
 function formatWarningHeader(text: string): string | undefined {
   if (CONTROL.test(text) || LONE_SURROGATE.test(text)) return undefined;

@@ -21,7 +21,7 @@ export interface PausableOutput extends WatchOutput {
   release(): void;
 }
 
-/** `onEvents` receives the size of each batch. */
+/** Wraps an output so that it can be paused. `onEvents` receives the size of each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
   let held: Buffer[] | undefined;
   let bytes = 0;

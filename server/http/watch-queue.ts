@@ -6,10 +6,10 @@ import { scheduleTask } from "../cooperative-tasks.js";
 import type { WatchItem } from "../pipeline/watch.js";
 import type { WatchOutput } from "./watch-output.js";
 
-/** The maximum that is encoded in one turn; other requests are served between the turns. */
+/** Limits on how much is encoded before yielding to other requests. */
 const CHUNK_BYTES = 64 * 1024;
 const CHUNK_OBJECTS = 1000;
-/** A client with this much unread data gets more only after it has read. */
+/** Sending pauses while a client has more than this many unread bytes. */
 const HIGH_WATER_MARK = 256 * 1024;
 
 /** Tells the client up to which revision it has all events. */

@@ -170,7 +170,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
         line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
     };
   }
-  // an event contains no list: upstream's transformation fails for each event without an error
+  // a watch event cannot be converted to a list, so upstream silently drops every event
   if (accepted.as === "PartialObjectMetadataList") return { item: () => EMPTY_BUFFER, bookmark: () => EMPTY_BUFFER };
   if (accepted.as)
     return {

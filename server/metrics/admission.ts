@@ -10,20 +10,20 @@ const WEBHOOK_BUCKETS = [...BUCKETS, 10, 25];
 /** Users choose the names of webhooks, so the number of series needs a limit. */
 const MAX_SERIES = 2000;
 /**
- * The status code of a refusal, derived from the webhook's response. Sources: webhookerrors.ToStatusErr,
+ * Clamps a webhook's rejection code to 400-600, for use as a metric label. Sources: webhookerrors.ToStatusErr,
  * ObserveWebhook.
  */
 const rejectionCode = (code = 0): number => Math.min(Math.max(code, 400), 600);
 /** The code for a webhook that does not answer. Source: callHook. */
 const CALL_FAILED_CODE = 503;
 
-/** Values by labels. When there are too many, the oldest is removed. */
+/** Metric values by label set. The oldest series is evicted when there are too many. */
 class LabelledValues<T> {
   private readonly all = new Map<string, { readonly labels: MetricLabels; value: T }>();
 
   constructor(private readonly make: () => T) {}
 
-  /** `key` identifies the labels, which are made only once. */
+  /** Gets or creates a series. `labels` is called only for a new key. */
   get(key: string, labels: () => MetricLabels): { value: T } {
     let series = this.all.get(key);
     if (!series) {

@@ -91,7 +91,7 @@ export class ServerMetrics {
     };
   }
 
-  /** The metrics as text for Prometheus. */
+  /** Renders the metrics in the Prometheus text format. */
   text(flows: FlowControl): string {
     const { gitVersion, gitCommit, gitTreeState, buildDate, goVersion, compiler, platform, major, minor } = versionInfo(
       this.kinds.release,

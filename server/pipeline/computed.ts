@@ -22,8 +22,8 @@ function computeEntries(
 }
 
 /**
- * Errors name the object, because upstream has its own code for this kind. Source: pkg/registry/core/componentstatus
- * Get.
+ * Gets one object of a virtual resource. As in upstream's ComponentStatus handler, the 404 uses the singular resource
+ * name. Source: pkg/registry/core/componentstatus Get.
  */
 export function getComputed(services: Services, { kind, namespace, name }: RequestTarget): VerbResponse {
   const entry = computeEntries(kind, { services, namespace, name, selection: EVERYTHING }).find(

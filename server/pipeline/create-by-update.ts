@@ -25,7 +25,7 @@ export function createByUpdate(
   return validateNewObject(services, ctx, attributes, isMutated);
 }
 
-/** A PUT or an apply that creates needs the right to create as well. Source: handlers.withAuthorization. */
+/** Checks the `create` permission for a PUT or apply that creates an object. Source: handlers.withAuthorization. */
 function authorizeCreate(
   { authorizer }: DecisionServices,
   { user, trusted }: RequestContext,

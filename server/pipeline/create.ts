@@ -59,7 +59,7 @@ async function createNamed(
       const isMutated = mutateNewObject(attempt, ctx, attributes);
       prepareNewObject(attempt, ctx, target, object, name);
       const decision = validateNewObject(attempt, ctx, attributes, isMutated);
-      // if admission renamed the object, decide again against the entry under the new key
+      // if admission renamed the object, retry the write against the entry under the new key
       const admittedKey = storageKey(kind, namespace, decision.object.metadata.name ?? "");
       if (admittedKey !== key)
         throw new PendingDecision(async () => {
@@ -73,7 +73,9 @@ async function createNamed(
   return result.entry ? entryResponse(201, kind, result.entry) : objectResponse(201, result.object);
 }
 
-/** An unparsable resourceVersion is ignored. Source: etcd3 store.Create. */
+/**
+ * Throws if a new object has a non-zero resourceVersion. An unparsable value is ignored. Source: etcd3 store.Create.
+ */
 function checkNoResourceVersion({ metadata: { resourceVersion = "" } }: ApiObject): void {
   if (validateResourceVersion(resourceVersion) === undefined && Number(resourceVersion) !== 0)
     throw bareError("resourceVersion should not be set on objects to be created");

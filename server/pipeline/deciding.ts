@@ -7,19 +7,19 @@ import type { Draft, KeyValue, WriteDecision, WriteOutcome } from "../../storage
 import { timeout } from "../errors.js";
 import type { DecisionServices, ExternalCall, Services } from "./types.js";
 
-/** An object that keeps changing could otherwise cause new external calls forever. */
+/** The retry limit. Without it, an object that keeps changing could trigger external calls forever. */
 const MAX_ATTEMPTS = 100;
 
 /**
- * Thrown when a decision must wait for `until`. If that rejects, the request fails with the same error. Only for code
- * that caches its own results, such as the conversion of custom objects; admission uses
- * `DecisionServices.callExternal`. Not an Error, because capturing a stack is expensive.
+ * Thrown to abort a read or write attempt, which is retried once `until` resolves. If `until` rejects, so does the
+ * request. Throw it only from code that caches its results, such as custom object conversion. Admission uses
+ * `DecisionServices.callExternal` instead. It is not an Error, because capturing a stack is expensive.
  */
 export class PendingDecision {
   constructor(readonly until: () => Promise<unknown>) {}
 }
 
-/** Repeats a decision or a read until it no longer throws `PendingDecision`. For `waitExternal`, see `Services`. */
+/** Retries a read or write until it no longer throws `PendingDecision`. For `waitExternal`, see `Services`. */
 export async function retryWhilePending<T>(
   run: () => T | Promise<T>,
   waitExternal?: Services["waitExternal"],

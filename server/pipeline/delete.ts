@@ -108,7 +108,10 @@ export function warnOfPropagation(kind: Kind, ctx: RequestContext, options: Dele
     ctx.warn(kind.deleteWarning);
 }
 
-/** `object` is in its stored form. Source: registry.Store.finalizeDelete. */
+/**
+ * Builds a DELETE response: the deleted object or a Status, depending on the kind. `object` is in the storage version.
+ * Source: registry.Store.finalizeDelete.
+ */
 function deletionResponse(kind: Kind, object: ApiObject, code: VerbResponse["code"]): VerbResponse {
   if (kind.returnDeletedObject) return objectResponse(code, toServedVersion(kind, object));
   const details = {
@@ -161,7 +164,7 @@ function decide(
   return [mark(object), hasFinalizers || grace > 0 ? "marked" : "zero-grace"];
 }
 
-/** `options` are shown to admission in place of the client's. */
+/** Runs admission for a deletion. Plugins see `options` instead of the client's original options. */
 function admit(
   services: DecisionServices,
   ctx: RequestContext,
@@ -248,7 +251,7 @@ function markDeleting(services: DecisionServices, meta: ObjectMeta): void {
 }
 
 /**
- * The finalizers with `orphan` and `foregroundDeletion` set according to the options. Source:
+ * Returns the finalizers with `orphan` and `foregroundDeletion` set according to the options. Source:
  * deletionFinalizersForGarbageCollection.
  */
 export function deletionFinalizers(
@@ -269,7 +272,10 @@ export function deletionFinalizers(
   return same ? meta.finalizers : rest;
 }
 
-/** Explicit options take precedence over existing finalizers. Undefined if there are neither. */
+/**
+ * Whether a deletion policy's finalizer should be set. Explicit options take precedence over existing finalizers.
+ * Returns undefined if there are neither.
+ */
 function shouldSetFinalizer(
   options: DeleteParameters,
   policy: string,

@@ -31,7 +31,7 @@ class ExpiryBlock {
     return keys.map((key, i) => ({ key, revision: revisions[i], due: dues[i] ?? Number.NaN }));
   }
 
-  /** Runs in Node's thread pool. */
+  /** Compresses the block in Node's thread pool. */
   compress(): void {
     const { items } = this;
     const columns = [items.map(({ key }) => key), items.map(({ revision }) => revision), items.map(({ due }) => due)];

@@ -55,7 +55,10 @@ export function startEventExpiry(
   let isDeleting = false;
   let stopped = false;
 
-  /** Events from before the start are read only when it is their turn, because there may be thousands. */
+  /**
+   * Returns an Event's expiry time. For Events that predate startup it is computed lazily, because there may be
+   * thousands.
+   */
   const dueOf = ({ key, due }: ExpiryItem): number => {
     if (!Number.isNaN(due)) return due;
     const entry = services.store.get(key);

@@ -92,7 +92,7 @@ export function list(
   }
 }
 
-/** The only key to read if the field selector requires one name. Source: registry.Store.ListPredicate. */
+/** Returns the only key to read if the field selector requires one name. Source: registry.Store.ListPredicate. */
 function singleKey(kind: Kind, namespace: string, name: string | undefined): string | undefined {
   const isInvalid =
     name === undefined ||
@@ -164,7 +164,10 @@ function finish(
   };
 }
 
-/** The start key of the next page. Tokens from upstream's watch cache have a leading slash; those from etcd do not. */
+/**
+ * Returns the start key of the next page. Tokens from upstream's watch cache have a leading slash; those from etcd do
+ * not.
+ */
 const nextStart = (kind: Kind, prefix: string, { key }: KeyValue): string =>
   `${kind.uncached ? "" : "/"}${key.slice(prefix.length)}\0`;
 

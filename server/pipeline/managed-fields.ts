@@ -10,10 +10,10 @@ import { getFieldRules } from "./strategy.js";
 import type { DecisionServices, ReadServices, RequestContext, RequestTarget } from "./types.js";
 import { convertInDecision } from "./webhook-conversion.js";
 
-/** The manager a request writes as: the `fieldManager` parameter, else the head of the user agent. */
+/** Returns the manager a request writes as: the `fieldManager` parameter, else the head of the user agent. */
 export const getFieldManager = (ctx: RequestContext): string => ctx.fieldManager || defaultManager(ctx.userAgent);
 
-/** `apps/v1, Kind=Deployment`, as Go prints a GroupVersionKind. */
+/** Formats a GroupVersionKind as Go does, such as `apps/v1, Kind=Deployment`. */
 export const printKind = (kind: Kind): string => `${kind.group}/${kind.version}, Kind=${kind.kind}`;
 
 /**

@@ -4,7 +4,9 @@ import { badRequest } from "../errors.js";
 import { copyToEdit } from "./objects.js";
 import type { RequestContext, RequestTarget } from "./types.js";
 
-/** A PUT or an apply that creates keeps a deletionTimestamp that the client sent. */
+/**
+ * The metadata fields that a POST clears. A PUT or apply that creates an object keeps the client's deletionTimestamp.
+ */
 const SYSTEM_FIELDS = [
   "creationTimestamp",
   "uid",
@@ -33,7 +35,7 @@ export function ensureNamespace(object: ApiObject, kind: Kind, namespace: string
   else throw badRequest("the namespace of the provided object does not match the namespace sent on the request");
 }
 
-/** The body's name must be the URL's, and so must its namespace. Source: handlers.checkName. */
+/** Throws unless the object's name and namespace match the URL. Source: handlers.checkName. */
 export function checkName(object: ApiObject, target: RequestTarget): void {
   checkNameOnly(object, target);
   const { namespace } = object.metadata;

@@ -132,7 +132,7 @@ export function toServedEntry(entry: KeyValue, kind: Kind): KeyValue {
   });
 }
 
-/** A custom object in the version in which it was written. */
+/** Reads a custom object in the version in which it was written. */
 export const readWrittenObject = (entry: KeyValue, kind: Kind): ApiObject =>
   (entry.memo ?? parseEntry(entry, storedKind(kind))) as ApiObject;
 
@@ -144,7 +144,7 @@ const findVersion = ({ apiVersion = "" }: ApiObject, kind: Kind): Kind | undefin
   apiVersion === apiVersionOf(kind) ? kind : kind.versions?.find(apiVersion);
 
 /**
- * The version in which a custom object was written. Source: apiextensions-apiserver
+ * Returns the version in which a custom object was written. Source: apiextensions-apiserver
  * pkg/apiserver/conversion/converter.go ConvertToVersion.
  */
 function writtenVersion(object: ApiObject, kind: Kind): Kind {
@@ -216,7 +216,7 @@ export function ensureConverted(entries: readonly KeyValue[], kind: Kind): void 
     throw new PendingDecision(() => forEachConcurrently(missing, (entry) => convertEntry(entry, kind)));
 }
 
-/** An object in its stored version. */
+/** Converts an object to its storage version. */
 export function toStorageVersion(
   kind: Kind,
   object: ApiObject,
@@ -244,8 +244,8 @@ export function toServedVersion(
 }
 
 /**
- * A copy of an object that may be edited. Its managedFields are shared and must not be modified: their decoded form is
- * cached by identity.
+ * Deep-copies an object for editing. Its managedFields stay shared and must not be modified, because their decoded sets
+ * are cached by identity.
  */
 export function copyToEdit<T extends ApiObject>(object: T): T {
   const input = object.metadata as Readonly<Record<string, unknown>>;
@@ -256,7 +256,7 @@ export function copyToEdit<T extends ApiObject>(object: T): T {
   return copy as T;
 }
 
-/** The metadata with the resourceVersion in Go's order, between uid and generation. */
+/** Copies metadata, inserting the resourceVersion between uid and generation to match Go's field order. */
 function withResourceVersion(meta: ObjectMeta, resourceVersion: string): ObjectMeta {
   const { name, generateName, namespace, selfLink: _, uid, resourceVersion: __, ...rest } = meta;
   const out: ObjectMeta = {};
@@ -268,7 +268,7 @@ function withResourceVersion(meta: ObjectMeta, resourceVersion: string): ObjectM
   return Object.assign(out, rest);
 }
 
-/** The stored text of a built-in kind's object. */
+/** Serializes a built-in object for storage, without kind and apiVersion. */
 function serializeForStorage(object: unknown): string {
   const { kind: _, apiVersion: __, ...stored } = object as ApiObject;
   return storedText(stored);
@@ -329,13 +329,11 @@ export function canonicalize(
   return { kind: kind.kind, apiVersion: apiVersionOf(kind), ...rest } as ApiObject;
 }
 
-/**
- * A canonical object without fields that its schema does not know. Objects of built-in kinds never have such fields.
- */
+/** Drops the fields that a custom object's schema does not define. Canonical built-in objects have no such fields. */
 export const pruneUnknownFields = ({ schema }: Kind, object: ApiObject): ApiObject =>
   schema.builtIn ? object : decodeLoosely(schema, object);
 
-/** The members that both objects share, by identity. */
+/** Returns the members that both objects share, by identity. */
 function sharedMembers(object: Unstructured, stored: Unstructured): ReadonlySet<unknown> {
   const common = new Set<unknown>();
   for (const name in stored) {
@@ -377,8 +375,8 @@ export function equalIgnoringEmpty(a: unknown, b: unknown): boolean {
 }
 
 /**
- * The kind in errors about an invalid object: upstream uses the internal type, which has the group of the stored
- * version.
+ * Returns the kind in errors about an invalid object: upstream uses the internal type, which has the group of the
+ * stored version.
  */
 export const invalidKind = (kind: Kind): { readonly group: string; readonly kind: string } => storedKind(kind);
 
@@ -388,7 +386,7 @@ export const resourceName = (kind: Kind): GroupResource => ({ group: kind.group,
 let cachedSecond = Number.NaN;
 let cachedTimestamp = "";
 
-/** `ms` since the epoch in RFC 3339 with whole seconds, as metav1.Time. */
+/** Formats epoch milliseconds as a metav1.Time: RFC 3339 with second precision. */
 export function timestamp(ms: number): string {
   const at = Math.floor(ms / 1000);
   if (at !== cachedSecond) {
@@ -425,7 +423,7 @@ export const entryResponse = <T extends ApiObject>(
   entry: KeyValue,
 ): VerbResponse<T> => new StoredResponse(code, kind, entry);
 
-/** A response that is not stored (dry run, Scale, …). */
+/** Builds a response that is not stored (dry run, Scale, …). */
 export const objectResponse = <T extends ApiObject>(code: VerbResponse["code"], object: T): VerbResponse<T> => ({
   code,
   apiVersion: object.apiVersion ?? "",

@@ -156,7 +156,7 @@ function applyPatch(
   return decoded.object;
 }
 
-/** Upstream decodes the text of the patched document, whose order of keys decides which errors come first. */
+/** Decodes a patched object. On failure, decodes it again in upstream's key order, which determines the first error. */
 function decodeInOrder(decode: (input: ApiObject) => Decoded, value: unknown, text: () => string): Decoded {
   try {
     return decode(value as ApiObject);
@@ -290,7 +290,7 @@ function checkApplied(kind: Pick<Kind, "group" | "version" | "kind">, object: Ap
 
 type TouchedPaths = { [key: string]: TouchedPaths } | undefined;
 
-/** The nested objects that a patch descends into. Upstream's library decodes only those into maps. */
+/** Returns the nested objects that a patch descends into. Upstream's library decodes only those into maps. */
 function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   if (type === "application/merge-patch+json") return patch as TouchedPaths;
   const empty = (): NonNullable<TouchedPaths> => Object.create(null);
@@ -305,7 +305,8 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
 }
 
 /**
- * The patched document as Go prints it: keys are sorted in the touched objects, and keep their stored order elsewhere.
+ * Serializes the patched document as Go does. Keys are sorted in the touched objects, and keep their stored order
+ * elsewhere.
  */
 function patchedText(value: unknown, touched: TouchedPaths): string {
   // upstream's library fully decodes a list that comes from a merge patch

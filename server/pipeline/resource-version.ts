@@ -1,7 +1,7 @@
 import { quote } from "../../api/machinery/field.js";
 import { wholeNumber } from "../../api/machinery/int64.js";
 
-/** Go's error for an invalid resourceVersion, undefined for a valid one. Source: strconv.ParseUint. */
+/** Validates a resourceVersion, and returns Go's error message if it is invalid. Source: strconv.ParseUint. */
 export function validateResourceVersion(text: string): string | undefined {
   if (!/^\d+$/.test(text)) return `strconv.ParseUint: parsing ${quote(text)}: invalid syntax`;
   if (text.length > 19 && wholeNumber(text) > MAX_UINT64)

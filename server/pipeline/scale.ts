@@ -19,7 +19,7 @@ export const SCALE_SCHEMA = scaleKind.schema;
 
 export const SCALE_KIND: Kind = scaleKind;
 
-/** The Scale of an object. Source: the scaleFromX functions of pkg/registry/apps. */
+/** Builds the Scale of an object. Source: the scaleFromX functions of pkg/registry/apps. */
 function toScale(kind: Kind, object: ApiObject): Scale {
   const scale = kind.scale;
   if (!scale) throw badRequest(`${apiVersionOf(kind)} ${kind.kind} has no scale`);
@@ -130,7 +130,8 @@ export async function writeScale(
       object.metadata.resourceVersion =
         scale.metadata.resourceVersion || (kind.schema.builtIn ? undefined : live.metadata.resourceVersion);
       kind.scale?.setReplicas(object, replicas);
-      // the parent of the replicas may be new: upstream adds its defaults when it reads the object from storage
+      // setting the replicas may create their parent field, which upstream defaults when it reads the object from
+      // storage
       if (!kind.schema.builtIn) kind.readBack?.(object);
       object.metadata.managedFields = fromScaleManagedFields(
         live.metadata.managedFields,

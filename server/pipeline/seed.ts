@@ -15,7 +15,7 @@ export function seed<T extends ApiObject>(services: Services, key: string, objec
   );
 }
 
-/** The metadata of a new object. */
+/** Builds the metadata of a new object. */
 export const seedMetadata = (services: Services, name: string, rest: Partial<ObjectMeta> = {}): ObjectMeta => ({
   name,
   uid: services.uid(),
@@ -23,7 +23,7 @@ export const seedMetadata = (services: Services, name: string, rest: Partial<Obj
   ...rest,
 });
 
-/** A managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. */
+/** Builds a managedFields entry. Each of `paths` has spaces between its elements: `f:spec f:type`. */
 export function seedManager(
   services: Services,
   manager: string,

@@ -44,7 +44,7 @@ export function parseSelection(kind: Kind, labelSelector: string, fieldSelector:
   };
 }
 
-/** Throws a 400 for a syntax error. */
+/** Parses a label selector and a field selector. Throws a 400 for a syntax error. */
 export function parseSelectors(labelSelector: string, fieldSelector: string): [Selector, FieldSelector] {
   try {
     return [parseLabelSelector(labelSelector), parseFieldSelector(fieldSelector)];
@@ -54,15 +54,18 @@ export function parseSelectors(labelSelector: string, fieldSelector: string): [S
   }
 }
 
-/** Kinds with their own conversion of field selectors support metadata.namespace only if they are namespaced. */
+/**
+ * Whether a field selector can use this field. Kinds that define selectable fields support metadata.namespace only if
+ * they are namespaced.
+ */
 const isSupported = (kind: Kind, field: string): boolean =>
   field === "metadata.name" ||
   (field === "metadata.namespace" && (kind.namespaced || !kind.selectable)) ||
   Object.hasOwn(kind.selectable ?? {}, field);
 
 /**
- * The error of kinds with their own conversion differs from that of the default one
- * (runtime.DefaultMetaV1FieldSelectorConversion).
+ * Returns the error for an unsupported field. Kinds without selectable fields use the message of
+ * runtime.DefaultMetaV1FieldSelectorConversion.
  */
 const unsupportedText = (kind: Kind, field: string): string =>
   kind.selectable

@@ -36,12 +36,12 @@ export async function loadSizeMeasurer(): Promise<void> {
 }
 
 const varintBytes = (value: number): number => (value < 0x80 ? 1 : 1 + varintBytes(Math.floor(value / 128)));
-/** The length of a field with a length prefix: tag, length, content. */
+/** Returns the length of a field with a length prefix: tag, length, content. */
 const fieldBytes = (content: number): number => 1 + varintBytes(content) + content;
 
 /**
- * The size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source: etcd
- * client/v3/kubernetes OptimisticPut.
+ * Computes the size of the TxnRequest that stores a value if the key still has this revision (0: no such key). Source:
+ * etcd client/v3/kubernetes OptimisticPut.
  */
 function transactionBytes(key: string, valueBytes: number, revision: number): number {
   const keyField = fieldBytes(Buffer.byteLength(key));
@@ -57,7 +57,7 @@ function transactionBytes(key: string, valueBytes: number, revision: number): nu
  */
 const RAFT_BYTES = 18;
 
-/** The error for an object that is too large; undefined when it fits. `json` is the length of its stored text. */
+/** Returns etcd's error if an object is too large. `json` is the length of its stored JSON. */
 function checkObjectSize(
   kind: Kind,
   key: string,

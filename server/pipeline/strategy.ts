@@ -49,7 +49,7 @@ const OUTSIDE_SPEC = new Set(["apiVersion", "kind", "metadata", "status"]);
 const STATUS = [["status"]];
 const SPEC = [["spec"]];
 
-/** The fields that a strategy resets in a write, so that its manager does not own them. */
+/** Returns the fields that a strategy resets in a write, so that its manager does not own them. */
 export function getFieldRules(kind: Kind, subresource: string): FieldRules {
   if (subresource === "") return { resetFields: kind.resetFields ?? (kind.status ? STATUS : undefined) };
   const view = getSubresourceView(kind, subresource);
@@ -132,8 +132,8 @@ function collectCreateErrors(
 }
 
 /**
- * Validation errors of a changed object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which
- * for many kinds validates metadata again.
+ * Validates an updated object. Source: rest.validateCommonFields, then the strategy's ValidateUpdate, which for many
+ * kinds validates metadata again.
  */
 export const validateUpdate = (
   target: Pick<RequestTarget, "kind" | "subresource">,

@@ -23,7 +23,10 @@ function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
   return isEqual;
 }
 
-/** Key order must match too, because it determines the serialized bytes. */
+/**
+ * Shares equal property values, and returns whether the objects are equal. Key order counts, because it determines the
+ * serialized bytes.
+ */
 function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
   const isMutable = !Object.isFrozen(object);
   const keys = Object.keys(object);

@@ -127,8 +127,8 @@ export interface RequestContext {
   /** Marks a bootstrap request. These skip webhooks, which may depend on the server being up. */
   readonly starting?: true;
   /**
-   * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be decided
-   * several times. `level` is the lowest audit level that includes it; default: Metadata.
+   * Adds an annotation to the request's audit event. A repeated key replaces the value, because a write may be retried.
+   * `level` is the lowest audit level that includes it; default: Metadata.
    */
   annotate?(key: string, value: string, level?: "Request"): void;
 }

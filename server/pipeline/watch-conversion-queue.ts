@@ -2,7 +2,7 @@ import { PendingDecision } from "./deciding.js";
 
 /** A watcher with more data than this waiting for conversion is disconnected, and must list again. */
 const MAX_BUFFERED_BYTES = 16 * 1024 * 1024;
-/** After a failure the conversion is repeated, at first soon, then less often. */
+/** The backoff for retrying a failed conversion. */
 const INITIAL_BACKOFF_MS = 200;
 const MAX_BACKOFF_MS = 1000;
 

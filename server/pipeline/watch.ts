@@ -92,7 +92,7 @@ export function watch(
 const eventsSize = (events: readonly StoreEvent[]): number =>
   events.reduce((sum, { entry }) => sum + entry.bytes.length, 0);
 
-/** The initial state of a watch. */
+/** Sends the existing objects as ADDED events. */
 function sendInitialState(kind: Kind, selection: Selection, entries: readonly KeyValue[], sink: WatchSink): void {
   ensureConverted(entries, kind);
   const items = added(kind, selection, entries);
@@ -127,7 +127,7 @@ function deliver(kind: Kind, selection: Selection, events: readonly StoreEvent[]
   if (items.length) sink.items(items);
 }
 
-/** The entries that need to be converted. */
+/** Returns the entries that need to be converted. */
 const entriesToConvert = (events: readonly StoreEvent[], selection: Selection): KeyValue[] =>
   events.flatMap(({ entry, previous }) => (selection.everything || !previous ? [entry] : [entry, previous]));
 

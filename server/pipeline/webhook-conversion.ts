@@ -40,7 +40,7 @@ export async function convertByWebhook(object: ApiObject, to: Kind): Promise<Api
     : { ...converted, metadata: { ...converted.metadata, resourceVersion } };
 }
 
-/** Converts an object within a write decision. Throws PendingDecision until the webhook has responded. */
+/** Converts an object during a write attempt. Throws PendingDecision until the webhook has responded. */
 export function convertInDecision(
   services: Pick<DecisionServices, "callExternal">,
   object: ApiObject,

@@ -20,7 +20,7 @@ interface ProxyFailure {
   readonly rawPacket?: Buffer;
 }
 
-/** The error of a failed connection. */
+/** Formats the error of a failed connection. */
 export function dialError(location: ProxyLocation, { code = "", message }: ProxyFailure): string {
   const port = portOf(location);
   if (port > 65535) return `dial tcp: address ${port}: invalid port`;
@@ -37,7 +37,7 @@ function malformed(line: string): string {
     : `malformed HTTP status code ${quote(code)}`;
 }
 
-/** The error of a connection without a valid response. */
+/** Formats the error of a connection without a valid response. */
 export function responseError({ code = "", message, rawPacket }: ProxyFailure): string {
   if (code.startsWith("HPE_"))
     return `net/http: HTTP/1.x transport connection broken: ${malformed(rawPacket?.toString("latin1").split(/\r?\n/)[0] ?? "")}`;

@@ -17,7 +17,7 @@ export const canonicalHeaderName = (name: string): string =>
  * "%".
  */
 const ILLEGAL = /[^A-Za-z0-9!#$&'*+.^_`|~-]/g;
-/** A key of the user's extra data as part of a header's name. */
+/** Percent-encodes a key of the user's extra data for use in a header name. */
 export const escapedKey = (key: string): string =>
   Buffer.from(key)
     .toString("latin1")
@@ -59,7 +59,7 @@ export function removeHopByHop(headers: ProxyHeaders): void {
 /** Headers that only the API server may see: authentication and impersonation remove the ones that they have read. */
 const AUTH_HEADERS = /^(?:Authorization|X-Remote-(?:User|Uid|Group|Extra-.*)|Impersonate-(?:User|Uid|Group|Extra-.*))$/;
 
-/** The headers of a request without those that only the API server may see. */
+/** Returns the request headers to forward, without authentication and impersonation headers. */
 export function readRequestHeaders({
   rawHeaders,
   headers: { "sec-websocket-protocol": protocols },
@@ -67,7 +67,7 @@ export function readRequestHeaders({
 }: IncomingMessage): ProxyHeaders {
   const headers = parseRawHeaders(rawHeaders);
   for (const name of headers.keys()) if (AUTH_HEADERS.test(name)) headers.delete(name);
-  // authentication has removed a token from it
+  // use the parsed header, from which authentication has removed any bearer token
   if (protocols) headers.set("Sec-Websocket-Protocol", [protocols]);
   const peer = socket.remoteAddress;
   if (peer)
@@ -77,7 +77,7 @@ export function readRequestHeaders({
   return headers;
 }
 
-/** The forwarded headers of a request that is not an upgrade. */
+/** Builds the forwarded headers of a request that is not an upgrade. */
 export function toForwardedHeaders(headers: ProxyHeaders, uri: string): ProxyHeaders {
   const hasTrailers = splitTokens(headers.get("Te")).some((token) => token.toLowerCase() === "trailers");
   removeHopByHop(headers);

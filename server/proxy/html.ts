@@ -67,7 +67,7 @@ interface Span {
   readonly end: number;
 }
 
-/** The value of the attribute whose name ends at `start`; undefined when its quote is never closed. */
+/** Finds the value of the attribute whose name ends at `start`. Returns undefined for an unclosed quote. */
 function valueAt(text: string, start: number): Span | undefined {
   const at = skip(SPACES, text, start);
   const none = { from: start, to: start };
@@ -83,7 +83,7 @@ function valueAt(text: string, start: number): Span | undefined {
   return to === from ? { ...none, end: to } : { from, to, end: to };
 }
 
-/** The tag whose name begins at `start`; undefined when the page ends within it. */
+/** Parses the tag whose name begins at `start`. Returns undefined if the tag is unterminated. */
 function tagAt(text: string, start: number): HtmlTag | undefined {
   const nameEnd = skip(NAME, text, start);
   const attributes: [string, string][] = [];
@@ -123,7 +123,10 @@ const characterOf = (digits: string): string => {
   return code === 0 || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff) ? "\ufffd" : String.fromCodePoint(code);
 };
 
-/** The escaped text, as upstream writes it. Named characters that upstream would decode stay as they are: `&copy;`. */
+/**
+ * Rewrites and escapes an attribute value as upstream does. Unlike upstream, it leaves named entities such as `&copy;`
+ * undecoded.
+ */
 function attributeText(value: string, rewrite: ((url: string) => string) | undefined): string {
   const input = value.replace(/\r\n?/g, "\n");
   let isPlain = true;
@@ -158,7 +161,7 @@ function scriptEnd(text: string, start: number): number {
     const [found, slash] = token;
     if (found === "<!--") {
       if (state === "plain") state = "comment";
-      // its dashes may also be part of the end
+      // rescan the dashes, which may also start the closing `-->`
       SCRIPT_TOKEN.lastIndex -= 2;
     } else if (found === "-->") state = "plain";
     else if (slash === "/") {
@@ -179,7 +182,7 @@ function rawEnd(text: string, name: string, start: number): number {
 const MARKUP = /<[A-Za-z/!?]/g;
 const COMMENT_END = /--!?>/g;
 
-/** The end of text that begins with `<!`, `<?` or `</` and is not a tag. */
+/** Finds the end of text that begins with `<!`, `<?` or `</` and is not a tag. */
 function commentEnd(text: string, start: number): number {
   if (text.startsWith("<!--", start)) {
     const short = /^<!---?>/.exec(text.slice(start, start + 6));

@@ -49,7 +49,7 @@ function isValidPodEndpoint(services: Services, namespace: string, { ip, targetR
   );
 }
 
-/** All items, beginning with a random one. */
+/** Rotates a list by a random offset. */
 function rotateRandomly<T>(all: readonly T[], random: () => number): readonly T[] {
   const first = all.length > 1 ? Math.floor(random() * all.length) : 0;
   return [...all.slice(first), ...all.slice(0, first)];

@@ -22,7 +22,7 @@ export function splitSchemeNamePort(id: string): SchemeNamePort | undefined {
 }
 
 /**
- * The path after `/proxy`, with the request's trailing slash. Source: apiserver pkg/endpoints/handlers
+ * Returns the path after `/proxy`, with the request's trailing slash. Source: apiserver pkg/endpoints/handlers
  * getRequestOptions.
  */
 export function getProxyPath(rest: string, pathname: string): string {

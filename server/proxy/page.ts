@@ -45,7 +45,7 @@ async function rewritten(page: Buffer, encoding: string, origin: ProxyOrigin): P
     : page;
 }
 
-/** The rewritten body of a response for which `canRewrite` is true. */
+/** Rewrites the links in a response body. Check `canRewrite` first. */
 export async function* rewriteBody(body: Readable, encoding: string, origin: ProxyOrigin): AsyncGenerator<Buffer> {
   const chunks: Buffer[] = [];
   let size = 0;

@@ -5,7 +5,7 @@ import type { KeyValue } from "../../storage/store.js";
 /** Bodies with fewer values are cheap enough to handle on the main thread. */
 const MAX_INLINE_VALUES = 4000;
 const MAX_INLINE_BYTES = 512 * 1024;
-/** Stored objects below this size are not counted: most are smaller, and cannot have too many values. */
+/** Stored objects below this size, which is most of them, are assumed to be cheap without counting their values. */
 const COUNT_THRESHOLD = 16 * 1024;
 const WRITES = new Set(["POST", "PUT", "PATCH", "DELETE"]);
 

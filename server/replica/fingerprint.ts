@@ -1,8 +1,8 @@
 import type { KeyValue } from "../../storage/store.js";
 
 /**
- * Identifies the state of a list. Every write has a greater revision than all before it, and every deletion makes the
- * list shorter.
+ * Fingerprints a list by its length and newest revision. Any write raises the revision, and any deletion shortens the
+ * list.
  */
 export function listFingerprint(entries: readonly Pick<KeyValue, "revision">[]): string {
   let newest = 0;

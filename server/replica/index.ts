@@ -93,7 +93,10 @@ export class ReplicaPool implements PipelineReplicas {
     await Promise.all([...this.#threads].map((thread) => thread.end()));
   }
 
-  /** Terminates the thread at the request's deadline, because some requests would run for a very long time. */
+  /**
+   * Sends a request to a replica thread. Terminates the thread at the request's deadline, because some requests would
+   * run for a very long time.
+   */
   async #send(request: ReplicaRequest, query: URLSearchParams): Promise<ReplicaResponse> {
     const { until, timeoutError } = getRequestDeadline(query);
     const thread = await this.#acquire();

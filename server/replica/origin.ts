@@ -34,7 +34,10 @@ const serializeEvent = ({ type, entry }: StoreEvent): SerializedEvent => ({ type
 /** Thrown by a write when the data that it read has changed. */
 const CHANGED = Symbol("changed");
 
-/** `onWatchMessage` gets the events that the thread watches. `stop` ends its watches. */
+/**
+ * Creates the handlers for one replica's calls. `onWatchMessage` gets the events that the thread watches. `stop` ends
+ * its watches.
+ */
 export function createOrigin(
   { services, webhooks, tokens, admission }: OriginOptions,
   onWatchMessage: (message: WatchMessage) => void,

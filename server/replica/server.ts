@@ -97,7 +97,7 @@ function recorder(auditMessages: AuditMessage[], auditLevel: AuditLevel): Reques
     ended: ignore,
     annotate: (...args) => void auditMessages.push({ type: "annotate", args }),
     logRequestObject(metadata, text) {
-      // other metadata may be long
+      // send only the identifying fields, because the remaining metadata can be large
       const { namespace, name, uid, resourceVersion } = metadata ?? {};
       auditMessages.push({
         type: "logRequestObject",

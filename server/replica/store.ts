@@ -63,7 +63,7 @@ export class RemoteStore implements Store {
     return { entries, revision: this.revision, remaining: 0 };
   }
 
-  /** Unchanged entries are reused with their parsed objects. */
+  /** Caches a list, reusing unchanged entries so that they need not be parsed again. */
   #keepList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
     const known = new Map(before.map((entry) => [entry.key, entry]));
     const entries = sent.map((serialized) => {
@@ -135,7 +135,7 @@ function cachePut<T>(all: Map<string, T>, key: string, value: T): T {
   return value;
 }
 
-/** Records what a decision reads. */
+/** Records the keys and prefixes that a write attempt reads. */
 class RecordingView implements StoreView {
   readonly #keys = new Map<string, number>();
   readonly #prefixes = new Map<string, string>();

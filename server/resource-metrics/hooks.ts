@@ -23,7 +23,7 @@ const GROUP = "metrics.k8s.io";
 const byName = (a: ObjectMeta, b: ObjectMeta): number => order(a.namespace, b.namespace) || order(a.name, b.name);
 const order = (a = "", b = ""): number => (a < b ? -1 : a > b ? 1 : 0);
 
-/** The objects that a request selects. Throws when a named one does not exist. */
+/** Returns the objects that a request selects. Throws when a named one does not exist. */
 function selectObjects<T extends ApiObject>(
   kind: Kind<T>,
   { services, namespace, name, selection }: ComputedQuery,

@@ -64,7 +64,7 @@ const measured = (
   window: formatDuration(Math.max(at - since, MIN_WINDOW_MS)),
 });
 
-/** The start times of running containers, by name. */
+/** Returns the start times of running containers, by name. */
 function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> {
   const all: ContainerStatus[] = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])];
   return new Map(
@@ -72,7 +72,7 @@ function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> 
   );
 }
 
-/** The PodMetrics of a pod. Undefined if no container runs, or if any has only just started. */
+/** Computes the PodMetrics of a pod. Undefined if no container runs, or if any has only just started. */
 export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
   const { every } = source;
   const at = lastScrapeTime(every, now);

@@ -42,7 +42,7 @@ export class Channels {
     });
   }
 
-  /** The data that the client sends on a channel. It ends when the client disconnects. */
+  /** Returns a stream of a channel's incoming data, which ends when the client disconnects. */
   reader(channel: number): Readable {
     const resume = (): void => this.backpressure.resumeFor(stream);
     const stream: Readable = new Readable({ highWaterMark: HIGH_WATER_MARK, read: resume });
@@ -97,7 +97,7 @@ export class Channels {
   }
 }
 
-/** Returns an empty buffer for invalid base64. */
+/** Decodes a base64 message's payload, or returns an empty buffer if it is invalid. */
 function decodeBase64(message: Buffer): Buffer {
   const text = message.toString("latin1", 1);
   return Buffer.from(BASE64.test(text) ? text : "", "base64");

@@ -24,7 +24,7 @@ const WAITING: Readonly<Record<string, string>> = {
   ImagePullBackOff: "trying and failing to pull image",
 };
 
-/** Why a container has no log; undefined when it has one. Source: pkg/kubelet validateContainerLogStatus. */
+/** Returns an error message if a container's log is unavailable. Source: pkg/kubelet validateContainerLogStatus. */
 export function validateContainerLogStatus(pod: Pod, container: string, previous: boolean): string | undefined {
   const what = `container ${JSON.stringify(container)} in pod ${JSON.stringify(pod.metadata?.name)}`;
   const status = statusOf(pod.status ?? {}, container);

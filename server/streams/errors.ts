@@ -4,7 +4,7 @@ import { publicMessage } from "../../api/machinery/engine-errors.js";
 import { ApiError, badRequest, customError, internalError } from "../errors.js";
 import type { StreamCall } from "./call.js";
 
-/** The error for a refused log. Source: generic/rest GenericHttpResponseChecker. */
+/** Builds the error for a refused log. Source: generic/rest GenericHttpResponseChecker. */
 export function toLogError(error: unknown, pod: string): ApiError {
   if (error instanceof ApiError) return error;
   const { status = 500 } = error as { status?: number };
@@ -16,7 +16,7 @@ export function toLogError(error: unknown, pod: string): ApiError {
   });
 }
 
-/** Rejects with the kubelet's own text, which the API server passes on unchanged when the request was an upgrade. */
+/** Sends a kubelet's plain-text error, which the API server passes through unchanged for upgrade requests. */
 export function sendKubeletError({ reply }: StreamCall, code: number, text: string): void {
   reply.code(code).header("content-type", "text/plain; charset=utf-8").send(text);
 }

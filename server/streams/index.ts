@@ -6,8 +6,8 @@ import { sendLog } from "./log.js";
 import { portForward } from "./portforward.js";
 
 /**
- * These subresources need the verb create, even for the GET of a WebSocket. Source: pkg/registry/core/pod/rest
- * ensureAuthorizedForVerb (AuthorizePodWebsocketUpgradeCreatePermission).
+ * Requires the `create` verb for exec, attach and portforward, even on a WebSocket GET. Source:
+ * pkg/registry/core/pod/rest ensureAuthorizedForVerb (AuthorizePodWebsocketUpgradeCreatePermission).
  */
 function authorizeCreate({ services, user, namespace, name, request }: PodCall, subresource: string): void {
   if (request.method === "POST") return;

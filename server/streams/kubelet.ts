@@ -58,7 +58,10 @@ function parseStreamOptions(query: URLSearchParams) {
   return { stdin, stdout, stderr: stderr && !tty, tty };
 }
 
-/** The error in the ports of a URL. Source: cri-streaming portforward NewV4Options. */
+/**
+ * Validates the `port` query parameters, and returns the error message, if any. Source: cri-streaming portforward
+ * NewV4Options.
+ */
 function validatePorts(ports: readonly string[]): string | undefined {
   if (ports.length === 0) return 'query parameter "port" is required';
   for (const text of ports) {
@@ -77,7 +80,7 @@ const FORM = /^application\/x-www-form-urlencoded\b/i;
 /** Form bodies above this size are ignored. Source: net/http parsePostForm. */
 const MAX_FORM_BYTES = 10 * 1024 * 1024;
 
-/** A parameter from the body or the URL. Source: net/http FormValue. */
+/** Reads a parameter from the body or the URL. Source: net/http FormValue. */
 async function formValue(request: IncomingMessage, query: URLSearchParams, name: string): Promise<string> {
   const chunks: Buffer[] = [];
   let size = 0;

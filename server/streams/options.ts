@@ -18,7 +18,7 @@ function parseTimeParameter(query: URLSearchParams, name: string): string | unde
   }
 }
 
-/** Validated PodLogOptions from the URL. Source: ValidatePodLogOptions. */
+/** Parses and validates PodLogOptions from the URL. Source: ValidatePodLogOptions. */
 export function logOptions(query: URLSearchParams, pod: string): PodLogOptions {
   const options: PodLogOptions = {
     container: query.get("container") ?? "",
@@ -70,7 +70,7 @@ export const execOptions = (query: URLSearchParams): ExecParameters => ({
   command: query.getAll("command"),
 });
 
-/** The `ports` of PodPortForwardOptions. Source: metav1.Convert_Slice_string_To_Slice_int32. */
+/** Parses the `ports` of PodPortForwardOptions. Source: metav1.Convert_Slice_string_To_Slice_int32. */
 export function parsePorts(query: URLSearchParams): number[] {
   return query.getAll("ports").flatMap((text) =>
     text.split(",").map((port) => {

@@ -7,8 +7,8 @@
 export type CommandOutcome = { readonly code: number } | { readonly error: string };
 
 /**
- * The versions of the protocol report the end differently. Version 4 sends a Status with the exit code. Version 5 is
- * translated from 4, which wraps its texts once more. Older ones send only the text of a failure.
+ * The remote command protocol version, which determines how the result is reported. Version 4 sends a Status with the
+ * exit code, version 5 wraps version 4's messages again, and older versions send only a failure message.
  */
 export type StreamVersion = 1 | 2 | 3 | 4 | 5;
 

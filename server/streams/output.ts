@@ -1,6 +1,9 @@
 import { Writable } from "node:stream";
 
-/** A stream that keeps what is written to it, up to `maxBytes` bytes. `onOverflow` is called for writes beyond that. */
+/**
+ * Creates a stream that keeps what is written to it, up to `maxBytes` bytes. `onOverflow` is called for writes beyond
+ * that.
+ */
 export function collectOutput(
   maxBytes: number,
   onOverflow?: () => void,

@@ -35,7 +35,10 @@ async function drain(stream: Readable | undefined, clock: WireClock): Promise<vo
   });
 }
 
-/** `failure` prefixes the error if the session cannot start. `terminal` is set only with a TTY. */
+/**
+ * Runs a session, and reports its outcome to the client. `failure` prefixes the error if the session cannot start.
+ * `terminal` is set only with a TTY.
+ */
 export async function run(
   client: StreamClient,
   start: (streams: CommandStreams) => Promise<ContainerSession>,
@@ -61,7 +64,7 @@ export async function run(
   }
   if (isClosed) return;
   const { stdin, stdout, stderr } = client.streams;
-  // a client sends the size of its terminal, and reports an error if it cannot
+  // also wait for the initial terminal size, because the client reports an error if it cannot send it
   await Promise.all([flush(stdout), flush(stderr), terminal ? terminal.first : drain(stdin, clock)]);
   client.finish(outcome);
 }

@@ -12,7 +12,7 @@ const KEEP_ALIVE_MS = 15_000;
 
 const library = loadOnce(() => import("ws"));
 
-/** The client's protocols, best first. */
+/** Returns the client's protocols, best first. */
 export const requestedProtocols = (response: ServerResponse): string[] => {
   const named = response.req.headers["sec-websocket-protocol"]?.trim();
   return named ? named.split(",").map((protocol) => protocol.trim()) : [];

@@ -32,7 +32,7 @@ export const formatUrl = ({ protocol, host, path }: UrlParts): string => `${prot
 /** Characters that Go escapes in a path, byte by byte. */
 const ESCAPED = /[^A-Za-z0-9\-_.~$&+,/:;=@]/g;
 
-/** A path without double slashes, dot segments and trailing slash. */
+/** Normalizes a path, removing double slashes, dot segments and the trailing slash. */
 function cleanPath(path: string): string {
   const bytes = Buffer.from(path).toString("latin1");
   const plain = posix.join(

@@ -106,7 +106,7 @@ class RetryingWebhookRequest {
     this.lastUrl = formatUrl(first);
   }
 
-  /** `serviceAddress` is dialed instead of the first URL's host. */
+  /** Sends the request, with retries. `serviceAddress` is dialed instead of the first URL's host. */
   async send(serviceAddress: ServiceAddress | undefined): Promise<string> {
     for (let retries = 0; ; retries++) {
       const response = await this.follow(serviceAddress);

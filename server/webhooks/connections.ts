@@ -97,7 +97,10 @@ export async function dial(
   });
 }
 
-/** Verifies the certificate itself, to get Go's order of checks and its messages. `done` receives the error, if any. */
+/**
+ * Performs the TLS handshake. The certificate is verified here rather than by Node, to match Go's checks and messages.
+ * `done` receives the error, if any.
+ */
 function handshake(
   to: ConnectionOptions,
   name: string,

@@ -22,7 +22,7 @@ import { parseWebhookResponse } from "./response.js";
 
 const TIMEOUT_SECONDS = 30;
 
-/** The function that converts with a webhook. It rejects with upstream's errors, which have no reason. */
+/** Creates the function that converts with a webhook. It rejects with upstream's errors, which have no reason. */
 export function createWebhookConverter(
   client: WebhookClient,
   { clientConfig, conversionReviewVersions }: WebhookConversion,

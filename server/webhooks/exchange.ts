@@ -47,7 +47,7 @@ export const HEADERS = {
  */
 const MAX_RESPONSE_BYTES = 4.5 * 1024 * 1024;
 
-/** The error for an incomplete or too long response. */
+/** Builds the error for an incomplete or too long response. */
 const readBodyError = (reason: string): WebhookError =>
   new WebhookError(`unexpected error when reading response body. Please retry. Original error: ${reason}`);
 
@@ -146,7 +146,7 @@ const nextTurn = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 
 const isSpace = (byte: number): boolean => byte === 0x20 || (byte >= 0x09 && byte <= 0x0d);
 
-/** The offset of the first byte that is not white space. */
+/** Returns the offset of the first byte that is not white space. */
 function skipWhitespace(bytes: Buffer): number {
   let at = 0;
   while (at < bytes.length && isSpace(bytes[at])) at++;

@@ -21,7 +21,7 @@ interface SocketFailure extends NodeJS.ErrnoException {
   readonly rawPacket?: Buffer;
 }
 
-/** Both ends of a connection, as Go prints them. */
+/** Formats both ends of a connection, as Go prints them. */
 export const formatSocketAddresses = (socket: {
   localAddress?: string;
   localPort?: number;

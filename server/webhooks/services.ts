@@ -32,8 +32,8 @@ export interface ServiceRouting {
 }
 
 /**
- * The program that a user has put behind a service. Throws when the service's annotation is not an address on this
- * machine.
+ * Finds the program that a user has put behind a service. Throws when the service's annotation is not an address on
+ * this machine.
  */
 export function findServiceProgram(
   programs: ServiceRouting["programs"],
@@ -56,7 +56,7 @@ interface ResolvedService {
   readonly annotations: Readonly<Record<string, string>>;
 }
 
-/** Throws errors with upstream's messages. */
+/** Looks up a Service's address. Throws upstream's error if it cannot be routed to. */
 export function resolveService(store: StoreView, namespace: string, name: string, port: number): ResolvedService {
   const entry = store.get(storageKey(service, namespace, name));
   if (!entry) throw new Error(`service ${quote(name)} not found`);

@@ -19,7 +19,7 @@ const TEXTS: Readonly<Record<number, string>> = {
 /** The maximum length of a body in an error. */
 const MAX_TEXT = 2048;
 
-/** The message of a Status, if the body is one about a failure. */
+/** Extracts the message from a failure Status. Returns undefined for any other body. */
 function statusMessage(body: string): string | undefined {
   try {
     const { kind, apiVersion, status, message } = JSON.parse(body) as Record<string, unknown>;

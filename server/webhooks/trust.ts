@@ -24,7 +24,7 @@ export interface ClientIdentity {
   readonly key: string;
 }
 
-/** Go accepts a block only if its first and last line contain nothing else. */
+/** Matches a PEM certificate. As in Go, the BEGIN and END markers must be on lines of their own. */
 const PEM = /^-----BEGIN CERTIFICATE-----\s+[\sA-Za-z0-9+/=]+^-----END CERTIFICATE-----\s*$/gm;
 
 function splitPemCertificates(pem: string): readonly string[] {
@@ -37,14 +37,14 @@ function splitPemCertificates(pem: string): readonly string[] {
 /** The number of cached CA bundles, which exceeds a typical cluster's webhook count. */
 const MAX_CACHED = 200;
 
-/** Parses each bundle once: a context with the machine's authorities takes some milliseconds. */
+/** Caches a TLS context per CA bundle, because loading the system CAs takes several milliseconds. */
 export class TrustCache {
   readonly #cache = new Map<string, WebhookTrust>();
   #next = 0;
 
   constructor(private readonly identity?: () => ClientIdentity | undefined) {}
 
-  /** Throws WebhookConfigError. */
+  /** Returns the trust settings for a CA bundle. Throws WebhookConfigError if it contains no certificates. */
   of(caBundle = "", skipVerify = false): WebhookTrust {
     const cached = this.#cache.get(caBundle);
     if (cached?.skipVerify === skipVerify) return cached;
@@ -67,10 +67,10 @@ export class TrustCache {
   }
 }
 
-/** RFC 3339 with whole seconds. */
+/** Formats a time as RFC 3339 with second precision. */
 const timeText = (time: Date): string => time.toISOString().replace(/\.\d+/, "");
 
-/** Why a webhook's certificate is not valid for `host`. */
+/** Verifies a webhook's certificate for `host`, and returns Go's error message, if any. */
 export function verifyServerCertificate(
   socket: TLSSocket,
   host: string,

@@ -6,8 +6,8 @@ import { lookupObject } from "./lookup.js";
 import type { AdmissionPlugin } from "./types.js";
 
 /**
- * Upstream wraps this around the chain of custom resources. Source: apiextensions-apiserver customresource_handler.go
- * forbidCreateAdmission.
+ * Rejects new custom objects while their CRD is terminating. Upstream does this in a wrapper around the admission
+ * chain. Source: apiextensions-apiserver customresource_handler.go forbidCreateAdmission.
  */
 export const definitionTerminating: AdmissionPlugin = {
   name: "ForbidCreate",

@@ -3,7 +3,7 @@ import { resourceName } from "../objects.js";
 import type { AdmissionAttributes } from "./types.js";
 
 /**
- * The 403 of a plugin. An object without a name appears with its generateName, or as "Unknown". Source:
+ * Builds the 403 of a plugin. An object without a name appears with its generateName, or as "Unknown". Source:
  * admission.NewForbidden, extractResourceName.
  */
 export function admissionForbidden(

@@ -21,7 +21,7 @@ export function lookupObject<T extends ApiObject>(
   return entry && (decodeEntry(entry, kind) as T);
 }
 
-/** All objects of a resource, in key order; of one namespace if given. */
+/** Lists a resource's objects in key order, optionally in one namespace. */
 export function lookupObjects<T extends ApiObject>(
   services: ReadServices,
   { group, version, resource }: TypedResource<T>,

@@ -5,7 +5,7 @@ import { reflectEqual } from "../../../api/kinds/validation/equality.js";
 import { admissionForbidden } from "./errors.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** The kind of an owner, or the error of upstream's RESTMapper. */
+/** Resolves an owner reference's kind, or returns the RESTMapper's error message. */
 function findOwnerKind(kinds: KindCatalogue, { apiVersion, kind }: OwnerReference): Kind | string {
   const [version, group = ""] = apiVersion.split("/").reverse();
   return (
@@ -15,8 +15,8 @@ function findOwnerKind(kinds: KindCatalogue, { apiVersion, kind }: OwnerReferenc
 }
 
 /**
- * An owner reference can get its object deleted, and delay the deletion of the owner, so setting one needs the
- * permissions to do that directly. Off by default. Source: plugin/pkg/admission/gc.
+ * Requires permission to delete an object before changing its owner references, and to update an owner's finalizers
+ * before blocking its deletion. Off by default. Source: plugin/pkg/admission/gc.
  */
 export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
   name: "OwnerReferencesPermissionEnforcement",
@@ -49,7 +49,7 @@ export const ownerReferencesPermissionEnforcement: AdmissionPlugin = {
     );
     if (newlyBlocking.length === 0) return;
     const finalize = { user, verb: "update", subresource: "finalizers" };
-    // such a user may also refer to kinds that are not served yet
+    // a user who may finalize every resource may also refer to kinds that are not served yet
     if (authorizer.authorize({ ...finalize, group: "*", resource: "*", namespace: "", name: "*" }).allowed) return;
     for (const reference of newlyBlocking) {
       const owner = findOwnerKind(kinds, reference);

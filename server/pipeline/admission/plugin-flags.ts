@@ -71,11 +71,14 @@ export const PLUGINS: readonly string[] = [...DEFAULT_ON, ...DEFAULT_OFF];
 const isKnown = (name: string): boolean => PLUGINS.includes(name);
 /** The plugins of `DEFAULT_OFF` that mockube implements. AlwaysAdmit does nothing upstream either. */
 const IMPLEMENTED = ["AlwaysAdmit", "OwnerReferencesPermissionEnforcement"];
-/** Plugins that can be enabled, but have no effect in mockube. */
+/** Returns the named plugins that mockube accepts but does not implement. */
 export const unimplementedPlugins = (names: readonly string[]): string[] =>
   names.filter((name) => !IMPLEMENTED.includes(name) && DEFAULT_OFF.includes(name));
 
-/** The errors in the flags, with upstream's message. Source: apiserver pkg/server/options/admission.go Validate. */
+/**
+ * Validates the plugin flags, and returns upstream's error messages. Source: apiserver pkg/server/options/admission.go
+ * Validate.
+ */
 export function validatePluginFlags({ enable = [], disable = [] }: AdmissionPluginFlags): string[] {
   const unknown = (flag: string, names: readonly string[]): string[] =>
     names.filter((name) => !isKnown(name)).map((name) => `${flag} plugin ${JSON.stringify(name)} is unknown`);
@@ -105,6 +108,6 @@ const GATES: Readonly<Record<string, Feature>> = {
   MutatingAdmissionPolicy: "MutatingAdmissionPolicy",
 };
 
-/** The plugins that work in a version of Kubernetes. */
+/** Returns the plugins that work in a version of Kubernetes. */
 export const pluginsForRelease = (release: Release, plugins: readonly AdmissionPlugin[]): readonly AdmissionPlugin[] =>
   plugins.filter(({ name }) => !(name in GATES) || release.features[GATES[name]]);

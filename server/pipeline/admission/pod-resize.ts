@@ -24,11 +24,11 @@ const FEATURES: readonly (readonly [name: string, isNeeded: (object: Pod, old: P
   ],
 ];
 
-/** The resources of the init containers that are not sidecars. */
+/** Returns the resources of the init containers that are not sidecars. */
 const initContainerResources = ({ spec }: Pod): unknown[] =>
   (spec.initContainers ?? []).flatMap((c) => (c.restartPolicy === "Always" ? [] : [c.resources ?? {}]));
 
-/** The node of a pod whose spec changes. */
+/** Returns the node of a pod whose spec changes. */
 function getNodeOfChangedPod(object: Pod, old: Pod): string | undefined {
   return object.metadata.generation === old.metadata.generation ? undefined : object.spec.nodeName || undefined;
 }

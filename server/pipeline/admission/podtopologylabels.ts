@@ -8,7 +8,7 @@ import type { AdmissionAttributes, AdmissionPlugin } from "./types.js";
 
 const TOPOLOGY_LABELS = [ZONE, REGION];
 
-/** The labels of a node that its pods carry. */
+/** Returns the labels of a node that its pods carry. */
 function topologyLabels(services: DecisionServices, node: string): Record<string, string> {
   const labels = lookupObject(services, NODES, node)?.metadata.labels ?? {};
   return Object.fromEntries(

@@ -6,7 +6,7 @@ import { lookupObject, lookupObjects } from "./lookup.js";
 import { isWriteOf } from "./request.js";
 import type { AdmissionPlugin } from "./types.js";
 
-/** The global default class. If there are several, the lowest priority wins. */
+/** Returns the global default class. If there are several, the lowest priority wins. */
 const defaultClass = (services: DecisionServices): PriorityClass | undefined =>
   lookupObjects(services, PRIORITY_CLASSES)
     .filter((c) => c.globalDefault)

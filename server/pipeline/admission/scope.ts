@@ -15,7 +15,10 @@ import type { DecisionServices, RequestContext } from "../types.js";
 import { createAdmissionRequest, type VersionedAttributes } from "./webhooks/call.js";
 import type { WebhookRequest } from "./webhooks/matching.js";
 
-/** Skips converting managedFields when possible, because they are the largest part of many objects. */
+/**
+ * Converts an object to a CEL value. Skips converting managedFields when possible, because they are the largest part of
+ * many objects.
+ */
 function objectValue(object: ApiObject | undefined): CelValue {
   if (!object) return null;
   const managers = object.metadata?.managedFields;
@@ -46,7 +49,7 @@ export class RequestValues {
     return this.#old;
   }
 
-  /** `matchedKind` is the version of the resource that a rule matched. */
+  /** Builds the `request` variable. `matchedKind` is the version of the resource that a rule matched. */
   request(matchedKind: Kind): CelValue {
     const cached = this.#requests?.get(matchedKind);
     if (cached !== undefined) return cached;
@@ -81,7 +84,7 @@ export class RequestValues {
   }
 }
 
-/** The variables by name. */
+/** The CEL variables available to admission expressions. */
 class RequestScope {
   variables: CelValue = null;
   constructor(

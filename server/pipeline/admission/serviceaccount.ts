@@ -46,7 +46,7 @@ export const serviceAccount: AdmissionPlugin = {
   },
 };
 
-/** The Secrets of a volume's first source that can have any. Source: podutil.VisitPodSecretNames. */
+/** Returns the Secrets of a volume's first source that can have any. Source: podutil.VisitPodSecretNames. */
 function volumeSecrets(volume: Volume): (string | undefined)[] {
   if (volume.azureFile) return [volume.azureFile.secretName];
   const early = volume.cephfs ?? volume.cinder ?? volume.flexVolume;

@@ -58,8 +58,8 @@ export function patchValue(patch: unknown, prefix: string): unknown {
 const OP_FIELDS = ["op", "path", "from"] as const;
 
 /**
- * Type errors from decoding the patch into the handler's own operation struct, or into json-patch's when validation is
- * off.
+ * Throws the type errors that Go reports when decoding the patch into the handler's own operation struct, or into
+ * json-patch's when validation is off.
  */
 function checkShape(patch: unknown, ignore: boolean): void {
   const prefix = ignore ? "" : "error decoding patch: ";
@@ -305,7 +305,7 @@ function atoi(key: string): number {
   return Math.abs(number) < 2 ** 63 ? number : fail(`strconv.Atoi: parsing ${quote(key)}: value out of range`);
 }
 
-/** The index of an existing element; negative ones count from the end. */
+/** Resolves the index of an existing item. Negative indexes count from the end. */
 function resolveIndex(list: readonly unknown[], key: string): number {
   const input = atoi(key);
   const i = input < 0 ? input + list.length : input;

@@ -24,8 +24,8 @@ export function applyMergePatch<T>(doc: T, patch: unknown, options: PatchDecodin
 }
 
 /**
- * Without validation, upstream's library is the first to parse the patch, and has one error for everything that it
- * cannot parse.
+ * Parses a patch when field validation is off. Upstream's patch library then reports the same error for all invalid
+ * input.
  */
 function readUnchecked(patch: unknown): unknown {
   try {
@@ -52,7 +52,7 @@ function merge(doc: PatchDocument, patch: PatchDocument): PatchDocument {
   return out;
 }
 
-/** A value without null fields in its maps; null items of lists stay. */
+/** Recursively removes null fields from maps. Null list items are kept. */
 export function withoutNulls(v: unknown): unknown {
   if (Array.isArray(v)) return v.map(withoutNulls);
   if (!isObject(v)) return v;

@@ -37,8 +37,8 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
 }
 
 /**
- * The union of two scalar lists, which the caller orders. Like upstream's deduplicateScalars, it replaces a duplicate
- * with the last item. Positions are indexed, because pairwise comparison takes minutes for the longest lists.
+ * Computes the union of two scalar lists, which the caller orders. Like upstream's deduplicateScalars, it replaces a
+ * duplicate with the last item. Positions are indexed, because pairwise comparison takes minutes for the longest lists.
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const all = [...original, ...patch];

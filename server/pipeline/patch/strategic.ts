@@ -257,8 +257,8 @@ function strategyOf(field: FieldFact): string {
 }
 
 /**
- * Patch metadata of one field. Like encoding/json the lookup falls back to a match that ignores case. Source: forked
- * json LookupPatchMetadataForStruct.
+ * Looks up a field's patch metadata. Like encoding/json the lookup falls back to a match that ignores case. Source:
+ * forked json LookupPatchMetadataForStruct.
  */
 function lookup(schema: PatchSchema, key: string): FieldMeta {
   if (schema && schema.k !== "struct" && schema.k !== "special") {

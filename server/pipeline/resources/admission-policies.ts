@@ -13,7 +13,7 @@ import { lookupObject } from "../admission/lookup.js";
 import type { DecisionServices, RequestContext, RequestTarget, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
-/** Returns the error where the user lacks a permission. */
+/** Returns an error message if the user lacks a required permission. */
 type PolicyPermissionCheck<T> = (
   object: T,
   old: T | undefined,
@@ -21,7 +21,7 @@ type PolicyPermissionCheck<T> = (
   services: DecisionServices,
 ) => string | undefined;
 
-/** Permissions are reported only if the object is otherwise valid. */
+/** Creates a validation hook for a permission check. A denial is reported only if the object is otherwise valid. */
 const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>): ResourceHook<T> => ({
   validate(
     object: T,
@@ -39,7 +39,7 @@ const hook = <T extends ApiObject>(path: string, check: PolicyPermissionCheck<T>
   },
 });
 
-/** The resource of a paramKind, or "*" if the kind is unknown. */
+/** Returns the resource of a paramKind, or "*" if the kind is unknown. */
 function resolveParamResource(
   { apiVersion = "", kind = "" }: ParamKind,
   { kinds }: DecisionServices,
@@ -70,7 +70,10 @@ const checkPolicy: PolicyPermissionCheck<PolicyObject> = (object, old, { user },
   return `user ${formatUser(user)} must have "get" permission on all objects of the referenced paramKind (kind=${kind.kind}, apiVersion=${kind.apiVersion})`;
 };
 
-/** Every update of a binding is checked, because upstream compares the pointers in paramRef instead of their values. */
+/**
+ * Creates the permission check for a binding's paramRef. Every update of a binding is checked, because upstream
+ * compares the pointers in paramRef instead of their values.
+ */
 const checkBinding =
   (
     policies: string,

@@ -9,7 +9,7 @@ import { timestamp } from "../objects.js";
 import type { ReadServices, UserInfo } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
-/** authentication.k8s.io UserInfo. */
+/** Converts a user to an authentication.k8s.io UserInfo. */
 const toApiUserInfo = ({ name, uid, groups, extra }: UserInfo) => ({
   username: name,
   ...(uid ? { uid } : {}),

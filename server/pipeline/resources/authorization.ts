@@ -33,7 +33,7 @@ const review = (
   },
 });
 
-/** Errors name no kind, because upstream validates the internal object, which has none. */
+/** Validates a review. Errors name no kind, because upstream validates the internal object, which has none. */
 function validate(object: ApiObject, { kind }: RequestTarget, release: Release): void {
   const errors = collectErrors(() => kind.validate?.(object, release) ?? []);
   if (errors.length) throw invalid({ group: GROUP, kind: "" }, "", errors);
@@ -55,7 +55,10 @@ function attributesFromSpec(
   return { user, verb, group, resource, subresource, name, namespace };
 }
 
-/** Invalid selectors restrict nothing; the response contains their errors. Source: BuildEvaluationError. */
+/**
+ * Describes a review's invalid selectors. They are ignored for authorization, and reported in `evaluationError`.
+ * Source: BuildEvaluationError.
+ */
 function selectorErrors({ fieldSelector, labelSelector }: v1.ResourceAttributes = {}): string {
   const field = validateSelector(fieldSelector, parseFieldSelector, ({ operator, values }) => {
     if (values?.length !== 1 || !["In", "NotIn"].includes(operator)) throw new Error("not supported");

@@ -24,7 +24,7 @@ interface ResourceOptions {
   readonly usage?: UsageSource;
 }
 
-/** The resources that need more than the generic store. */
+/** Returns the resources that need more than the generic store. */
 export const resourceHooks = ({
   ranges = DEFAULT_RANGES,
   controllers = true,

@@ -30,7 +30,10 @@ function isFinalized(object: Namespace): boolean {
   return (object.spec?.finalizers?.length ?? 0) === 0;
 }
 
-/** For namespaces, existing finalizers stay if no option is set, and orphanDependents=false means foreground. */
+/**
+ * Computes a deleted namespace's finalizers. Existing finalizers stay if no option is set, and orphanDependents=false
+ * means foreground.
+ */
 function finalizersOf(current: Namespace, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)
     return deletionFinalizers({}, current.metadata, {

@@ -8,7 +8,7 @@ const MAX_OFFSET = 128;
 const STEP = 32;
 
 /**
- * The number of ports at the start of the range that are reserved for Services that name their port. Source:
+ * Returns the number of ports at the start of the range that are reserved for Services that name their port. Source:
  * calculateRangeOffset.
  */
 export function staticBand([first, last]: PortRange): number {

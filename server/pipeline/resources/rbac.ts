@@ -18,7 +18,7 @@ import { resourceName } from "../objects.js";
 import type { DecisionServices, RequestContext, RequestTarget } from "../types.js";
 import type { ResourceHook } from "./types.js";
 
-/** An aggregated role can get any rules. */
+/** The permissions needed to write an aggregated role, which can acquire any rule. */
 const FULL_AUTHORITY: readonly PolicyRule[] = [
   { verbs: ["*"], apiGroups: ["*"], resources: ["*"] },
   { verbs: ["*"], nonResourceURLs: ["*"] },
@@ -42,7 +42,10 @@ const hook = <T extends ApiObject>(guard: EscalationCheck<T>): ResourceHook<T> =
   },
 });
 
-/** The garbage collector may always change finalizers and owner references. Source: IsOnlyMutatingGCFields. */
+/**
+ * Whether an update changes only finalizers and owner references, which the garbage collector may always do. Source:
+ * IsOnlyMutatingGCFields.
+ */
 function isOnlyMutatingGCFields(object: ApiObject, old: ApiObject): boolean {
   const { ownerReferences, finalizers, managedFields } = old.metadata;
   return semanticEqual(
@@ -117,7 +120,7 @@ function confirmNoEscalation(
   throw forbidden(resourceName(kind), object.metadata.name ?? "", reason);
 }
 
-/** The current rules of the user, and the roles that were not found. */
+/** Returns the current rules of the user, and the roles that were not found. */
 function getUserRules(
   { user }: RequestContext,
   { store }: DecisionServices,

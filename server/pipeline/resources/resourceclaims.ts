@@ -42,7 +42,7 @@ function validateAdminAccess(
   ];
 }
 
-/** The path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
+/** Returns the path of the first request for admin access. As upstream, it omits `exactly` and a template's `spec`. */
 function adminRequest(requests: readonly DeviceRequest[] | null | undefined): string | undefined {
   const at = (requests ?? []).findIndex((request) => request.exactly?.adminAccess === true);
   return at < 0 ? undefined : `spec.devices.requests[${at}].adminAccess`;
@@ -95,7 +95,7 @@ function modifiedDrivers(status: ResourceClaimStatus, old: ResourceClaimStatus):
   return [...drivers].sort();
 }
 
-/** The one node an allocation is bound to by name. */
+/** Returns the one node an allocation is bound to by name. */
 function allocatedNode(allocation: AllocationResult | undefined): string {
   const terms = allocation?.nodeSelector?.nodeSelectorTerms ?? [];
   const [term] = terms;

@@ -24,17 +24,17 @@ export const NOT_READY = "allocator not ready";
 export const notInRange = (ip: string, range: AddressRange): string =>
   `the provided IP (${ip}) is not in the valid range. The range of valid IPs is ${range.cidr}`;
 
-/** An IPv4 address as a number, undefined for other text. */
+/** Parses an IPv4 address into a number, or returns undefined if it is invalid. */
 export function addressNumber(text: string): number | undefined {
   const ip = parseIPSloppy(text);
   return ip?.is4 ? numberOf(ip.bytes) : undefined;
 }
 const numberOf = (bytes: readonly number[]): number => bytes.slice(12).reduce((n, byte) => n * 256 + byte, 0);
 
-/** The address in its canonical text. */
+/** Formats a numeric IPv4 address in dotted notation. */
 const addressText = (n: number): string => [24, 16, 8, 0].map((shift) => Math.floor(n / 2 ** shift) % 256).join(".");
 
-/** The nth address of a network, for the fixed addresses of a cluster's first Services. */
+/** Returns the nth address of a network, for the fixed addresses of a cluster's first Services. */
 export const serviceAddress = (cidr: string, n: number): string =>
   addressText(numberOf(parseCIDRSloppy(cidr)?.network ?? []) + n);
 
@@ -55,10 +55,7 @@ function isReady(object: ServiceCIDR): boolean {
   return ready === undefined || ready.status === "True";
 }
 
-/**
- * The IPv4 networks of these ServiceCIDRs, without duplicates, in order; a network is ready if one of its ServiceCIDRs
- * is.
- */
+/** Returns the distinct IPv4 ranges of these ServiceCIDRs, in order. A range is ready if any of its ServiceCIDRs is. */
 export function addressRanges(serviceCIDRs: readonly ServiceCIDR[]): AddressRange[] {
   const out = new Map<string, AddressRange>();
   for (const object of serviceCIDRs) {
@@ -103,7 +100,7 @@ function pickFreeAddressInRange(
   return undefined;
 }
 
-/** A free address in any ready range, beginning with a random one. Undefined when all are full. */
+/** Picks a free address, trying the ready ranges from a random starting point. Returns undefined if all are full. */
 export function pickFreeAddress(
   ranges: readonly AddressRange[],
   taken: (address: string) => boolean,

@@ -118,7 +118,7 @@ function withTrafficPolicy(current: Service): Service {
 const ownsTrafficPolicy = (fields: ManagedFieldsEntry["fieldsV1"]): boolean =>
   Object.hasOwn(fields?.["f:spec"] ?? {}, "f:internalTrafficPolicy");
 
-/** The addresses a Service holds; none for headless and external ones. */
+/** Returns the addresses a Service holds; none for headless and external ones. */
 function getClusterIPs(service: Service | undefined): readonly string[] {
   const spec: PartialServiceSpec = service?.spec ?? {};
   if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None") return [];
@@ -243,7 +243,10 @@ class ServiceAllocation {
     spec.clusterIPs = [address];
   }
 
-  /** Why the IPAddress object would be invalid: it contains the Service's name, which is not validated yet. */
+  /**
+   * Validates the IPAddress object for an address. It can be invalid because it contains the Service's still
+   * unvalidated name.
+   */
   private validateAddressObject(address: string): string | undefined {
     const object = addressObject(address, this.object);
     const errors =
@@ -295,7 +298,9 @@ class ServiceAllocation {
     return port;
   }
 
-  /** Ports that differ only in protocol share a node port. Source: initNodePorts. */
+  /**
+   * Allocates a new Service's node ports. Ports that differ only in protocol share a node port. Source: initNodePorts.
+   */
   createNodePorts(): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
@@ -351,7 +356,7 @@ class ServiceAllocation {
   }
 }
 
-/** A dry run checks one range only, and not whether the address is taken. */
+/** Checks a requested address for a dry run, which tests only the range and not whether the address is in use. */
 function validateDryRunAddress(requested: string, ranges: readonly AddressRange[]): string | undefined {
   const n = addressNumber(requested);
   const range = ranges.find((candidate) => n !== undefined && rangeContains(candidate, n)) ?? ranges[0];

@@ -101,7 +101,7 @@ export interface ResourceHook<T extends ApiObject = ApiObject> {
 /** The hooks' keys for each kind, cached because each write needs them several times. */
 const hookKeys = new WeakMap<object, string>();
 
-/** The hook of a kind's resource, if it has one. */
+/** Returns the hook of a kind's resource, if it has one. */
 export function getResourceHook(
   { resources }: ReadServices,
   kind: Pick<Kind, "group" | "resource">,

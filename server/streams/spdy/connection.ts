@@ -124,7 +124,7 @@ export class SpdyConnection implements SpdyTransport {
         break;
       }
       case "ping":
-        // the client's pings have odd IDs, its responses even ones
+        // echo only the client's pings, which have odd IDs. Even IDs are replies to the server's pings
         if (frame.id % 2 === 1) this.sendControl(pingFrame(frame.id));
         break;
       case "goaway":
@@ -133,7 +133,7 @@ export class SpdyConnection implements SpdyTransport {
     }
   }
 
-  /** The status with which a stream is reset at once, if it is refused. */
+  /** Returns the RST_STREAM status for a new stream that must be rejected, or undefined to accept it. */
   private resetStatusFor(id: number, headers: SpdyHeaders): number | undefined {
     if (id % 2 === 0 || id <= this.lastStreamId) return RESET.protocolError;
     this.lastStreamId = id;

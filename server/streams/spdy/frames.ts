@@ -97,7 +97,7 @@ export class FrameReader {
         return { type: "goaway", last: body.readUInt32BE(0), status: body.readUInt32BE(4) };
       case 8:
         check(body.length > 4);
-        // all headers are one compressed stream, so these must be read too
+        // decode ignored headers too, because all header blocks share one zlib stream
         this.headers.read(body.subarray(4));
         return { type: "other" };
       case 9:

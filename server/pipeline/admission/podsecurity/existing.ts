@@ -10,7 +10,7 @@ import type { PodSecurityRules } from "./rules.js";
 const MAX_PODS = 3000;
 const MAX_MS = 1000;
 
-/** Warnings about existing pods that a standard forbids. The number of pods and the time for the check are limited. */
+/** Returns warnings for existing pods that violate a standard. The check stops at a pod limit or a time limit. */
 export function evaluatePodsInNamespace(
   rules: PodSecurityRules,
   namespace: string,
@@ -36,7 +36,7 @@ export function evaluatePodsInNamespace(
   const { entries } = services.store.list(`${storagePrefix(pods)}${namespace}/`);
   let total = entries.length;
   const controllers = new Set<string | undefined>();
-  // the other pods of a controller are probably like its first, so they are checked last
+  // a controller's pods are usually alike, so all but its first pod are checked last
   const others: Pod[] = [];
   for (const [i, entry] of entries.entries()) {
     if (i > 0 && !hasBudget(others.length > 0 ? 0.5 : 1)) break;

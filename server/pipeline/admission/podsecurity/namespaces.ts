@@ -50,7 +50,7 @@ function isEnforcementStricter({ enforce: now }: ModeStandards, { enforce: old }
   return now.version !== old.version || isStricter(now.level, old.level);
 }
 
-/** The policy in the labels of an exempt namespace, where it has no effect; undefined when there is none. */
+/** Describes the ineffective policy in an exempt namespace's labels, or returns undefined if there is none. */
 function ignoredPolicy(
   policy: ModeStandards,
   defaults: ModeStandards,

@@ -98,7 +98,7 @@ function isExempt(
   return reason !== undefined;
 }
 
-/** Only changed images and new ephemeral containers make an update significant. */
+/** Whether an update changes images or adds containers, and so must be re-evaluated. */
 function isSignificantPodUpdate(now: PodSpec, old: PodSpec): boolean {
   const imagesDiffer = (containers: readonly Container[] = [], before: readonly Container[] = []): boolean =>
     containers.length !== before.length || containers.some(({ image }, i) => image !== before[i]?.image);

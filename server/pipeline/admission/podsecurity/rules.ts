@@ -13,7 +13,7 @@ export interface PodSecurityRules {
   readonly runtimeClasses: ReadonlySet<string | undefined>;
 }
 
-/** Throws an error for invalid settings, with upstream's message. */
+/** Compiles the plugin's settings. Throws an error for invalid settings, with upstream's message. */
 export function compilePodSecurityRules(settings: PodSecuritySettings): PodSecurityRules {
   const error = validatePodSecuritySettings(settings);
   if (error)

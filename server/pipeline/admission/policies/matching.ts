@@ -22,7 +22,7 @@ const EXEMPT = new Set([
   ),
 ]);
 
-/** Returns undefined for exempt resources. */
+/** Prepares a request for policy matching, or returns undefined if its resource is exempt. */
 export const toPolicyRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
   EXEMPT.has(`${attributes.kind.group}/${attributes.kind.resource}`) ? undefined : toWebhookRequest(attributes);
 
@@ -39,7 +39,9 @@ export function matchConstraints(
   return matchesSelectors(constraints, request, object, services) ? matchedKind : undefined;
 }
 
-/** The Namespace that contains the request's object. Undefined for cluster-scoped objects, including Namespaces. */
+/**
+ * Returns the Namespace that contains the request's object. Undefined for cluster-scoped objects, including Namespaces.
+ */
 export function getRequestNamespace(
   { attributes, subject }: WebhookRequest,
   services: DecisionServices,

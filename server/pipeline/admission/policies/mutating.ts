@@ -75,7 +75,7 @@ class PolicyDispatch {
     if (this.#errors.length > 0) throw policyErrorsToStatus(this.request.attributes, this.#errors);
   }
 
-  /** All invocations are determined before the first policy changes the object. */
+  /** Lists a policy's matching bindings and parameters. This runs before any policy mutates the object. */
   #invocations(policy: MutatingPolicy): Invocation[] {
     const { definition, bindings } = policy;
     const { paramKind } = definition.spec;
@@ -148,7 +148,7 @@ class PolicyDispatch {
     if (!this.reinvocation.isReinvoke) state.saveOutput(attributes);
   }
 
-  /** The request with the changes of earlier policies. */
+  /** Returns the request with the changes of earlier policies. */
   #requestValues({ matchedKind }: Invocation): RequestValues {
     return new RequestValues(
       this.request,

@@ -21,8 +21,8 @@ export function resolveParamKind({ apiVersion = "", kind = "" }: ParamKind, { ki
 }
 
 /**
- * The parameter objects to evaluate a policy with. `[undefined]` means one evaluation without parameters. `namespace`
- * is the request's.
+ * Returns the parameter objects to evaluate a policy with. `[undefined]` means one evaluation without parameters.
+ * `namespace` is the request's.
  */
 export function collectParams(
   kind: Kind | undefined,

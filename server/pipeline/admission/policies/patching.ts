@@ -22,8 +22,8 @@ import { checkType } from "../webhooks/patching.js";
 type Operations = Extract<PolicyPatch, { operations: unknown }>["operations"];
 
 /**
- * The object after the patch, with its defaults. Throws MutationError when the patch cannot be applied, and an ApiError
- * when the result is invalid.
+ * Applies a patch and defaults the result. Throws MutationError when the patch cannot be applied, and an ApiError when
+ * the result is invalid.
  */
 export function applyPolicyPatch(
   patch: PolicyPatch,
@@ -49,7 +49,7 @@ function applyMutation(
 ): ApiObject {
   const { group, version, kind, schema } = type;
   const patchError = (reason: string): MutationError => new MutationError(`error applying patch: ${reason}`);
-  // OpenAPI has no types that are only subresources of another group
+  // subresource-only types, such as Scale, have no OpenAPI schema in their own group
   if (!kinds.findKind(group, version, kind))
     throw patchError(
       `failed to convert patch object to typed object: no corresponding type for ${group}/${version}, Kind=${kind}`,

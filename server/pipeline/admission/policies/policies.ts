@@ -77,7 +77,10 @@ function compilePolicy<S extends PolicySpec, E>(
   return definition;
 }
 
-/** Policies without bindings have no effect. Upstream has no order for policies; here they are sorted by name. */
+/**
+ * Returns a cached getter for the policies that have bindings. They are sorted by name, although upstream defines no
+ * order.
+ */
 export function createPolicySource<S extends PolicySpec, E>(
   store: Store,
   kind: Kind<ApiObject & { spec: S }>,

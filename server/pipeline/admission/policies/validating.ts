@@ -106,9 +106,7 @@ class ValidatingPolicyDispatch {
     });
   }
 
-  /**
-   * A policy or binding with an invalid configuration refuses matching requests, unless its failurePolicy is Ignore.
-   */
+  /** Calls `run`, and turns a configuration error into a denial unless the failurePolicy is Ignore. */
   #catchConfigError({ definition }: ValidatingPolicy, binding: PolicyBinding | undefined, run: () => void): void {
     try {
       run();
@@ -127,7 +125,7 @@ class ValidatingPolicyDispatch {
     );
   }
 
-  /** The request in another version, converted once. */
+  /** Returns the request's CEL values in an API version, caching the conversion. */
   #valuesFor(type: ObjectType): RequestValues {
     const key = `${type.group}/${type.version}`;
     let values = this.#valuesByVersion.get(key);

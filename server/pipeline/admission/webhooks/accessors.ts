@@ -41,7 +41,7 @@ export class WebhookAccessor extends WebhookSelectors {
   }
 }
 
-/** The webhooks in all configurations of a kind. */
+/** Returns a cached getter for the webhooks in all configurations of a kind. */
 export function createWebhookSource(store: Store, kind: Kind<WebhookConfiguration>): () => readonly WebhookAccessor[] {
   return cacheUntilChange(store, [kind], () =>
     store.list(storagePrefix(kind)).entries.flatMap((entry) => {

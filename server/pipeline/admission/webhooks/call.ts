@@ -101,7 +101,10 @@ export function checkDryRun({ name, webhook }: WebhookAccessor, { dryRun }: Requ
     throw badRequest(`admission webhook ${quote(name)} does not support dry run`);
 }
 
-/** `round` is set for mutating webhooks. It keeps a reinvocation from using the first call's cached result. */
+/**
+ * Prepares a webhook call. `round` is set for mutating webhooks. It keeps a reinvocation from using the first call's
+ * cached result.
+ */
 export function callWebhook(
   hook: WebhookAccessor,
   request: AdmissionRequestAttributes,

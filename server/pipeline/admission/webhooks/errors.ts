@@ -1,5 +1,5 @@
 /**
- * The error for the client when a webhook refuses a request. Source: apiserver
+ * Builds the error for the client when a webhook refuses a request. Source: apiserver
  * pkg/admission/plugin/webhook/errors/statuserror.go.
  */
 

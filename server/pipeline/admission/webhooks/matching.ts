@@ -45,7 +45,7 @@ export interface WebhookRequest {
 
 const isNamespaces = ({ kind }: AdmissionAttributes): boolean => kind.resource === "namespaces" && kind.group === "";
 
-/** Returns undefined for resources that are exempt from webhooks. */
+/** Prepares a request for webhook matching, or returns undefined if its resource is exempt. */
 export const toNonExemptRequest = (attributes: AdmissionAttributes): WebhookRequest | undefined =>
   isExempt(attributes.type ?? attributes.kind) ? undefined : toWebhookRequest(attributes);
 
@@ -58,7 +58,7 @@ export function toWebhookRequest(attributes: AdmissionAttributes): WebhookReques
   return { attributes, name, subject: { operation, group, version, resource, subresource, namespace } };
 }
 
-/** The same resource in its other versions and groups. */
+/** Returns the same resource in its other versions and groups. */
 function equivalentResources({ kind, subresource }: AdmissionAttributes, { kinds }: DecisionServices): readonly Kind[] {
   // including versions that are not served
   const versions = kind.versions
@@ -90,7 +90,7 @@ export function matchRules(
   return undefined;
 }
 
-/** Whether a selector matches, or the error where it cannot be evaluated. */
+/** Evaluates a selector. Evaluation errors are returned rather than thrown. */
 function matchSelector(
   selectorOf: () => Selector,
   matches: (selector: Selector) => boolean | ApiError,
@@ -104,7 +104,10 @@ function matchSelector(
   }
 }
 
-/** A Namespace is matched by its own new labels. Source: predicates/namespace. */
+/**
+ * Evaluates the namespaceSelector. A write to a Namespace is matched against its new labels. Source:
+ * predicates/namespace.
+ */
 function matchesNamespaceSelector(
   selectors: WebhookSelectors,
   { attributes, subject }: WebhookRequest,
@@ -139,7 +142,10 @@ const matchesObjectSelector = (
       [object, old].some((item) => item?.metadata !== undefined && selector.matches(item.metadata.labels ?? {})),
   );
 
-/** Whether both selectors match. Throws where one cannot be evaluated and the other one matches. */
+/**
+ * Whether the namespace and object selectors both match. An evaluation error is thrown only if neither selector rules
+ * the request out.
+ */
 export function matchesSelectors(
   selectors: WebhookSelectors,
   webhookRequest: WebhookRequest,

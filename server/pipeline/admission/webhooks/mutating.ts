@@ -145,6 +145,6 @@ class WebhookDispatch {
   }
 }
 
-/** Go decodes an operation into a map, so it writes the keys sorted. */
+/** Sorts a patch operation's keys, as Go does after decoding it into a map. */
 const sortKeys = (operation: object | null): object | null =>
   operation && Object.fromEntries(Object.entries(operation).sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -12,7 +12,7 @@ import { convertInDecision } from "../../webhook-conversion.js";
 import type { AdmissionAttributes, ObjectType } from "../types.js";
 import { isSameType, type VersionedAttributes } from "./call.js";
 
-/** An object in another version of its kind. A failure is an internal error. */
+/** Converts an object to another version of its kind. A failure is an internal error. */
 function convertForWebhook(services: DecisionServices, object: ApiObject, from: Kind, to: Kind): ApiObject {
   if (from.schema.builtIn) return canonicalize(to, convert(object, from, to));
   if (!usesConversionWebhook(from)) return { ...object, apiVersion: apiVersionOf(to) };
@@ -25,11 +25,12 @@ function convertForWebhook(services: DecisionServices, object: ApiObject, from: 
 }
 
 /**
- * The type in which a webhook gets the object. For some subresources it is the same in all versions of the resource.
+ * Returns the type in which a webhook gets the object. For some subresources it is the same in all versions of the
+ * resource.
  */
 export const webhookObjectType = ({ type }: AdmissionAttributes, matchedKind: Kind): ObjectType => type ?? matchedKind;
 
-/** The objects of a request in another type. */
+/** Converts a request's new and old objects to `type`. */
 export function toVersionedAttributes(
   services: DecisionServices,
   { kind, type: requestType = kind, object, old }: AdmissionAttributes,

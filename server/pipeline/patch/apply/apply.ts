@@ -63,7 +63,7 @@ const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 const BEFORE_FIRST_APPLY = "before-first-apply";
 const MAX_ANNOTATIONS = 256 * 1024;
 
-/** A schema.GroupVersionKind as text: `apps/v1, Kind=Deployment`, `/v1, Kind=ConfigMap`. */
+/** Formats a GroupVersionKind, such as `apps/v1, Kind=Deployment` or `/v1, Kind=ConfigMap`. */
 function gvkText(object: { apiVersion?: unknown; kind?: unknown }): string {
   const apiVersion = typeof object.apiVersion === "string" ? object.apiVersion : "";
   const kind = typeof object.kind === "string" ? object.kind : "";
@@ -251,7 +251,7 @@ function equalIgnoringTimestamps(a: readonly object[] | undefined, b: readonly o
 }
 
 /**
- * The fields of the last-applied annotation whose values have not changed; undefined when the annotation is missing or
+ * Returns the fields whose values still match the last-applied annotation, or undefined if the annotation is missing or
  * unusable.
  */
 function ownedByLastApplied(type: MergeType, live: ApiObject, apiVersion: string): FieldSet | undefined {
@@ -286,7 +286,7 @@ function withLastApplied(object: ApiObject, applied: ApiObject): ApiObject {
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-/** JSON as encoding/json writes a map: sorted keys, escaped `<`, `>` and `&`. */
+/** Serializes a value as encoding/json does, with sorted keys and `<`, `>` and `&` escaped. */
 const goJson = (v: unknown): string => stringify(sortedDeep(v));
 
 function printManager(c: Conflict): string {
@@ -297,7 +297,7 @@ function printManager(c: Conflict): string {
   return text;
 }
 
-/** A 409 with one cause for each field. Source: NewConflictError. */
+/** Builds a 409 with one cause for each field. Source: NewConflictError. */
 function conflictError(list: readonly Conflict[]): ApiError {
   const causes = list.map((c) => ({
     reason: "FieldManagerConflict",

@@ -81,7 +81,7 @@ class FieldComparison {
     else if (rhs === undefined) this.insertRemoved();
   }
 
-  /** Returns whether the value counts as a leaf. */
+  /** Compares two values as scalars, lists or maps. Returns whether they were treated as a leaf. */
   private compareAs(type: MergeType, compareAs: ValueForm, lhs: unknown, rhs: unknown, inLeaf: boolean): boolean {
     if (compareAs === "map") {
       const map = type.map as MapType;

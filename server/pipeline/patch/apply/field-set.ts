@@ -60,7 +60,7 @@ export class FieldSetBuilder implements MutableFieldSet {
   }
 }
 
-/** A set of paths that consist of field names: `[["metadata", "name"]]`. */
+/** Builds a set of paths that consist of field names: `[["metadata", "name"]]`. */
 export function setOfFields(paths: readonly (readonly string[])[]): FieldSet {
   const out = new FieldSetBuilder();
   for (const path of paths) out.insert(path.map((name) => `f:${name}`));
@@ -121,7 +121,7 @@ export function union(a: FieldSet, b: FieldSet): FieldSet {
   return members || children ? { members: members ?? a.members, children: children ?? a.children } : a;
 }
 
-/** The union of many sets at once: adding them one by one would copy each several times. */
+/** Computes the union of many sets in one pass, because pairwise unions would copy the data repeatedly. */
 export function unionOf(sets: readonly FieldSet[]): FieldSet {
   if (sets.length <= 2) return union(sets[0] ?? EMPTY, sets[1] ?? EMPTY);
   const members = new Set<string>();
@@ -152,7 +152,7 @@ export function intersection(a: FieldSet, b: FieldSet): FieldSet {
   return members.size || children.size ? { members, children } : EMPTY;
 }
 
-/** The paths in `a` that are not in `b`: removing a path keeps the paths below it. */
+/** Returns the paths in `a` that are not in `b`: removing a path keeps the paths below it. */
 export function difference(a: FieldSet, b: FieldSet): FieldSet {
   return subtract(a, b, false);
 }
@@ -226,8 +226,8 @@ export function iterate(set: FieldSet, visit: (path: string[]) => void, prefix: 
 const RANK: Readonly<Record<string, number>> = { f: 0, k: 1, v: 2, i: 3 };
 
 /**
- * The order of JSON values of different types: numbers, strings, booleans, others. Source: structured-merge-diff
- * value.Compare.
+ * Compares JSON values. Different types sort as numbers, strings, booleans, then everything else. Source:
+ * structured-merge-diff value.Compare.
  */
 function compareValues(a: unknown, b: unknown): number {
   const rank = (v: unknown) =>
@@ -241,11 +241,13 @@ function compareValues(a: unknown, b: unknown): number {
 
 type KeyFields = readonly (readonly [string, unknown])[];
 
-/** Parsed item keys by element. There are few different ones; the limit protects against malicious input. */
+/**
+ * Caches parsed list item keys. Real objects have few distinct keys, and the size limit guards against malicious input.
+ */
 const parsedKeys = new Map<string, KeyFields>();
 const MAX_PARSED = 4096;
 
-/** The fields of a `k:` element, sorted by name. Throws an Error when it is invalid. */
+/** Parses the fields of a `k:` element, sorted by name. Throws an Error when it is invalid. */
 export function keyFields(element: string): KeyFields {
   const cached = parsedKeys.get(element);
   if (cached) return cached;
@@ -304,7 +306,7 @@ export function compareElements(a: string, b: string): number {
 }
 const F = 0x66;
 
-/** Sorts in place; fast for sorted elements, because most are. */
+/** Sorts path elements in place, with a fast path for the common case that they are already sorted. */
 export function sortElements(elements: string[]): string[] {
   if (elements.every((element) => element.charCodeAt(0) === F)) {
     for (let i = 1; i < elements.length; i++) if (elements[i - 1] > elements[i]) return elements.sort();

@@ -70,8 +70,8 @@ export function cachedFieldSet(
 const unionCache = new WeakMap<FieldSet, { readonly taken: FieldSet; readonly all: WeakRef<FieldSet> }>();
 
 /**
- * The union of a manager's fields and newly acquired ones. Similar objects mostly get the same change, and so share the
- * result.
+ * Computes the union of a manager's fields and newly acquired ones. Similar objects mostly get the same change, and so
+ * share the result.
  */
 export function cachedUnion(owned: FieldSet, taken: FieldSet): FieldSet {
   const cached = unionCache.get(owned);

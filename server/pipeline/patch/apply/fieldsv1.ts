@@ -54,8 +54,8 @@ export function decodeFields(fields: FieldsV1 | null | undefined): FieldSet {
 }
 
 /**
- * Undefined for a leaf: an object that is empty or has only the dot. Clears `canonical` if encoding would change the
- * node.
+ * Decodes one FieldsV1 node. Returns undefined for a leaf, which is empty or has only the "." key. Clears `canonical`
+ * if encoding would change the node.
  */
 function decodeNode(node: unknown, state: { canonical: boolean }): FieldSet | undefined {
   if (node === null) {
@@ -176,7 +176,7 @@ function encodeNode(set: FieldSet, self: boolean): FieldsV1 {
   return out;
 }
 
-/** A value as structured merge prints it: strings in quotes, numbers plain. Source: value.ToString. */
+/** Formats a value as structured-merge-diff does, with strings quoted. Source: value.ToString. */
 function printValue(v: unknown): string {
   if (v === null || v === undefined) return "null";
   if (typeof v === "string") return quote(v);
@@ -189,7 +189,7 @@ function printValue(v: unknown): string {
   return goPlain(v);
 }
 
-/** Path elements print as `.spec`, `[name="a"]`, `[="x"]`, `[0]`. */
+/** Formats a path element, such as `.spec`, `[name="a"]`, `[="x"]` or `[0]`. */
 export function printElement(pe: string): string {
   const rest = pe.slice(2);
   switch (pe[0]) {
@@ -206,5 +206,5 @@ export function printElement(pe: string): string {
   }
 }
 
-/** A path prints as `.spec.ports[port=80,protocol="TCP"].name`. */
+/** Formats a path, such as `.spec.ports[port=80,protocol="TCP"].name`. */
 export const printPath = (path: readonly string[]): string => path.map(printElement).join("");

@@ -15,13 +15,13 @@ import {
   withoutViews,
 } from "./types.js";
 
-/** The type of a kind's objects, compiled once. */
+/** Returns the type of a kind's objects, compiled once. */
 export const getMergeType = (schema: KindSchema): MergeType =>
   schema.builtIn ? typeOfStruct(schema.name) : typeOfCustom(schema);
 
 /**
- * Without a schema, types are deduced from the values. Source: managedfields TypeConverter over the definition's
- * OpenAPI v3, kube-openapi schemaconv.
+ * Compiles a custom resource's merge type. Without a schema, types are deduced from the values. Source: managedfields
+ * TypeConverter over the definition's OpenAPI v3, kube-openapi schemaconv.
  */
 const typeOfCustom = compiled(({ structural }: CustomSchema): MergeType => {
   if (!structural) return DEDUCED;
@@ -42,7 +42,7 @@ const withTypeMeta = (map: MapType): MapType => ({
   ]),
 });
 
-/** A node that preserves unknown fields also does so for all nodes below. */
+/** Converts a schema node to a merge type. `x-kubernetes-preserve-unknown-fields` is inherited by descendants. */
 function typeOfNode(node: Structural, inherited: boolean): MergeType {
   const { props } = node;
   const preserve = inherited || props["x-kubernetes-preserve-unknown-fields"] === true;

@@ -66,7 +66,10 @@ export function decodeManaged(entries: readonly ManagedFieldsEntry[] | null | un
   return out;
 }
 
-/** The error in managedFields that a webhook or policy has changed. Source: managedfields.ValidateManagedFields. */
+/**
+ * Validates managedFields after a webhook or policy changed them. Returns the error message, if any. Source:
+ * managedfields.ValidateManagedFields.
+ */
 export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | null | undefined): string | undefined {
   try {
     decodeManaged(entries);

@@ -72,7 +72,7 @@ export const stripMeta = (set: FieldSet): FieldSet => difference(set, STRIPPED);
 
 const resetSets = new WeakMap<object, FieldSet>();
 
-/** The filter of a context; lists of reset fields are compiled once. */
+/** Creates the filter that excludes a write's reset fields from ownership. The compiled field set is cached. */
 export function createFieldFilter(context: WriteContext): FieldFilter {
   const { resetFields } = context;
   let reset: FieldSet | undefined;
@@ -129,7 +129,7 @@ function compareIn(
   return after && compare(before.type, before.object, after.object, isManagedFields);
 }
 
-/** metadata.managedFields itself has no owner. */
+/** Whether a path is metadata.managedFields, which no manager owns. */
 export const isManagedFields = (path: readonly string[]): boolean =>
   path.length === 2 && path[1] === "f:managedFields" && path[0] === "f:metadata";
 
@@ -168,7 +168,7 @@ function startingManagers(context: UpdateContext): ManagedFields {
   return managed.size > 0 ? managed : decodeOrEmpty(stored);
 }
 
-/** The object with these managedFields; the object and its metadata are copied. */
+/** Returns the object with these managedFields, without modifying the original. */
 export function withManagedFields<T extends ApiObject>(object: T, entries: ManagedFieldsEntry[] | undefined): T {
   if (object.metadata && entries === object.metadata.managedFields) return object;
   const { managedFields: _, ...metadata }: ObjectMeta = object.metadata ?? {};

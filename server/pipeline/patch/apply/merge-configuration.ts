@@ -14,7 +14,7 @@ import { formatTypeErrors, validate } from "./walks.js";
 /** A configuration that does not fit the schema, or that would replace more than it contains. */
 export class ApplyConfigurationError extends Error {}
 
-/** The paths of atomic lists, maps and structs, which are replaced as a whole. */
+/** Finds the paths of atomic lists, maps and structs, which are replaced as a whole. */
 function findAtomicPaths(type: MergeType | undefined, value: unknown, path: string): string[] {
   const { list, map } = type ?? {};
   if (Array.isArray(value) && list) {

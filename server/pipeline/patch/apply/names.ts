@@ -8,8 +8,8 @@ import { type FieldError, invalid, isPrintable, tooLong } from "../../../../api/
 const FIELD_MANAGER_MAX_LENGTH = 128;
 
 /**
- * The default manager of a request: the user agent up to the first slash, only printable characters, at most 128 bytes.
- * May be empty.
+ * Derives the default manager name from the user agent's printable characters before the first slash. The result has at
+ * most 128 bytes and may be empty.
  */
 export function defaultManager(userAgent: string): string {
   const plain = /^[ -.0-~]{0,128}(?=\/|$)/.exec(userAgent);
@@ -25,7 +25,7 @@ export function defaultManager(userAgent: string): string {
   return out;
 }
 
-/** Validation errors of the option `fieldManager` (or the field `path`). */
+/** Validates a field manager name, reporting errors at `path`. */
 export function validateFieldManager(name: string, path = "fieldManager"): FieldError[] {
   const out: FieldError[] = [];
   if (Buffer.byteLength(name) > FIELD_MANAGER_MAX_LENGTH) out.push(tooLong(path, FIELD_MANAGER_MAX_LENGTH));

@@ -5,7 +5,7 @@
 import { type FieldSet, FieldSetBuilder, isEmpty, recursiveDifference, union } from "./field-set.js";
 import { DEDUCED, type MapType, type MergeType } from "./types.js";
 
-/** The set for the current type; the same set when nothing changes. */
+/** Adapts a field set to the current type. Returns the same set if nothing changes. */
 export function reconcileFieldSet(type: MergeType, set: FieldSet): FieldSet {
   const atomicPaths: string[][] = [];
   collectNewlyAtomic(type, set, [], false, atomicPaths);

@@ -15,7 +15,10 @@ export type ReplicasPaths = Readonly<Record<string, readonly string[] | null>>;
 
 const pathOf = (names: readonly string[]): string[] => names.map((name) => `f:${name}`);
 
-/** The managers of the replicas, as managers of a Scale. Throws an Error on malformed entries. */
+/**
+ * Builds a Scale's managedFields from the managers of the parent's replicas field. Throws an Error on malformed
+ * entries.
+ */
 export function toScaleManagedFields(
   parent: readonly ManagedFieldsEntry[] | undefined,
   paths: ReplicasPaths,

@@ -64,7 +64,10 @@ const DEDUCED_TYPE: { -readonly [K in keyof MergeType]: MergeType[K] } = {
 DEDUCED_TYPE.list = { atomic: true, keys: [], of: UNTYPED_ATOMIC };
 DEDUCED_TYPE.map = { atomic: false, fields: new Map(), of: DEDUCED_TYPE };
 
-/** Any value; maps are followed key by key, lists are atomic. The type of custom resources without a schema. */
+/**
+ * The type of schemaless values, such as custom resources without a schema. Maps merge key by key, and lists are
+ * atomic.
+ */
 export const DEDUCED: MergeType = DEDUCED_TYPE;
 
 export const STRING: MergeType = { scalar: "string" };
@@ -136,7 +139,7 @@ function fieldType(f: FieldFact): MergeType {
   return refType(type);
 }
 
-/** The kind of a list from its OpenAPI extensions: the list type, otherwise the patch strategy, otherwise atomic. */
+/** Derives a list's merge type from its list type or, failing that, its patch strategy. The default is atomic. */
 function listType(of: TypeRef, f: FieldFact): ListType {
   const item = refType(of);
   if (f.listType === "set") return { atomic: false, keys: [], of: item };
@@ -173,7 +176,8 @@ function isEmptyContainer(v: unknown): boolean {
 }
 
 /**
- * The value of a field in Go's JSON. Source: structured-merge-diff value/structreflect.go, which follows encoding/json.
+ * Returns a function that normalizes a field's value as Go's JSON encoder would. Source: structured-merge-diff
+ * value/structreflect.go, which follows encoding/json.
  */
 function viewOf(f: FieldFact): (v: unknown) => unknown {
   const { type } = f;

@@ -33,7 +33,7 @@ export const allowsSeveralForms = (type: MergeType): boolean =>
 /** Thrown for a list item without a usable key. The message is sent to the client. */
 class ItemError extends Error {}
 
-/** The path element of an item in a keyed list or set. Source: typed/helpers.go listItemToPathElement. */
+/** Returns the path element of an item in a keyed list or set. Source: typed/helpers.go listItemToPathElement. */
 export function itemElement(list: ListType, item: unknown): string {
   if (list.keys.length === 0) {
     if (isObject(item)) throw new ItemError("associative list without keys has an element that's a map type");
@@ -63,7 +63,7 @@ export function itemElement(list: ListType, item: unknown): string {
   return keyElement(fields);
 }
 
-/** The type of a map's key: that of a declared field, or that of free keys. */
+/** Returns the type of a map's key: that of a declared field, or that of free keys. */
 export const fieldType = (map: MapType, name: string): MergeType | undefined => map.fields.get(name)?.type ?? map.of;
 
 const NO_FIELDS: readonly StructField[] = [];

@@ -8,7 +8,7 @@ import { fieldElement, printElement } from "./fieldsv1.js";
 import type { ListType, MapType, MergeScalar, MergeType } from "./types.js";
 import { fieldType, formOrDefault, itemElement, type PatchDocument } from "./values.js";
 
-/** The paths of all fields in a value. The value must be valid. Source: typed/tofieldset.go. */
+/** Computes the paths of all fields in a value. The value must be valid. Source: typed/tofieldset.go. */
 export function toFieldSet(type: MergeType, v: unknown): FieldSet {
   const out = new FieldSetBuilder();
   collect(type, v, [], out);
@@ -151,7 +151,7 @@ function checkItems(
   }
 }
 
-/** The error of a scalar; undefined when it is valid. */
+/** Type-checks a scalar, and returns the error message, if any. */
 export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined {
   if (v === null || v === undefined) return undefined;
   switch (scalar) {
@@ -169,7 +169,7 @@ export function checkScalar(scalar: MergeScalar, v: unknown): string | undefined
 }
 
 /**
- * A value without the items and fields in a set; parts that become empty are null, as upstream. Source:
+ * Returns a value without the paths in `removed`. As upstream, containers that become empty turn into null. Source:
  * typed/remove.go.
  */
 export function removeItems(type: MergeType, v: unknown, removed: FieldSet): unknown {
