@@ -40,7 +40,7 @@ export function createBackendResolver(
   const trusts = new TrustCache(identity);
   return ({ service, caBundle, insecureSkipTLSVerify }, user) => {
     const { namespace = "", name = "", port = 443 } = service ?? {};
-    const trust = trusts.of(caBundle, insecureSkipTLSVerify);
+    const trust = trusts.forBundle(caBundle, insecureSkipTLSVerify);
     const { host } = resolveService(store, namespace, name, port);
     const hostPort = `${host.includes(":") ? `[${host}]` : host}:${port}`;
     return {

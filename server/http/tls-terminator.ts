@@ -53,16 +53,16 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
     `${localPort} ${remoteAddress} ${remotePort}`;
   const serversByAddress = new Map<string, { readonly server: Server }>();
   /** In-process connections are tracked by identity, because simulated addresses can repeat across clusters. */
-  const inner = new WeakMap<Socket, { readonly server: Server }>();
+  const serversBySocket = new WeakMap<Socket, { readonly server: Server }>();
   secure.on("secureConnection", (socket) => {
-    const found = inner.get(socket) ?? serversByAddress.get(addressKey(socket));
-    if (found) found.server.emit(found.server instanceof TlsServer ? "secureConnection" : "connection", socket);
+    const target = serversBySocket.get(socket) ?? serversByAddress.get(addressKey(socket));
+    if (target) target.server.emit(target.server instanceof TlsServer ? "secureConnection" : "connection", socket);
     else socket.destroy();
   });
   secure.on("tlsClientError", handleClientError);
   let cached: { readonly clients: unknown; readonly context: SecureContext } | undefined;
   /** the context is slow to create, so it is cached until the client CAs change */
-  const contextOf = (): SecureContext => {
+  const getSecureContext = (): SecureContext => {
     const clients = options.clients();
     if (cached?.clients !== clients) cached = { clients, context: createSecureContext(tlsSettings(options)) };
     return cached.context;
@@ -71,18 +71,18 @@ export function createTlsTerminator(options: TlsOptions): TlsTerminator {
     accept(socket, server) {
       if (socket.destroyed) return;
       const key = addressKey(socket);
-      const own = { server };
-      serversByAddress.set(key, own);
+      const registration = { server };
+      serversByAddress.set(key, registration);
       // another connection may have the same addresses by now
-      socket.once("close", () => serversByAddress.get(key) === own && serversByAddress.delete(key));
+      socket.once("close", () => serversByAddress.get(key) === registration && serversByAddress.delete(key));
       secure.emit("connection", socket);
     },
     acceptInProcess(connection, server) {
-      const settings = { ...tlsSettings(options), isServer: true, secureContext: contextOf() };
+      const settings = { ...tlsSettings(options), isServer: true, secureContext: getSecureContext() };
       const socket = new TLSSocket(connection as unknown as Socket, settings);
       const { remoteAddress, remotePort } = connection;
       Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
-      inner.set(socket, { server });
+      serversBySocket.set(socket, { server });
       inProcessSockets.add(socket);
       const onHandshakeError = ({ code }: NodeJS.ErrnoException): void => {
         if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);

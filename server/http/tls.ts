@@ -49,7 +49,8 @@ export function trackClientCertificates(server: Server | TlsServer, options: Tls
   // read
   (server as TlsServer).on("secureConnection", (socket: TLSSocket) => {
     const certificate = socket.getPeerX509Certificate();
-    if (certificate) peerCertificates.set(socket, [certificate, ...chains.of(certificate, socket.isSessionReused())]);
+    if (certificate)
+      peerCertificates.set(socket, [certificate, ...chains.getIntermediates(certificate, socket.isSessionReused())]);
   });
 }
 
@@ -59,17 +60,17 @@ class CertificateChainCache {
   /** With more clients than this, some resumed sessions are refused. Sessions last for minutes. */
   static readonly #MAX_ENTRIES = 1000;
 
-  of(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {
+  getIntermediates(certificate: X509Certificate, resumed: boolean): readonly X509Certificate[] {
     const { fingerprint256 } = certificate;
     if (resumed) return (this.#sent.get(fingerprint256) ?? []).map((raw) => new X509Certificate(raw));
-    const others: X509Certificate[] = [];
-    for (let next = certificate.issuerCertificate; next; next = next.issuerCertificate) others.push(next);
+    const intermediates: X509Certificate[] = [];
+    for (let next = certificate.issuerCertificate; next; next = next.issuerCertificate) intermediates.push(next);
     this.#sent.delete(fingerprint256);
-    if (others.length === 0) return others;
-    const raw = others.map((other) => other.raw);
+    if (intermediates.length === 0) return intermediates;
+    const raw = intermediates.map((other) => other.raw);
     this.#sent.set(fingerprint256, raw);
     if (this.#sent.size > CertificateChainCache.#MAX_ENTRIES)
       this.#sent.delete(this.#sent.keys().next().value as string);
-    return others;
+    return intermediates;
   }
 }

@@ -23,7 +23,7 @@ export interface PausableOutput extends WatchOutput {
 
 /** Wraps an output so that it can be paused. `onEvents` receives the size of each batch. */
 export function makePausable(output: WatchOutput, onEvents?: (events: number) => void): PausableOutput {
-  let held: Buffer[] | undefined;
+  let buffered: Buffer[] | undefined;
   let bytes = 0;
   /** Only the last callback is kept, because it covers the earlier batches too. */
   let whenSent: (() => void) | undefined;
@@ -31,25 +31,25 @@ export function makePausable(output: WatchOutput, onEvents?: (events: number) =>
     begin: (mediaType) => output.begin(mediaType),
     send(events, onSent) {
       onEvents?.(events.length);
-      if (!held) return output.send(events, onSent);
+      if (!buffered) return output.send(events, onSent);
       whenSent = onSent;
-      held.push(...events);
+      buffered.push(...events);
       for (const event of events) bytes += event.length;
     },
     get bufferedBytes() {
       return output.bufferedBytes + bytes;
     },
     end() {
-      held = undefined;
+      buffered = undefined;
       output.end();
     },
     onClose: (run) => output.onClose(run),
     hold() {
-      held ??= [];
+      buffered ??= [];
     },
     release() {
-      const events = held;
-      held = undefined;
+      const events = buffered;
+      buffered = undefined;
       bytes = 0;
       if (events?.length) output.send(events, whenSent);
     },

@@ -78,7 +78,7 @@ export class WatchQueue {
   }
 
   #send(): void {
-    const chunk = this.#take();
+    const chunk = this.#encodeNextChunk();
     this.#isPaused = this.#waiting.length > 0;
     if (chunk.length === 0) {
       if (this.#isPaused) this.#resumeLater();
@@ -92,7 +92,7 @@ export class WatchQueue {
   /** Continues in a later turn, so that a fast client does not block other requests. */
   readonly #resumeLater = (): void => scheduleTask(() => this.begin());
 
-  #take(): Buffer[] {
+  #encodeNextChunk(): Buffer[] {
     const chunk: Buffer[] = [];
     let length = 0;
     for (let objects = 0; length < CHUNK_BYTES && objects < CHUNK_OBJECTS; objects++) {

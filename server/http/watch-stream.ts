@@ -67,10 +67,10 @@ export function streamWatch(
     throw notAcceptable(["application/json;stream=watch", "application/vnd.kubernetes.protobuf;stream=watch"]);
   const encoder = createWatchEncoder(request, () => services.now());
   const queue = new WatchQueue(output, encoder);
-  let open = true;
+  let isOpen = true;
 
   const send = (events: Iterable<QueuedWatchEvent | undefined>): void => {
-    if (!open) return;
+    if (!isOpen) return;
     queue.add(events);
     if (queue.bufferedBytes > MAX_BUFFERED_BYTES) stop();
   };
@@ -96,8 +96,8 @@ export function streamWatch(
     ? undefined
     : services.kinds.follow(({ removed }) => removed.includes(kind) && stop());
   function stop(reason?: ApiError): void {
-    if (!open) return;
-    open = false;
+    if (!isOpen) return;
+    isOpen = false;
     queue.end();
     if (reason)
       output.send([protobuf ? protobufEvent(protobuf, "ERROR", reason.status) : jsonEvent("ERROR", reason.status)]);
@@ -122,7 +122,7 @@ export function streamWatch(
       if (wait > 0) timers[1] = clock.setTimeout(tick, wait);
     };
     const tick = (): void => {
-      if (!open) return;
+      if (!isOpen) return;
       // a watch that began at a future version gets no bookmark with an earlier one
       const revision = Math.max(Number(query.resourceVersion || "0"), services.store.revision);
       watcher?.afterDelivery(() => send([{ type: "BOOKMARK", revision, initialEventsEnd: false }]));
@@ -145,7 +145,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   const { kind, accepted, protobuf } = request;
   const apiVersion = apiVersionOf(kind);
   const version = accepted.version ?? "v1";
-  const line = (type: string, object: object): Buffer =>
+  const encodeEvent = (type: string, object: object): Buffer =>
     protobuf ? protobufEvent(protobuf, type, object) : jsonEvent(type, object);
   const bookmarkMeta = (revision: number, end: boolean) => ({
     resourceVersion: String(revision),
@@ -153,30 +153,30 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
   });
   if (accepted.as === "Table") {
     const includeObject = request.includeObject();
-    let first = true;
+    let isFirstEvent = true;
     const table = (object: { metadata: object }, rv: string | undefined) => {
       const value = toTable(
         kind,
         [object],
         { resourceVersion: rv },
-        { now: now(), includeObject, version, withoutColumns: !first },
+        { now: now(), includeObject, version, withoutColumns: !isFirstEvent },
       );
-      first = false;
+      isFirstEvent = false;
       return value;
     };
     return {
-      item: ({ type, entry }) => line(type, table(decodeEntry(entry, kind), String(entry.revision))),
+      item: ({ type, entry }) => encodeEvent(type, table(decodeEntry(entry, kind), String(entry.revision))),
       bookmark: (revision, end) =>
-        line("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
+        encodeEvent("BOOKMARK", table({ metadata: { ...bookmarkMeta(revision, end) } }, String(revision))),
     };
   }
   // a watch event cannot be converted to a list, so upstream silently drops every event
   if (accepted.as === "PartialObjectMetadataList") return { item: () => EMPTY_BUFFER, bookmark: () => EMPTY_BUFFER };
   if (accepted.as)
     return {
-      item: ({ type, entry }) => line(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
+      item: ({ type, entry }) => encodeEvent(type, toPartialObjectMetadata(kind, decodeEntry(entry, kind), version)),
       bookmark: (revision, end) =>
-        line("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
+        encodeEvent("BOOKMARK", toPartialObjectMetadata(kind, { metadata: bookmarkMeta(revision, end) }, version)),
     };
   const encode = (type: string, entry: KeyValue): Buffer =>
     protobuf
@@ -187,10 +187,10 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
           Buffer.from("}\n"),
         ]);
   // watchers share an event's encodings, so the cache key identifies the representation
-  const form = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
+  const cacheKeyPrefix = `${protobuf ? "protobuf " : ""}${kind.storedAs ? `${apiVersion} ` : ""}`;
   return {
     item: ({ type, entry, encoded }) => {
-      const slot = form + type;
+      const slot = cacheKeyPrefix + type;
       const cached = encoded?.get(slot);
       if (cached) return cached;
       const bytes = encode(type, entry);
@@ -200,7 +200,7 @@ function createWatchEncoder(request: WatchStreamRequest, now: () => number): Wat
     // an object without data, but with the fields that Go always writes (`spec: {containers: null}`)
     bookmark(revision, end) {
       const object = canonicalize(kind, { metadata: bookmarkMeta(revision, end) });
-      return line("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
+      return encodeEvent("BOOKMARK", kind.schema.builtIn ? object : withSortedKeys(object));
     },
   };
 }

@@ -104,7 +104,7 @@ export class ServerMetrics {
       go_version: goVersion,
     };
     const results = Object.entries(this.authentication);
-    const own: readonly MetricFamily[] = [
+    const serverFamilies: readonly MetricFamily[] = [
       {
         name: "kubernetes_build_info",
         help: "[ALPHA] A metric with a constant '1' value labeled by major, minor, git version, git commit, git tree state, build date, Go version, and compiler from which Kubernetes was built, and platform on which it is running.",
@@ -137,7 +137,7 @@ export class ServerMetrics {
       },
     ];
     return formatMetrics([
-      ...own,
+      ...serverFamilies,
       ...this.requests.families(),
       ...this.admission.families(),
       ...collectStateMetrics(this.kinds, this.store, flows),

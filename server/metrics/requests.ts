@@ -75,7 +75,7 @@ export class RequestMetrics {
    * unknown resources are not counted.
    */
   track({ request, reply, parsed, query }: ApiRequest, startTime: number): void {
-    const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
+    const series = parsed.type === "resource" ? this.getRequestSeries(request, parsed.path, query) : undefined;
     if (!series) return;
     const { verb } = series.labels;
     const isLongRunning = verb === "WATCH" || verb === "CONNECT";
@@ -93,7 +93,7 @@ export class RequestMetrics {
 
   /** Counts a request that flow control rejected. */
   dropped({ request, parsed, query }: ApiRequest): void {
-    const series = parsed.type === "resource" ? this.seriesOf(request, parsed.path, query) : undefined;
+    const series = parsed.type === "resource" ? this.getRequestSeries(request, parsed.path, query) : undefined;
     if (!series) return;
     series.dropped++;
     series.codes.set(429, (series.codes.get(429) ?? 0) + 1);
@@ -101,7 +101,7 @@ export class RequestMetrics {
 
   /** Counts the events that a watch sends. */
   watching(kind: Kind): (events: number) => void {
-    const resourceSeries = this.seriesFor(kind);
+    const resourceSeries = this.getResourceSeries(kind);
     return (events) => {
       resourceSeries.watchEvents += events;
     };
@@ -123,7 +123,7 @@ export class RequestMetrics {
     if (size !== undefined) sizes?.observe(Number(size));
   }
 
-  private seriesFor(kind: Kind): ResourceSeries {
+  private getResourceSeries(kind: Kind): ResourceSeries {
     const cached = this.byKind.get(kind);
     if (cached) return cached;
     const { group, version, resource } = kind;
@@ -140,11 +140,15 @@ export class RequestMetrics {
     return resourceSeries;
   }
 
-  private seriesOf(request: FastifyRequest, path: ResourcePath, query: URLSearchParams): RequestSeries | undefined {
+  private getRequestSeries(
+    request: FastifyRequest,
+    path: ResourcePath,
+    query: URLSearchParams,
+  ): RequestSeries | undefined {
     const { group, version, resource, subresource, namespace, name } = path;
     const kind = this.kinds.find(group, version, resource);
     if (!kind || !hasSubresource(kind, subresource)) return undefined;
-    const { series } = this.seriesFor(kind);
+    const { series } = this.getResourceSeries(kind);
     const scope = name || request.method === "POST" ? "resource" : namespace ? "namespace" : "cluster";
     const verb = canonicalVerb(request, path, scope, query);
     const dryRun = query.size === 0 ? "" : cleanDryRun(query);
@@ -252,15 +256,15 @@ export class RequestMetrics {
 
 /** A gauge that also tracks its maximum over the last second. */
 class Peak {
-  private now = 0;
+  private current = 0;
   private max = 0;
   private windowStart = 0;
 
   /** Adjusts the gauge. `time` comes from `performance.now()`. */
   add(change: 1 | -1, time: number): void {
     this.rollWindow(time);
-    this.now += change;
-    this.max = Math.max(this.max, this.now);
+    this.current += change;
+    this.max = Math.max(this.max, this.current);
   }
 
   get recentMax(): number {
@@ -271,6 +275,6 @@ class Peak {
   private rollWindow(time: number): void {
     if (time - this.windowStart < 1000) return;
     this.windowStart = time;
-    this.max = this.now;
+    this.max = this.current;
   }
 }

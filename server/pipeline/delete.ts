@@ -68,7 +68,7 @@ export async function remove(
   const deletion: Deletion = { target, options, origin };
   let outcome: DeletionOutcome = "gone";
   const result = await commit(services, ctx, kind, key, (current, attempt) => {
-    const [decision, what] = decide(attempt, ctx, deletion, current);
+    const [decision, what] = planDeletion(attempt, ctx, deletion, current);
     outcome = what;
     return decision;
   });
@@ -123,7 +123,7 @@ function deletionResponse(kind: Kind, object: ApiObject, code: VerbResponse["cod
   return objectResponse(code, { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", details });
 }
 
-function decide(
+function planDeletion(
   services: DecisionServices,
   ctx: RequestContext,
   deletion: Deletion,
@@ -152,8 +152,8 @@ function decide(
   const grace = applyGracePeriod(services, kind, object.metadata, object, options);
   if (grace === "pending") return [{ action: "none", object: current }, "pending"];
   // admission sees the grace period that the kind's strategy chose
-  const decided = grace !== undefined && !current.metadata.deletionTimestamp;
-  admit(services, ctx, deletion, decided ? { ...options, gracePeriodSeconds: grace } : options, current);
+  const hasNewGracePeriod = grace !== undefined && !current.metadata.deletionTimestamp;
+  admit(services, ctx, deletion, hasNewGracePeriod ? { ...options, gracePeriodSeconds: grace } : options, current);
   object.metadata.finalizers = deletionFinalizers(kind, object.metadata, options);
   const hasFinalizers = (object.metadata.finalizers?.length ?? 0) > 0;
   if (grace === undefined) {
@@ -225,12 +225,12 @@ function applyGracePeriod(
     if (!currentGrace) return undefined;
     if (requested === undefined || requested >= currentGrace) return "pending";
     let period = requested;
-    let at = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace) + milliseconds(requested);
-    if (at < services.now()) {
-      at = services.now();
+    let deadline = Date.parse(meta.deletionTimestamp) - milliseconds(currentGrace) + milliseconds(requested);
+    if (deadline < services.now()) {
+      deadline = services.now();
       if (period !== 0) period = 1;
     }
-    meta.deletionTimestamp = timestamp(at);
+    meta.deletionTimestamp = timestamp(deadline);
     meta.deletionGracePeriodSeconds = period;
     return period;
   }

@@ -22,17 +22,17 @@ export async function removeCollection(
   parameters: ListParameters,
 ): Promise<ListPage> {
   warnOfPropagation(kind, ctx, options);
-  const pageOf = (pageParameters: ListParameters): ListPage | Promise<ListPage> =>
+  const listPage = (pageParameters: ListParameters): ListPage | Promise<ListPage> =>
     read(services, kind, (state) => list(state, kind, namespace, pageParameters, selection));
-  const first = await pageOf({ ...parameters, limit: parameters.limit || PAGE_SIZE });
-  await removeAll(services, ctx, kind, first.entries, options);
-  if (parameters.limit > 0) return first;
-  const entries = [...first.entries];
-  for (let page = first; page.continue !== ""; entries.push(...page.entries)) {
-    page = await pageOf({ limit: PAGE_SIZE, continue: page.continue, resourceVersion: "", resourceVersionMatch: "" });
+  const firstPage = await listPage({ ...parameters, limit: parameters.limit || PAGE_SIZE });
+  await removeAll(services, ctx, kind, firstPage.entries, options);
+  if (parameters.limit > 0) return firstPage;
+  const entries = [...firstPage.entries];
+  for (let page = firstPage; page.continue !== ""; entries.push(...page.entries)) {
+    page = await listPage({ limit: PAGE_SIZE, continue: page.continue, resourceVersion: "", resourceVersionMatch: "" });
     await removeAll(services, ctx, kind, page.entries, options);
   }
-  return { ...first, entries };
+  return { ...firstPage, entries };
 }
 
 async function removeAll(

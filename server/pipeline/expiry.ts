@@ -59,19 +59,19 @@ export function startEventExpiry(
    * Returns an Event's expiry time. For Events that predate startup it is computed lazily, because there may be
    * thousands.
    */
-  const dueOf = ({ key, due }: ExpiryItem): number => {
+  const expiryTime = ({ key, due }: ExpiryItem): number => {
     if (!Number.isNaN(due)) return due;
     const entry = services.store.get(key);
     return Math.min(entry ? writtenAt(entry, kind) : startTime, startTime) + ttlMs;
   };
   const isLive = (key: string, revision: number): boolean => services.store.get(key)?.revision === revision;
   const currentQueue = (): ExpiryQueue | undefined => (existing?.length === 0 ? queue : existing);
-  const arm = (): void => {
+  const scheduleExpiry = (): void => {
     if (timer !== undefined || isDeleting || stopped) return;
     const first = currentQueue()?.first;
-    if (first) timer = clock.setTimeout(expire, Math.max(0, dueOf(first) - clock.now()), "periodic");
+    if (first) timer = clock.setTimeout(expire, Math.max(0, expiryTime(first) - clock.now()), "periodic");
   };
-  const failed = (error: unknown): void => {
+  const reportError = (error: unknown): void => {
     if (!stopped) onError?.(error);
   };
   const expire = (): void => {
@@ -83,14 +83,14 @@ export function startEventExpiry(
       event && deletions.length < DELETE_BATCH_SIZE;
       event = currentQueue()?.first
     ) {
-      if (dueOf(event) > clock.now()) break;
+      if (expiryTime(event) > clock.now()) break;
       currentQueue()?.shift();
       if (isLive(event.key, event.revision))
-        deletions.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(failed));
+        deletions.push(deleteIfUnchanged(services, kind, event.key, event.revision).catch(reportError));
     }
     isDeleting = deletions.length === DELETE_BATCH_SIZE;
-    if (isDeleting) Promise.all(deletions).then(expire).catch(failed);
-    else arm();
+    if (isDeleting) Promise.all(deletions).then(expire).catch(reportError);
+    else scheduleExpiry();
   };
 
   const after = services.store.revision;
@@ -98,13 +98,13 @@ export function startEventExpiry(
   const steps = enqueueExisting(services.store, prefix, after, filled);
   const begin = (): void => {
     existing = filled;
-    arm();
+    scheduleExpiry();
   };
   if (services.store.count(prefix) > sortedAtOnce)
     Promise.resolve(sortsAfter)
       .then(() => forEachYielding(steps, () => {}))
       .then(begin)
-      .catch(failed);
+      .catch(reportError);
   else {
     Array.from(steps);
     begin();
@@ -116,7 +116,7 @@ export function startEventExpiry(
       const due = clock.now() + ttlMs;
       for (const { type, key, revision } of events) if (type === "put") queue.add({ key, revision, due });
       if (queue.length > CLEANUP_THRESHOLD + 2 * services.store.count(prefix)) queue.cleanUp(isLive);
-      arm();
+      scheduleExpiry();
     },
   });
   return {

@@ -133,7 +133,7 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
     const result = store.list(prefix, { from: range.from, limit: range.limit || undefined, at: range.at });
     ensureConverted(result.entries, kind);
     const hasMore = range.limit > 0 && result.remaining > 0;
-    const found = finish(kind, prefix, result.entries, result, hasMore);
+    const found = buildPage(kind, prefix, result.entries, result, hasMore);
     return hasMore ? { ...found, remainingItemCount: result.remaining } : found;
   }
   // scan until the page is full; it gets a continue token if any keys remain, even if none of them match
@@ -143,12 +143,13 @@ function listPage(services: Services, kind: Kind, prefix: string, range: ListRan
   for (const [i, entry] of result.entries.entries()) {
     if (!selection.matches(decodeEntry(entry, kind))) continue;
     matching.push(entry);
-    if (matching.length === range.limit) return finish(kind, prefix, matching, result, i + 1 < result.entries.length);
+    if (matching.length === range.limit)
+      return buildPage(kind, prefix, matching, result, i + 1 < result.entries.length);
   }
-  return finish(kind, prefix, matching, result, false);
+  return buildPage(kind, prefix, matching, result, false);
 }
 
-function finish(
+function buildPage(
   kind: Kind,
   prefix: string,
   entries: readonly KeyValue[],

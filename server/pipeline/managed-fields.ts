@@ -57,13 +57,13 @@ export function createVersionConverter(
       // custom objects can come in any version, and keep all their fields: the caller finds those that do not fit the
       // schema
       if (object.apiVersion === apiVersion) return { type, object };
-      const own = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
+      const typedObject = { apiVersion: apiVersionOf(kind), kind: kind.kind, ...object };
       return {
         type,
         object:
           "callExternal" in services && usesConversionWebhook(kind)
-            ? convertInDecision(services, own, version)
-            : { ...own, apiVersion },
+            ? convertInDecision(services, typedObject, version)
+            : { ...typedObject, apiVersion },
       };
     },
   };

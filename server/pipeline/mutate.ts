@@ -55,7 +55,7 @@ export async function mutate(
   const { kind } = target;
   const key = storageKey(kind, target.namespace, target.name);
   const result: CommitResult = await commit(services, ctx, kind, key, (current, attempt) =>
-    decide(attempt, ctx, target, change, current),
+    planUpdate(attempt, ctx, target, change, current),
   );
   if (result.action === "delete" && !ctx.dryRun)
     await getResourceHook(services, kind)?.afterDelete?.(result.object, ctx, services);
@@ -73,10 +73,10 @@ export function mutateInTransaction(
   change: ObjectChange,
 ): void {
   const key = storageKey(target.kind, target.namespace, target.name);
-  commitInTransaction(services, target.kind, key, (current) => decide(services, ctx, target, change, current));
+  commitInTransaction(services, target.kind, key, (current) => planUpdate(services, ctx, target, change, current));
 }
 
-function decide(
+function planUpdate(
   services: DecisionServices,
   ctx: RequestContext,
   target: RequestTarget,
@@ -93,9 +93,9 @@ function decide(
   }
   if (change.uid && change.uid !== current.metadata.uid) throw uidPrecondition(target, ctx.dryRun, change.uid, current);
   const hook = getResourceHook(services, kind);
-  const found = hook?.restoreHiddenFields?.(current) ?? current;
-  const object = change.transform(found, services);
-  if (object === found) return { action: "none", object: current };
+  const restored = hook?.restoreHiddenFields?.(current) ?? current;
+  const object = change.transform(restored, services);
+  if (object === restored) return { action: "none", object: current };
   setTypeMeta(object, kind);
 
   const { admissionView } = change;

@@ -388,10 +388,10 @@ let cachedTimestamp = "";
 
 /** Formats epoch milliseconds as a metav1.Time: RFC 3339 with second precision. */
 export function timestamp(ms: number): string {
-  const at = Math.floor(ms / 1000);
-  if (at !== cachedSecond) {
-    cachedTimestamp = `${new Date(at * 1000).toISOString().slice(0, 19)}Z`;
-    cachedSecond = at;
+  const second = Math.floor(ms / 1000);
+  if (second !== cachedSecond) {
+    cachedTimestamp = `${new Date(second * 1000).toISOString().slice(0, 19)}Z`;
+    cachedSecond = second;
   }
   return cachedTimestamp;
 }

@@ -138,7 +138,7 @@ function applyPatch(
   try {
     // a strategic patch keeps the object's type, whatever its apiVersion and kind say
     if (strategic) decoded = decodeForRelease(release, () => fromUnstructured(schema, value));
-    else if (checkPatched(value, { ...gvkOf(current), schema }) === "versioned")
+    else if (checkPatched(value, { ...parseGvk(current), schema }) === "versioned")
       decoded = decodeForRelease(release, () => decodeInOrder(decode, value, quoted));
     else {
       // upstream decodes into a type that has none of these fields, so even the name is lost
@@ -166,7 +166,7 @@ function decodeInOrder(decode: (input: ApiObject) => Decoded, value: unknown, te
   }
 }
 
-function gvkOf({ apiVersion = "", kind = "" }: ApiObject): { group: string; version: string; kind: string } {
+function parseGvk({ apiVersion = "", kind = "" }: ApiObject): { group: string; version: string; kind: string } {
   const slash = apiVersion.indexOf("/");
   return { group: apiVersion.slice(0, Math.max(slash, 0)), version: apiVersion.slice(slash + 1), kind };
 }
@@ -297,9 +297,9 @@ function touchedPaths(type: PatchType, patch: unknown): TouchedPaths {
   const root = empty();
   for (const op of Array.isArray(patch) ? patch : [])
     for (const pointer of [op?.path, op?.from]) {
-      let at = root;
+      let node = root;
       for (const key of typeof pointer === "string" ? pointer.split("/").slice(1, -1) : [])
-        at = at[key.replaceAll("~1", "/").replaceAll("~0", "~")] ??= empty();
+        node = node[key.replaceAll("~1", "/").replaceAll("~0", "~")] ??= empty();
     }
   return root;
 }

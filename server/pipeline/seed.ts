@@ -33,10 +33,10 @@ export function seedManager(
 ): ManagedFieldsEntry {
   const fieldsV1: Record<string, unknown> = {};
   for (const path of paths) {
-    let at = fieldsV1;
+    let node = fieldsV1;
     for (const part of path.split(" ")) {
-      at[part] ??= {};
-      at = at[part] as Record<string, unknown>;
+      node[part] ??= {};
+      node = node[part] as Record<string, unknown>;
     }
   }
   const time = timestamp(services.now());

@@ -30,11 +30,11 @@ function shareItems(list: unknown[], neighbour: readonly unknown[]): boolean {
 function shareMembers(object: SharedMembers, neighbour: SharedMembers): boolean {
   const isMutable = !Object.isFrozen(object);
   const keys = Object.keys(object);
-  const others = Object.keys(neighbour);
-  let isEqual = keys.length === others.length;
+  const neighbourKeys = Object.keys(neighbour);
+  let isEqual = keys.length === neighbourKeys.length;
   for (let i = 0; i < keys.length; i++) {
     const key = keys[i];
-    if (key !== others[i]) {
+    if (key !== neighbourKeys[i]) {
       isEqual = false;
       if (!Object.hasOwn(neighbour, key)) continue;
     }

@@ -52,13 +52,14 @@ interface HtmlTag {
 
 const lower = (text: string): string => text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase());
 
-function matchAt(pattern: RegExp, text: string, at: number): RegExpExecArray | null {
-  pattern.lastIndex = at;
+function matchAt(pattern: RegExp, text: string, offset: number): RegExpExecArray | null {
+  pattern.lastIndex = offset;
   return pattern.exec(text);
 }
 
-/** Returns the offset after the pattern's match at `at`. The match may be empty. */
-const skip = (pattern: RegExp, text: string, at: number): number => at + (matchAt(pattern, text, at)?.[0].length ?? 0);
+/** Returns the offset after the pattern's match at `offset`. The match may be empty. */
+const skip = (pattern: RegExp, text: string, offset: number): number =>
+  offset + (matchAt(pattern, text, offset)?.[0].length ?? 0);
 
 interface Span {
   readonly from: number;
@@ -68,12 +69,12 @@ interface Span {
 }
 
 /** Finds the value of the attribute whose name ends at `start`. Returns undefined for an unclosed quote. */
-function valueAt(text: string, start: number): Span | undefined {
-  const at = skip(SPACES, text, start);
+function findAttributeValue(text: string, start: number): Span | undefined {
+  const offset = skip(SPACES, text, start);
   const none = { from: start, to: start };
-  if (text[at] === "/") return { ...none, end: at + 1 };
-  if (text[at] !== "=") return { ...none, end: at };
-  const from = skip(SPACES, text, at + 1);
+  if (text[offset] === "/") return { ...none, end: offset + 1 };
+  if (text[offset] !== "=") return { ...none, end: offset };
+  const from = skip(SPACES, text, offset + 1);
   const token = text[from];
   if (token === '"' || token === "'") {
     const to = text.indexOf(token, from + 1);
@@ -84,26 +85,26 @@ function valueAt(text: string, start: number): Span | undefined {
 }
 
 /** Parses the tag whose name begins at `start`. Returns undefined if the tag is unterminated. */
-function tagAt(text: string, start: number): HtmlTag | undefined {
+function parseTag(text: string, start: number): HtmlTag | undefined {
   const nameEnd = skip(NAME, text, start);
   const attributes: [string, string][] = [];
   let lastEnd = -1;
-  let at = skip(SPACES, text, nameEnd);
-  while (text[at] !== ">") {
-    const keyEnd = skip(KEY, text, at);
-    const value = valueAt(text, keyEnd);
+  let offset = skip(SPACES, text, nameEnd);
+  while (text[offset] !== ">") {
+    const keyEnd = skip(KEY, text, offset);
+    const value = findAttributeValue(text, keyEnd);
     if (!value || value.end >= text.length) return undefined;
-    if (keyEnd > at) {
-      attributes.push([lower(text.slice(at, keyEnd)), text.slice(value.from, value.to)]);
+    if (keyEnd > offset) {
+      attributes.push([lower(text.slice(offset, keyEnd)), text.slice(value.from, value.to)]);
       lastEnd = value.to;
     }
-    at = skip(SPACES, text, value.end);
+    offset = skip(SPACES, text, value.end);
   }
   return {
     name: lower(text.slice(start, nameEnd)),
     attributes,
-    isClosed: text[at - 1] === "/" && lastEnd !== at,
-    end: at + 1,
+    isClosed: text[offset - 1] === "/" && lastEnd !== offset,
+    end: offset + 1,
   };
 }
 
@@ -118,7 +119,7 @@ const ESCAPES: Readonly<Record<string, string>> = {
   "\r": "&#13;",
 };
 
-const characterOf = (digits: string): string => {
+const decodeCharacterReference = (digits: string): string => {
   const code = /^x/i.test(digits) ? Number.parseInt(digits.slice(1), 16) : Number(digits);
   return code === 0 || code > 0x10ffff || (code >= 0xd800 && code <= 0xdfff) ? "\ufffd" : String.fromCodePoint(code);
 };
@@ -132,7 +133,7 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
   let isPlain = true;
   const parts = input.split(ENTITY).map((part, i) => {
     if (i % 3 === 0 || part === undefined) return part ?? "";
-    if (i % 3 === 1) return characterOf(part);
+    if (i % 3 === 1) return decodeCharacterReference(part);
     const known = Object.hasOwn(NAMED_ENTITIES, part) ? NAMED_ENTITIES[part] : undefined;
     isPlain &&= known !== undefined;
     return known ?? `&${part};`;
@@ -143,7 +144,7 @@ function attributeText(value: string, rewrite: ((url: string) => string) | undef
   return escaped(rewrite ? rewrite(text) : text);
 }
 
-function tagText({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string) => string): string {
+function formatTag({ name, attributes, isClosed }: HtmlTag, rewrite: (url: string) => string): string {
   const links = Object.hasOwn(LINKS, name) ? LINKS[name] : undefined;
   const written = attributes.map(
     ([key, value]) => ` ${key}="${attributeText(value, links?.includes(key) ? rewrite : undefined)}"`,
@@ -208,10 +209,10 @@ export function rewritePage(text: string, rewrite: (url: string) => string): str
       out.push(text.slice(start, done));
       continue;
     }
-    const tag = tagAt(text, start + (isEnd ? 2 : 1));
+    const tag = parseTag(text, start + (isEnd ? 2 : 1));
     if (!tag) return out.join("");
     done = tag.end;
-    out.push(isEnd ? text.slice(start, done) : tagText(tag, rewrite));
+    out.push(isEnd ? text.slice(start, done) : formatTag(tag, rewrite));
     if (isEnd) continue;
     const end = tag.name === "plaintext" ? text.length : RAW.has(tag.name) ? rawEnd(text, tag.name, done) : done;
     out.push(text.slice(done, end));

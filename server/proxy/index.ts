@@ -31,9 +31,9 @@ export async function serveProxy(call: PodCall, resource: string, subpath: strin
   const connection = getUpgradeConnection(request.raw);
   // the query is dropped, because upstream's location has none
   if (connection) return upgrade(call, transport, connection, escapePath(path) || "/");
-  const at = request.url.indexOf("?");
-  const query = at < 0 ? "" : request.url.slice(at);
-  const pathname = decodeURIComponent(at < 0 ? request.url : request.url.slice(0, at));
+  const queryStart = request.url.indexOf("?");
+  const query = queryStart < 0 ? "" : request.url.slice(queryStart);
+  const pathname = decodeURIComponent(queryStart < 0 ? request.url : request.url.slice(0, queryStart));
   if (path === "" && (request.method === "GET" || request.method === "HEAD")) {
     // relative links need a path that ends with a slash
     return void reply.code(301).header("location", `${pathname}/${query}`).send();

@@ -26,11 +26,11 @@ function formatUrl(url: GoURL, input: string): string {
       : url.scheme
         ? "//"
         : "";
-  const own = escapedPath(url);
-  const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(own);
+  const urlPath = escapedPath(url);
+  const isAmbiguous = !url.scheme && !authority && /^[^/]*:/.test(urlPath);
   const query = url.query || head.endsWith("?") ? `?${url.query}` : "";
   const tail = fragment.join("#").replace(FRAGMENT, percentEncode);
-  return `${url.scheme ? `${url.scheme}:` : ""}${authority}${isAmbiguous ? "./" : ""}${own}${query}${tail && `#${tail}`}`;
+  return `${url.scheme ? `${url.scheme}:` : ""}${authority}${isAmbiguous ? "./" : ""}${urlPath}${query}${tail && `#${tail}`}`;
 }
 
 /** Rewrites a URL to go through the proxy, unless it points to another host. Throws for an invalid URL. */

@@ -97,7 +97,7 @@ export function createOrigin(
 /** Commits a replica's write, unless the data that it read has changed, even within the same batch. */
 async function commit({ store, kinds, checkCapacity }: Services, proposal: ReplicaWrite): Promise<number | undefined> {
   const { changes } = proposal;
-  const decisionOf = (change: ReplicaChange): WriteDecision => {
+  const toWriteDecision = (change: ReplicaChange): WriteDecision => {
     const kind = kinds.stored.find((candidate) => change.key.startsWith(storagePrefix(candidate)));
     const encode = (revision: number) => ({
       ...fromReplicaText(kind, textAt(change, revision)),
@@ -110,8 +110,8 @@ async function commit({ store, kinds, checkCapacity }: Services, proposal: Repli
     const { revision } = await write(store, primary.key, (draft) => {
       if (hasChanged(draft, proposal)) throw CHANGED;
       if (primary.type === "put" && !draft.get(primary.key)) checkCapacity?.(primary.key);
-      for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => decisionOf(change));
-      return decisionOf(primary);
+      for (const change of changes.slice(0, -1)) draft.alsoWrite(change.key, () => toWriteDecision(change));
+      return toWriteDecision(primary);
     });
     return revision;
   } catch (error) {

@@ -31,7 +31,7 @@ export class RemoteStore implements Store {
   readonly #entries = new Map<string, KeyValue>();
   readonly #lists = new Map<string, { readonly fingerprint: string; readonly entries: readonly KeyValue[] }>();
   readonly #watchers = new Map<number, WatchOptions["onEvents"]>();
-  #last = 0;
+  #lastWatchId = 0;
 
   constructor(private readonly channel: Pick<ReplicaChannel, "callSync" | "call" | "notify">) {}
 
@@ -59,15 +59,17 @@ export class RemoteStore implements Store {
     const cached = this.#lists.get(prefix);
     const sent = this.channel.callSync("list", prefix, cached?.fingerprint);
     const { entries } =
-      sent === "known" && cached ? cached : this.#keepList(prefix, sent as readonly SerializedEntry[], cached?.entries);
+      sent === "known" && cached
+        ? cached
+        : this.#cacheList(prefix, sent as readonly SerializedEntry[], cached?.entries);
     return { entries, revision: this.revision, remaining: 0 };
   }
 
   /** Caches a list, reusing unchanged entries so that they need not be parsed again. */
-  #keepList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
-    const known = new Map(before.map((entry) => [entry.key, entry]));
+  #cacheList(prefix: string, sent: readonly SerializedEntry[], before: readonly KeyValue[] = []) {
+    const previousByKey = new Map(before.map((entry) => [entry.key, entry]));
     const entries = sent.map((serialized) => {
-      const entry = known.get(serialized.key);
+      const entry = previousByKey.get(serialized.key);
       return entry?.revision === serialized.revision ? entry : deserializeEntry(serialized);
     });
     return cachePut(this.#lists, prefix, { fingerprint: listFingerprint(entries), entries });
@@ -93,14 +95,18 @@ export class RemoteStore implements Store {
         changes: changes as unknown as ReplicaWrite["changes"],
       });
       if (revision === undefined) continue;
-      const own = changes[changes.length - 1];
+      const primaryChange = changes[changes.length - 1];
       const created = outcome.previous?.created ?? revision;
-      return { ...outcome, revision, entry: deserializeEntry({ key, revision, created, text: textAt(own, revision) }) };
+      return {
+        ...outcome,
+        revision,
+        entry: deserializeEntry({ key, revision, created, text: textAt(primaryChange, revision) }),
+      };
     }
   }
 
   watch({ prefix, after, onEvents }: WatchOptions): Watcher {
-    const id = ++this.#last;
+    const id = ++this.#lastWatchId;
     const past = this.channel.callSync("watch", id, prefix, after);
     if (past.length > 0) onEvents(past.map(deserializeEvent));
     this.#watchers.set(id, onEvents);

@@ -48,10 +48,10 @@ const MIN_WINDOW_MS = 1000;
 
 const lastScrapeTime = (every: number, now: number): number => (every > 0 ? now - (now % every) : now);
 
-const measured = (
+const buildCommonFields = (
   { name, namespace, labels }: ObjectMeta,
   now: number,
-  at: number,
+  scrapeTime: number,
   since: number,
 ): Omit<NodeMetrics, "usage"> => ({
   metadata: {
@@ -60,8 +60,8 @@ const measured = (
     creationTimestamp: formatTime(now),
     ...(labels ? { labels } : {}),
   },
-  timestamp: formatTime(at),
-  window: formatDuration(Math.max(at - since, MIN_WINDOW_MS)),
+  timestamp: formatTime(scrapeTime),
+  window: formatDuration(Math.max(scrapeTime - since, MIN_WINDOW_MS)),
 });
 
 /** Returns the start times of running containers, by name. */
@@ -75,14 +75,14 @@ function containerStartTimes({ status = {} }: Pod): ReadonlyMap<string, number> 
 /** Computes the PodMetrics of a pod. Undefined if no container runs, or if any has only just started. */
 export function computePodMetrics(pod: Pod, source: UsageSource, now: number): PodMetrics | undefined {
   const { every } = source;
-  const at = lastScrapeTime(every, now);
+  const scrapeTime = lastScrapeTime(every, now);
   const starts = containerStartTimes(pod);
-  const known = [...source.containers(pod)].filter(([name]) => (starts.get(name) ?? 0) <= at);
-  const youngest = Math.max(...known.map(([name]) => starts.get(name) ?? 0));
-  if (known.length === 0 || at - youngest < every * FRESH) return undefined;
+  const sampledContainers = [...source.containers(pod)].filter(([name]) => (starts.get(name) ?? 0) <= scrapeTime);
+  const youngest = Math.max(...sampledContainers.map(([name]) => starts.get(name) ?? 0));
+  if (sampledContainers.length === 0 || scrapeTime - youngest < every * FRESH) return undefined;
   return {
-    ...measured(pod.metadata, now, at, Math.max(at - every, youngest)),
-    containers: known.map(([name, usage]) => ({ name, usage: resourceList(usage) })),
+    ...buildCommonFields(pod.metadata, now, scrapeTime, Math.max(scrapeTime - every, youngest)),
+    containers: sampledContainers.map(([name, usage]) => ({ name, usage: resourceList(usage) })),
   };
 }
 
@@ -100,7 +100,11 @@ export function computeNodeMetrics(
   now: number,
 ): NodeMetrics | undefined {
   const { every } = source;
-  const at = lastScrapeTime(every, now);
-  if (!isKubeletReachable(node) || at - every < Date.parse(node.metadata.creationTimestamp ?? "")) return undefined;
-  return { ...measured(node.metadata, now, at, at - every), usage: resourceList(source.node(node, pods)) };
+  const scrapeTime = lastScrapeTime(every, now);
+  if (!isKubeletReachable(node) || scrapeTime - every < Date.parse(node.metadata.creationTimestamp ?? ""))
+    return undefined;
+  return {
+    ...buildCommonFields(node.metadata, now, scrapeTime, scrapeTime - every),
+    usage: resourceList(source.node(node, pods)),
+  };
 }

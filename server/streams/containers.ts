@@ -1,7 +1,7 @@
 /** The kubelet's checks of a container before it returns a log or opens a stream. */
 import type { ContainerStatus, Pod, PodStatus } from "../../api/kinds/schema/api/core.v1.js";
 
-const statusOf = (
+const findContainerStatus = (
   { containerStatuses, initContainerStatuses, ephemeralContainerStatuses }: PodStatus,
   name: string,
 ): ContainerStatus | undefined =>
@@ -10,7 +10,7 @@ const statusOf = (
     .find((found) => found);
 
 export const isRunning = (pod: Pod, container: string): boolean =>
-  statusOf(pod.status ?? {}, container)?.state?.running !== undefined;
+  findContainerStatus(pod.status ?? {}, container)?.state?.running !== undefined;
 
 /**
  * Whether the pod has a sandbox, and so an address: from before its first container starts until after its last one has
@@ -27,7 +27,7 @@ const WAITING: Readonly<Record<string, string>> = {
 /** Returns an error message if a container's log is unavailable. Source: pkg/kubelet validateContainerLogStatus. */
 export function validateContainerLogStatus(pod: Pod, container: string, previous: boolean): string | undefined {
   const what = `container ${JSON.stringify(container)} in pod ${JSON.stringify(pod.metadata?.name)}`;
-  const status = statusOf(pod.status ?? {}, container);
+  const status = findContainerStatus(pod.status ?? {}, container);
   if (!status) return `${what} is not available`;
   const { waiting, running, terminated } = status.state ?? {};
   const last = status.lastState?.terminated;

@@ -167,14 +167,14 @@ export async function serveStreamEndpoint(
   if (error) return sendKubeletError(call, 400, error);
   const pod = call.pod(namespace, name);
   if (!pod) return sendKubeletError(call, 404, "pod does not exist");
-  const own = pod.metadata?.uid ?? "";
-  if (uid && uid !== own)
+  const podUid = pod.metadata?.uid ?? "";
+  if (uid && uid !== podUid)
     return sendKubeletError(
       call,
       hasContainer ? 500 : 404,
       hasContainer ? `container not found ("${container}")` : "pod not found",
     );
-  const target = { namespace, pod: name, uid: own, container };
+  const target = { namespace, pod: name, uid: podUid, container };
   await serve(call, { pod, target, query }).catch((error) => {
     if (call.reply.raw.headersSent) throw error;
     sendKubeletError(call, 500, publicMessage(error));

@@ -61,7 +61,7 @@ export function createWebhookClient(
   const trusts = new TrustCache();
   return {
     async post(to, body, timeoutSeconds) {
-      const trust = trusts.of(to.caBundle);
+      const trust = trusts.forBundle(to.caBundle);
       const location = webhookUrl(to, timeoutSeconds);
       const deadline = {
         at: performance.now() + timeoutSeconds * 1000,
@@ -109,7 +109,7 @@ class RetryingWebhookRequest {
   /** Sends the request, with retries. `serviceAddress` is dialed instead of the first URL's host. */
   async send(serviceAddress: ServiceAddress | undefined): Promise<string> {
     for (let retries = 0; ; retries++) {
-      const response = await this.follow(serviceAddress);
+      const response = await this.followRedirects(serviceAddress);
       const wait = response.headers["retry-after"] ?? "";
       const isBusy = (response.code === 429 || response.code >= 500) && /^\d+$/.test(wait);
       if (!isBusy || retries === MAX_RETRIES) return bodyOrThrow(response);
@@ -117,20 +117,20 @@ class RetryingWebhookRequest {
     }
   }
 
-  private async follow(serviceAddress: ServiceAddress | undefined): Promise<WebhookReply> {
+  private async followRedirects(serviceAddress: ServiceAddress | undefined): Promise<WebhookReply> {
     let location = this.first;
     let call: Pick<WebhookCall, "method" | "body"> = { method: "POST", body: this.body };
     this.lastUrl = formatUrl(location);
     for (let requests = 1; ; requests++) {
       const { host, path } = location;
-      const to = this.peer(location);
+      const to = this.resolvePeer(location);
       const isService = serviceAddress !== undefined && host === this.first.host;
       if (this.transports.isClosed && !isService) throw unreachable(to.host, to.port);
       const response = await this.exchange({
         ...call,
         host,
         path,
-        ...(isService ? { peer: { ...to, ...serviceAddress } } : this.route(to, location)),
+        ...(isService ? { peer: { ...to, ...serviceAddress } } : this.applyProxy(to, location)),
       });
       const { code, headers } = response;
       if (![301, 302, 303, 307, 308].includes(code) || headers.location === undefined) return response;
@@ -153,7 +153,7 @@ class RetryingWebhookRequest {
     }
   }
 
-  private peer({ protocol, host }: UrlParts): ConnectionPeer {
+  private resolvePeer({ protocol, host }: UrlParts): ConnectionPeer {
     if (protocol !== "https:" && protocol !== "http:")
       throw new Error(`unsupported protocol scheme ${JSON.stringify(protocol.slice(0, -1))}`);
     const [, name = "", port] = /^(.*?)(?::(\d*))?$/.exec(host) ?? [];
@@ -162,7 +162,7 @@ class RetryingWebhookRequest {
   }
 
   /** Adds the proxy, if the environment has one. */
-  private route(to: ConnectionPeer, location: UrlParts): Pick<WebhookCall, "peer"> & Partial<WebhookCall> {
+  private applyProxy(to: ConnectionPeer, location: UrlParts): Pick<WebhookCall, "peer"> & Partial<WebhookCall> {
     const target: Target = { host: to.host, port: to.port, protocol: to.name === undefined ? "http:" : "https:" };
     const proxy = this.transports.findProxy(target);
     if (!proxy) return { peer: to };

@@ -65,7 +65,7 @@ export async function dial(
 ): Promise<Socket> {
   const existing = (await customConnect?.()) as Socket | undefined;
   return new Promise((resolve, reject) => {
-    let ends = "";
+    let socketAddresses = "";
     const fail = (reason: string): void => {
       clearTimeout(timer);
       socket.destroy();
@@ -76,7 +76,7 @@ export async function dial(
       socket.off("error", failed);
       resolve(socket);
     };
-    const failed = (error: Error): void => fail(goError(error, host, ends));
+    const failed = (error: Error): void => fail(goError(error, host, socketAddresses));
     let timer = setTimeout(() => fail(`dial tcp ${host}:${port}: i/o timeout`), DIAL_MS);
     const useTls = name !== undefined && trust !== undefined;
     const to = existing ? { socket: existing } : { host, port };
@@ -84,7 +84,7 @@ export async function dial(
       ? handshake(to, name, trust, protocol, (error) => (error === undefined ? ready() : fail(error)))
       : (existing ?? connect({ host, port }));
     const connected = (): void => {
-      ends = formatSocketAddresses(socket);
+      socketAddresses = formatSocketAddresses(socket);
       clearTimeout(timer);
       if (useTls) timer = setTimeout(() => fail("net/http: TLS handshake timeout"), HANDSHAKE_MS);
       else ready();

@@ -71,7 +71,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
   const { method, host, path, body, peer, headers: more } = call;
   return new Promise((resolve, reject) => {
     let hasResponse = false;
-    let ends = "";
+    let socketAddresses = "";
     const end = (settle: () => void): void => {
       clearTimeout(timer);
       settle();
@@ -101,7 +101,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
     };
     const sent: ClientRequest = request(options);
     sent.on("socket", (socket) => {
-      ends = formatSocketAddresses(socket);
+      socketAddresses = formatSocketAddresses(socket);
     });
     sent.on("error", (error: NodeJS.ErrnoException) => {
       if (!hasResponse && sent.reusedSocket && error.code === "ECONNRESET")
@@ -111,7 +111,7 @@ export function exchange(agent: WebhookAgent, call: WebhookCall, deadline: Deadl
         fail(
           error instanceof GoDialError || error instanceof WebhookError
             ? error
-            : new Error(goError(error, peer.host, ends)),
+            : new Error(goError(error, peer.host, socketAddresses)),
         );
     });
     const onResponse = (response: IncomingMessage): void => {

@@ -30,21 +30,22 @@ export const formatSocketAddresses = (socket: {
 }): string =>
   socket.remoteAddress === undefined
     ? ""
-    : `${at(socket.localAddress, socket.localPort)}->${at(socket.remoteAddress, socket.remotePort)}`;
+    : `${formatAddress(socket.localAddress, socket.localPort)}->${formatAddress(socket.remoteAddress, socket.remotePort)}`;
 
-const at = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
+const formatAddress = (address = "", port = 0): string => `${address.includes(":") ? `[${address}]` : address}:${port}`;
 
 /**
- * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and `ends`
+ * Translates a network error to Go's message, without the `Post "…": ` prefix. `host` is the resolved name, and `socketAddresses`
  * has the local and remote addresses.
  */
-export function goError(failure: NodeJS.ErrnoException, host: string, ends: string): string {
+export function goError(failure: NodeJS.ErrnoException, host: string, socketAddresses: string): string {
   const { errors: [first = failure as SocketFailure] = [] } = failure as SocketFailure;
   const { code = "", message, syscall, address = host, port, reason, rawPacket } = first;
   if (syscall === "connect" && Object.hasOwn(CONNECTING, code))
-    return `dial tcp ${at(address, port)}: ${CONNECTING[code]}`;
+    return `dial tcp ${formatAddress(address, port)}: ${CONNECTING[code]}`;
   if (syscall === "getaddrinfo") return `dial tcp: lookup ${host}: no such host`;
-  if (code === "ECONNRESET" && syscall === "read" && ends) return `read tcp ${ends}: read: connection reset by peer`;
+  if (code === "ECONNRESET" && syscall === "read" && socketAddresses)
+    return `read tcp ${socketAddresses}: read: connection reset by peer`;
   if (code === "ECONNRESET" || code === "EPIPE") return "EOF";
   if (/wrong version number|http request|packet length too long/i.test(message))
     return "http: server gave HTTP response to HTTPS client";

@@ -44,7 +44,7 @@ export function findServiceProgram(
 ): ProgramAddress | undefined {
   const serviceName = `${name}.${namespace}`;
   return (
-    programs?.get(`${serviceName}:${port}`) ?? programs?.get(serviceName) ?? annotated(name, annotations[SERVED_AT])
+    programs?.get(`${serviceName}:${port}`) ?? programs?.get(serviceName) ?? parseServedAt(name, annotations[SERVED_AT])
   );
 }
 
@@ -112,7 +112,7 @@ export function createServiceResolver(
 const connectionError = (code: string | undefined, address: string, port: number): NodeJS.ErrnoException =>
   Object.assign(new Error(code), { code, syscall: "connect", address, port });
 
-function annotated(name: string, text: string | undefined): ProgramAddress | undefined {
+function parseServedAt(name: string, text: string | undefined): ProgramAddress | undefined {
   if (text === undefined) return undefined;
   const program = parseProgramAddress(text);
   if (program && isLoopbackAddress(program)) return program;

@@ -45,7 +45,7 @@ export class TrustCache {
   constructor(private readonly identity?: () => ClientIdentity | undefined) {}
 
   /** Returns the trust settings for a CA bundle. Throws WebhookConfigError if it contains no certificates. */
-  of(caBundle = "", skipVerify = false): WebhookTrust {
+  forBundle(caBundle = "", skipVerify = false): WebhookTrust {
     const cached = this.#cache.get(caBundle);
     if (cached?.skipVerify === skipVerify) return cached;
     const certificates =

@@ -122,15 +122,15 @@ export function createAdmissionChain(plugins: readonly AdmissionPlugin[], metric
   ): void => {
     const list = lists[step][operation];
     const times = metrics?.beginStep(step, operation) ? [performance.now()] : undefined;
-    let at = 0;
+    let index = 0;
     try {
-      for (; at < list.length; at++) {
-        run(list[at]);
+      for (; index < list.length; index++) {
+        run(list[index]);
         times?.push(performance.now());
       }
     } catch (error) {
       // a write that waits for an external call is retried, and counted then
-      if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, at);
+      if (!(error instanceof PendingDecision)) metrics?.endStep(step, operation, list, index);
       throw error;
     }
     metrics?.endStep(step, operation, list, undefined, times);

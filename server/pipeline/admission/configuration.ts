@@ -50,16 +50,16 @@ export async function readConfiguration(
 ): Promise<AdmissionSettings> {
   const { plugins } = await decode<AdmissionConfiguration>(text, CONFIGURATION, "failed to read plugin config");
   // the first entry with the plugin's name counts
-  const settingsOf = async (name: string): Promise<string> => {
+  const readPluginSettings = async (name: string): Promise<string> => {
     const { configuration, path } =
       (isPluginEnabled(name, flags) && plugins?.find((plugin) => plugin.name === name)) || {};
     if (configuration !== undefined && configuration !== null) return stringifyLossless(configuration);
     return path ? read(path) : "";
   };
   for (const name of CONFIGURABLE)
-    if (await settingsOf(name))
+    if (await readPluginSettings(name))
       throw new Error(`mockube does not support a configuration of the admission plugin ${name}`);
-  const podSecurityText = await settingsOf("PodSecurity");
+  const podSecurityText = await readPluginSettings("PodSecurity");
   if (!podSecurityText) return flags;
   const { defaults, exemptions } = await decode<PodSecuritySettings>(
     podSecurityText,

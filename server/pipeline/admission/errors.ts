@@ -11,7 +11,7 @@ export function admissionForbidden(
   reason: string,
   causes?: StatusCause[],
 ): ApiError {
-  const { name: own, generateName: prefix } = object?.metadata ?? {};
-  const error = forbidden(resourceName(kind), name || own || prefix || "Unknown", reason);
+  const { name: objectName, generateName: prefix } = object?.metadata ?? {};
+  const error = forbidden(resourceName(kind), name || objectName || prefix || "Unknown", reason);
   return causes ? new ApiError({ ...error.status, details: { ...error.status.details, causes } }) : error;
 }

@@ -35,10 +35,10 @@ export const priority: AdmissionPlugin = {
     let value = 0;
     let policy = "PreemptLowerPriority";
     if (spec.priorityClassName) {
-      const found = lookupObject(services, PRIORITY_CLASSES, spec.priorityClassName);
-      if (!found) throw admissionForbidden(a, `no PriorityClass with name ${spec.priorityClassName} was found`);
-      value = found.value ?? 0;
-      policy = found.preemptionPolicy ?? policy;
+      const priorityClass = lookupObject(services, PRIORITY_CLASSES, spec.priorityClassName);
+      if (!priorityClass) throw admissionForbidden(a, `no PriorityClass with name ${spec.priorityClassName} was found`);
+      value = priorityClass.value ?? 0;
+      policy = priorityClass.preemptionPolicy ?? policy;
     } else {
       const lowest = defaultClass(services);
       if (lowest) {

@@ -46,7 +46,7 @@ export const resourceQuota: AdmissionPlugin = {
       object: stored(object),
       old: old && stored(old),
     };
-    const charges = chargeQuotas(evaluator, quotas, request, createQuotaFacts(services));
+    const charges = chargeQuotas(evaluator, quotas, request, createEvaluationContext(services));
     if ("refused" in charges) throw admissionForbidden(a, charges.refused);
     if (ctx.dryRun) return;
     for (const { quota, used } of charges) {
@@ -61,7 +61,7 @@ export const resourceQuota: AdmissionPlugin = {
   },
 };
 
-const createQuotaFacts = (services: DecisionServices): QuotaEvaluationContext => ({
+const createEvaluationContext = (services: DecisionServices): QuotaEvaluationContext => ({
   now: services.now(),
   deviceClasses: () => lookupObjects(services, DEVICE_CLASSES),
   pod: (namespace, name) => lookupObject(services, PODS, name, namespace),

@@ -29,11 +29,11 @@ export const runtimeClass: AdmissionPlugin = {
     }
     if (!scheduling) return;
     for (const [key, value] of Object.entries<string>(scheduling.nodeSelector ?? {})) {
-      const own = spec.nodeSelector?.[key];
-      if (own !== undefined && own !== value)
+      const podValue = spec.nodeSelector?.[key];
+      if (podValue !== undefined && podValue !== value)
         throw admissionForbidden(
           a,
-          `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${own}`,
+          `conflict: runtimeClass.scheduling.nodeSelector[${key}] = ${value}; pod.spec.nodeSelector[${key}] = ${podValue}`,
         );
       spec.nodeSelector = { ...spec.nodeSelector, [key]: value };
     }

@@ -249,23 +249,23 @@ class JsonPatcher {
     const tokens = path.split("/");
     if (tokens.length < 2) return undefined;
     if (write) this.root = this.copyOnWrite(this.root);
-    let at = this.root;
+    let parent = this.root;
     for (let i = 1; i < tokens.length - 1; i++) {
       const key = decodeToken(tokens[i]);
-      const next = find(at, key);
+      const next = find(parent, key);
       if (typeof next !== "object" || next === null) return undefined;
       if (!write) {
-        at = next as PatchContainer;
+        parent = next as PatchContainer;
         continue;
       }
       const copy = this.copyOnWrite(next as PatchContainer);
       if (copy !== next) {
-        if (Array.isArray(at)) at[resolveIndex(at, key)] = copy;
-        else setOwnProperty(at, key, copy);
+        if (Array.isArray(parent)) parent[resolveIndex(parent, key)] = copy;
+        else setOwnProperty(parent, key, copy);
       }
-      at = copy;
+      parent = copy;
     }
-    return [at, decodeToken(tokens[tokens.length - 1])];
+    return [parent, decodeToken(tokens[tokens.length - 1])];
   }
 
   private copyOnWrite(container: PatchContainer): PatchContainer {

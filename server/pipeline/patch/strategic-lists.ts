@@ -19,21 +19,21 @@ const badMap = (actual: unknown) =>
 
 /** Returns the common type of the lists' items. Throws for mixed types, nested lists (422) or no items. */
 export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): ItemKind {
-  let found: string | undefined;
+  let commonType: string | undefined;
   for (const list of lists) {
     for (const item of list) {
       const type = goTypeOf(item) ?? "<nil>";
-      if (found === undefined) {
+      if (commonType === undefined) {
         if (type === "[]interface {}")
           throw customError(422, "Invalid", "the server rejected our request due to an error in our request", {});
-        found = type;
-      } else if (found !== type) {
+        commonType = type;
+      } else if (commonType !== type) {
         throw bareError(`list element types are not identical: ${goPlain(lists)}`);
       }
     }
   }
-  if (found === undefined) throw bareError("no elements in any of the given slices");
-  return found === "map[string]interface {}" ? "map" : found;
+  if (commonType === undefined) throw bareError("no elements in any of the given slices");
+  return commonType === "map[string]interface {}" ? "map" : commonType;
 }
 
 /**
@@ -42,25 +42,25 @@ export function sliceElementType(...lists: readonly (readonly PatchItem[])[]): I
  */
 export function mergeScalars(original: readonly PatchItem[], patch: readonly PatchItem[]): PatchItem[] {
   const all = [...original, ...patch];
-  const first = new Map<PatchItem, number>();
+  const firstIndexes = new Map<PatchItem, number>();
   /** The positions of the values that occur more than once. */
   const positions = new Map<PatchItem, Set<number>>();
   all.forEach((item, i) => {
-    const before = first.get(item);
-    if (before === undefined) first.set(item, i);
+    const before = firstIndexes.get(item);
+    if (before === undefined) firstIndexes.set(item, i);
     else positions.set(item, (positions.get(item) ?? new Set([before])).add(i));
   });
   let last = all.length - 1;
   for (let i = 0; i < last; i++) {
-    const own = positions.get(all[i]);
-    if (!own) continue;
-    const duplicates = [...own].filter((at) => at > i).sort((a, b) => a - b);
+    const itemPositions = positions.get(all[i]);
+    if (!itemPositions) continue;
+    const duplicates = [...itemPositions].filter((at) => at > i).sort((a, b) => a - b);
     for (const at of duplicates) {
       // the item that fills the gap may be another duplicate
       while (at <= last && all[at] === all[i]) {
         const moved = positions.get(all[last]);
         moved?.delete(last);
-        own.delete(at);
+        itemPositions.delete(at);
         if (at < last) moved?.add(at);
         all[at] = all[last--];
       }
@@ -105,14 +105,14 @@ function notMap(i: number): never {
 }
 
 /** Returns a function that finds the index of an item in a list, by merge key for maps; -1 when it is not there. */
-function indexIn(list: readonly PatchItem[], mergeKey: string, kind: ItemKind): (item: PatchItem) => number {
+function createIndexLookup(list: readonly PatchItem[], mergeKey: string, kind: ItemKind): (item: PatchItem) => number {
   const nameOf = (item: PatchItem): unknown => (kind === "map" ? keyOf(item, mergeKey) : item);
-  const first = new Map<unknown, number>();
+  const firstIndexes = new Map<unknown, number>();
   list.forEach((item, i) => {
     const name = nameOf(item);
-    if (!first.has(name)) first.set(name, i);
+    if (!firstIndexes.has(name)) firstIndexes.set(name, i);
   });
-  return (item) => first.get(nameOf(item)) ?? -1;
+  return (item) => firstIndexes.get(nameOf(item)) ?? -1;
 }
 
 /** Sorts by position in `order`. */
@@ -132,7 +132,7 @@ function sortBy(
   }
   const isDeleted = (item: PatchItem): boolean => kind === "map" && (item as PatchDocument).$patch === "delete";
   const deleted = items.filter(isDeleted);
-  const positionOf = indexIn(order, mergeKey, kind);
+  const positionOf = createIndexLookup(order, mergeKey, kind);
   const positioned = items.filter((item) => !isDeleted(item)).map((item) => ({ item, at: positionOf(item) }));
   if (positioned.every(({ at }) => at >= 0)) positioned.sort((a, b) => a.at - b.at);
   else insertionSort(positioned);
@@ -167,7 +167,7 @@ export function normalizeOrder(
 ): PatchItem[] {
   const right = sortBy(patch, patchOrder, mergeKey, kind);
   const left = sortBy(serverOnly, serverOrder, mergeKey, kind);
-  const serverPosition = indexIn(serverOrder, mergeKey, kind);
+  const serverPosition = createIndexLookup(serverOrder, mergeKey, kind);
   const out: PatchItem[] = [];
   let i = 0;
   let j = 0;

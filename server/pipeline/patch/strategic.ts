@@ -190,10 +190,10 @@ function mergeList(
   for (const item of patchItems) {
     if (!Object.hasOwn(item, meta.mergeKey)) throw noMergeKey(item, meta.mergeKey);
     const key = item[meta.mergeKey];
-    const at = positions.get(key);
-    if (at === undefined) positions.set(key, merged.push(item) - 1);
+    const index = positions.get(key);
+    if (index === undefined) positions.set(key, merged.push(item) - 1);
     else {
-      merged[at] = mergeMap(merged[at], item, meta.type);
+      merged[index] = mergeMap(merged[index], item, meta.type);
       // a null in the patch takes the key away, too
       if (key === null) positions.delete(key);
     }

@@ -17,7 +17,7 @@ export const namespaces: ResourceHook<Namespace> = {
       metadata: {
         ...current.metadata,
         deletionTimestamp: timestamp(services.now()),
-        finalizers: finalizersOf(current, options),
+        finalizers: computeFinalizers(current, options),
       },
       status: { ...current.status, phase: "Terminating" },
     };
@@ -34,7 +34,7 @@ function isFinalized(object: Namespace): boolean {
  * Computes a deleted namespace's finalizers. Existing finalizers stay if no option is set, and orphanDependents=false
  * means foreground.
  */
-function finalizersOf(current: Namespace, options: DeleteParameters): string[] | undefined {
+function computeFinalizers(current: Namespace, options: DeleteParameters): string[] | undefined {
   if (options.orphanDependents !== undefined)
     return deletionFinalizers({}, current.metadata, {
       propagationPolicy: options.orphanDependents ? "Orphan" : "Foreground",

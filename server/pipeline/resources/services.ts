@@ -61,8 +61,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
     beginCreate(object, ctx, services) {
       normalizeClusterIPs(object);
       const allocation = new ServiceAllocation(ranges, services, object, ctx);
-      allocation.families(undefined);
-      allocation.clusterIP();
+      allocation.initFamilies(undefined);
+      allocation.allocateClusterIP();
       allocation.createNodePorts();
       hideTrafficPolicy(object);
     },
@@ -71,8 +71,8 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       patchAllocatedValues(object, old);
       normalizeClusterIPs(object, old);
       const allocation = new ServiceAllocation(ranges, services, object, ctx);
-      allocation.families(old);
-      if (old.spec?.type === "ExternalName" && object.spec?.type !== "ExternalName") allocation.clusterIP();
+      allocation.initFamilies(old);
+      if (old.spec?.type === "ExternalName" && object.spec?.type !== "ExternalName") allocation.allocateClusterIP();
       allocation.updateNodePorts(old.spec ?? {});
       hideTrafficPolicy(object);
     },
@@ -83,7 +83,7 @@ export function servicesHook(ranges: ServiceRanges = DEFAULT_RANGES): ResourceHo
       const after = getClusterIPs(service);
       for (const address of after)
         if (!before.includes(address)) writeAddress(kind, address, service as Service, services);
-      for (const address of before) if (!after.includes(address)) release(kind, address, services);
+      for (const address of before) if (!after.includes(address)) releaseIpAddress(kind, address, services);
     },
     // delete the Endpoints now, because the Service may be recreated before the controller notices
     // (storage.afterDelete)
@@ -165,7 +165,7 @@ function createIpAddressWriter(): IpAddressWriter {
 }
 
 /** Deletes an IPAddress, or only marks it if it has finalizers. */
-function release(kind: Kind, address: string, services: DecisionServices): void {
+function releaseIpAddress(kind: Kind, address: string, services: DecisionServices): void {
   commitInTransaction(services, kind, storageKey(kind, "", addressName(address)), (current) => {
     if (!current) return { action: "none", object: { metadata: {} } };
     if (!current.metadata.finalizers?.length) return { action: "delete", object: current };
@@ -210,12 +210,12 @@ class ServiceAllocation {
     return (address) => this.services.store.get(prefix + address) !== undefined;
   }
 
-  families(old: Service | undefined): void {
+  initFamilies(old: Service | undefined): void {
     const errors = initIPFamilies(this.object, old, ["IPv4"]);
     if (errors.length) throw invalid(SUBJECT, this.name, errors);
   }
 
-  clusterIP(): void {
+  allocateClusterIP(): void {
     const { spec } = this;
     if (spec.type === "ExternalName" || spec.clusterIPs?.[0] === "None" || spec.clusterIP === "None") return;
     const isDefault = (object: ServiceCIDR): boolean => object.metadata.name === DEFAULT_SERVICE_CIDR;
@@ -274,7 +274,7 @@ class ServiceAllocation {
     return range.cidr.slice(0, range.cidr.indexOf("/"));
   }
 
-  private ports(): PortOperation {
+  private portAllocator(): PortOperation {
     this.operation ??= new PortOperation(
       this.ranges.nodePorts,
       lookupObjects(this.services, SERVICES).flatMap(({ spec = {} }) => [
@@ -288,12 +288,12 @@ class ServiceAllocation {
   }
 
   private allocate(port: number, i: number): void {
-    const reason = this.ports().allocate(port);
+    const reason = this.portAllocator().allocate(port);
     if (reason !== undefined) throw this.invalidError(`spec.ports[${i}].nodePort`, port, reason);
   }
 
   private allocateAnyPort(): number {
-    const port = this.ports().next();
+    const port = this.portAllocator().next();
     if (port === undefined) throw internalError("failed to allocate a nodePort: range is full");
     return port;
   }
@@ -318,39 +318,39 @@ class ServiceAllocation {
         else if (port.nodePort !== shared) this.allocate(port.nodePort, i);
       }
     }
-    if (needsHealthCheckNodePort(spec)) this.healthCheckPort();
+    if (needsHealthCheckNodePort(spec)) this.allocateHealthCheckPort();
   }
 
   /** Source: updateNodePorts, updateHealthCheckNodePort. Released ports stay allocated until the commit. */
   updateNodePorts(old: PartialServiceSpec): void {
     const { spec } = this;
     if (hasNodePorts(spec)) {
-      const own = new Set(nodePortsOf(old));
+      const ownedPorts = new Set(nodePortsOf(old));
       const seen = new Set<string>();
       for (const [i, port] of (spec.ports ?? []).entries()) {
         if (!port.nodePort && !needsNodePort(spec)) continue;
         if (!port.nodePort) port.nodePort = this.allocateAnyPort();
-        else if (!own.has(port.nodePort)) {
+        else if (!ownedPorts.has(port.nodePort)) {
           this.allocate(port.nodePort, i);
-          own.add(port.nodePort);
+          ownedPorts.add(port.nodePort);
         }
         const key = `{${port.protocol ?? ""} ${port.nodePort}}`;
         if (seen.has(key)) throw bareError(`duplicate nodePort: ${key}`);
         seen.add(key);
       }
     }
-    if (needsHealthCheckNodePort(spec) && !needsHealthCheckNodePort(old)) this.healthCheckPort();
+    if (needsHealthCheckNodePort(spec) && !needsHealthCheckNodePort(old)) this.allocateHealthCheckPort();
   }
 
-  private healthCheckPort(): void {
+  private allocateHealthCheckPort(): void {
     const requested = this.spec.healthCheckNodePort;
     if (requested) {
-      const reason = this.ports().allocate(requested);
+      const reason = this.portAllocator().allocate(requested);
       if (reason !== undefined)
         throw internalError(`failed to allocate requested HealthCheck NodePort ${requested}: ${reason}`);
       return;
     }
-    const port = this.ports().next();
+    const port = this.portAllocator().next();
     if (port === undefined) throw internalError("failed to allocate a HealthCheck NodePort 0: range is full");
     this.spec.healthCheckNodePort = port;
   }

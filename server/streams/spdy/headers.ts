@@ -49,26 +49,26 @@ export class HeaderReader {
 }
 
 function parse(text: Buffer): SpdyHeaders {
-  let at = 0;
-  const number = (): number => {
-    if (at + 4 > text.length) throw new SpdyError("headers: too short");
-    at += 4;
-    return text.readUInt32BE(at - 4);
+  let offset = 0;
+  const readUint32 = (): number => {
+    if (offset + 4 > text.length) throw new SpdyError("headers: too short");
+    offset += 4;
+    return text.readUInt32BE(offset - 4);
   };
-  const word = (): string => {
-    const length = number();
-    if (at + length > text.length) throw new SpdyError("headers: too short");
-    at += length;
-    return text.toString("utf8", at - length, at);
+  const readString = (): string => {
+    const length = readUint32();
+    if (offset + length > text.length) throw new SpdyError("headers: too short");
+    offset += length;
+    return text.toString("utf8", offset - length, offset);
   };
-  const count = number();
+  const count = readUint32();
   if (count > MAX_HEADERS) throw new SpdyError("too many headers");
   const headers = new Map<string, string>();
   for (let i = 0; i < count; i++) {
-    const name = word();
+    const name = readString();
     if (name !== name.toLowerCase()) throw new SpdyError("a header is not in lower case");
     if (headers.has(name)) throw new SpdyError("a header comes twice");
-    headers.set(name, word());
+    headers.set(name, readString());
   }
   return headers;
 }

@@ -134,20 +134,20 @@ function evaluatePod(
     );
   const known = new Map<string, string>();
   /** Describes how the pod violates a standard. Empty if it complies. */
-  const violationsOf = (standard: Standard): string => {
+  const describeViolations = (standard: Standard): string => {
     const name = nameOf(standard);
-    let found = known.get(name);
-    if (found === undefined) {
+    let description = known.get(name);
+    if (description === undefined) {
       const details = detailsOf(evaluatePodSecurity(standard, metadata, spec));
-      found = details && `PodSecurity "${name}": ${details}`;
-      known.set(name, found);
+      description = details && `PodSecurity "${name}": ${details}`;
+      known.set(name, description);
     }
-    return found;
+    return description;
   };
   const { enforce, audit, warn } = policy;
   if (isEnforced) addAuditAnnotation(ctx, "enforce-policy", nameOf(enforce));
-  if (ctx.annotate && violationsOf(audit))
-    addAuditAnnotation(ctx, "audit-violations", `would violate ${violationsOf(audit)}`);
-  if (isEnforced && violationsOf(enforce)) throw admissionForbidden(a, `violates ${violationsOf(enforce)}`);
-  if (!ctx.trusted && violationsOf(warn)) ctx.warn(`would violate ${violationsOf(warn)}`);
+  if (ctx.annotate && describeViolations(audit))
+    addAuditAnnotation(ctx, "audit-violations", `would violate ${describeViolations(audit)}`);
+  if (isEnforced && describeViolations(enforce)) throw admissionForbidden(a, `violates ${describeViolations(enforce)}`);
+  if (!ctx.trusted && describeViolations(warn)) ctx.warn(`would violate ${describeViolations(warn)}`);
 }

@@ -70,27 +70,27 @@ class PolicyDispatch {
   }
 
   run(policies: readonly MutatingPolicy[]): void {
-    const invocations = policies.flatMap((policy) => this.#invocations(policy));
+    const invocations = policies.flatMap((policy) => this.#findInvocations(policy));
     if (invocations.length > 0) this.#mutate(invocations);
     if (this.#errors.length > 0) throw policyErrorsToStatus(this.request.attributes, this.#errors);
   }
 
   /** Lists a policy's matching bindings and parameters. This runs before any policy mutates the object. */
-  #invocations(policy: MutatingPolicy): Invocation[] {
+  #findInvocations(policy: MutatingPolicy): Invocation[] {
     const { definition, bindings } = policy;
     const { paramKind } = definition.spec;
-    const found = this.#catchConfigError(policy, undefined, () => {
+    const match = this.#catchConfigError(policy, undefined, () => {
       const matchedKind = matchConstraints(definition.constraints, this.request, this.services);
       return matchedKind && { matchedKind, params: paramKind && resolveParamKind(paramKind, this.services) };
     });
-    if (!found) return [];
+    if (!match) return [];
     return bindings.flatMap((binding) => {
       const params = this.#catchConfigError(policy, binding, () =>
         !binding.constraints || matchConstraints(binding.constraints, this.request, this.services)
-          ? collectParams(found.params, binding.paramRef, this.request.subject.namespace, this.services)
+          ? collectParams(match.params, binding.paramRef, this.request.subject.namespace, this.services)
           : [],
       );
-      return (params ?? []).map((param) => ({ policy, binding, matchedKind: found.matchedKind, param }));
+      return (params ?? []).map((param) => ({ policy, binding, matchedKind: match.matchedKind, param }));
     });
   }
 
@@ -171,11 +171,11 @@ class PolicyDispatch {
         createExpressionScope(values, matchedKind, () => getRequestNamespace(this.request, this.services), param),
       );
       const next = applyPolicyPatch(patch, type, object, this.services);
-      const { type: own = attributes.kind } = attributes;
+      const { type: requestType = attributes.kind } = attributes;
       // upstream cannot convert its own types back from other versions
-      if (type.schema.builtIn && !isSameType(own, type))
+      if (type.schema.builtIn && !isSameType(requestType, type))
         throw new MutationError(
-          `converting (${type.version}.${type.kind}) to (${own.version}.${own.kind}): unknown conversion`,
+          `converting (${type.version}.${type.kind}) to (${requestType.version}.${requestType.kind}): unknown conversion`,
         );
       this.#versioned.change(next);
       return true;

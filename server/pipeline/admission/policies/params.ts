@@ -33,18 +33,18 @@ export function collectParams(
   if (!kind || !ref) return [undefined];
   if (!kind.namespaced && ref.namespace)
     throw new PolicyConfigError("paramRef.namespace must not be provided for a cluster-scoped `paramKind`");
-  const within = kind.namespaced ? ref.namespace || namespace : "";
-  if (kind.namespaced && within === "")
+  const paramNamespace = kind.namespaced ? ref.namespace || namespace : "";
+  if (kind.namespaced && paramNamespace === "")
     throw new PolicyConfigError(
       "cannot use namespaced paramRef in policy binding that matches cluster-scoped resources",
     );
-  const found = find(kind, ref, within, services);
+  const found = findParams(kind, ref, paramNamespace, services);
   if (found.length === 0 && ref.parameterNotFoundAction === "Deny")
     throw new PolicyConfigError("no params found for policy binding with `Deny` parameterNotFoundAction");
   return found;
 }
 
-function find(
+function findParams(
   kind: Kind,
   { name, selector }: ParamRef,
   namespace: string,

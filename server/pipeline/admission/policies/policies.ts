@@ -103,8 +103,8 @@ export function createPolicySource<S extends PolicySpec, E>(
     if (bindings.size === 0) return [];
     return store.list(storagePrefix(kind)).entries.flatMap((entry) => {
       const definition = compilePolicy(entry, kind, compile);
-      const own = bindings.get(definition.name);
-      return own ? [{ definition, bindings: own }] : [];
+      const policyBindings = bindings.get(definition.name);
+      return policyBindings ? [{ definition, bindings: policyBindings }] : [];
     });
   });
 }

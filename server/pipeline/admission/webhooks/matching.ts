@@ -82,9 +82,9 @@ export function matchRules(
     matchesRule(rule, of) && (!rule.resourceNames?.length || rule.resourceNames.includes(name));
   if (rules.some((rule) => matches(rule, subject))) return attributes.kind;
   if (matchPolicy !== "Equivalent" || rules.length === 0) return undefined;
-  const others = equivalentResources(attributes, services);
-  for (const rule of others.length > 0 ? rules : [])
-    for (const other of others)
+  const equivalents = equivalentResources(attributes, services);
+  for (const rule of equivalents.length > 0 ? rules : [])
+    for (const other of equivalents)
       if (matches(rule, { ...subject, group: other.group, version: other.version, resource: other.resource }))
         return other;
   return undefined;

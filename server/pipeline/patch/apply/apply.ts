@@ -101,7 +101,7 @@ export function apply(context: ApplyContext): ServerSideApplyResult {
     if (rest.length) throw conflictError(rest);
     result = tryApply(context, type, state, true);
   }
-  return finish(context, type, state, result);
+  return buildApplyResult(context, type, state, result);
 }
 
 interface ApplyState {
@@ -215,18 +215,18 @@ function tryApply(context: ApplyContext, type: MergeType, state: ApplyState, for
     throw error;
   }
   const id = managerIdentifier(manager, "Apply", apiVersion, subresource);
-  const own = managed.get(id);
-  if (own) {
-    const set = stripMeta(own.set);
+  const applier = managed.get(id);
+  if (applier) {
+    const set = stripMeta(applier.set);
     if (set.members.size === 0 && set.children.size === 0) managed.delete(id);
     // the manager's time changes with every apply that changes the object
-    else managed.set(id, { ...own, set, time: next ? truncateToSeconds(context.nowIso) : own.time });
+    else managed.set(id, { ...applier, set, time: next ? truncateToSeconds(context.nowIso) : applier.time });
   }
   state.managed = managed;
   return next;
 }
 
-function finish(
+function buildApplyResult(
   context: ApplyContext,
   _type: MergeType,
   state: ApplyState,

@@ -35,7 +35,7 @@ export function compare(
 ): Comparison {
   if (lhs === rhs) return NO_CHANGE;
   const walk = new FieldComparison(skip);
-  walk.value(type, lhs, rhs, false);
+  walk.compareValues(type, lhs, rhs, false);
   return walk.result();
 }
 
@@ -65,7 +65,7 @@ class FieldComparison {
   }
 
   /** Compares two values, one of which may be absent (undefined). */
-  value(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): void {
+  compareValues(type: MergeType, lhs: unknown, rhs: unknown, inLeaf: boolean): void {
     if (lhs === rhs) return;
     let leaf = inLeaf;
     if (rhs === undefined) leaf = this.compareAs(type, formOrDefault(type, lhs), lhs, rhs, leaf);
@@ -161,7 +161,7 @@ class FieldComparison {
     const type = f?.type ?? map.of;
     if (!type) return;
     this.path.push(fieldElement(name));
-    if (!this.skip?.(this.path)) this.value(type, l, r, inLeaf);
+    if (!this.skip?.(this.path)) this.compareValues(type, l, r, inLeaf);
     this.path.pop();
   }
 
@@ -178,14 +178,14 @@ class FieldComparison {
   private compareItem(list: ListType, pe: string, l: readonly unknown[], r: readonly unknown[], inLeaf: boolean): void {
     this.path.push(pe);
     if (l.length <= 1 && r.length <= 1) {
-      this.value(list.of, l[0], r[0], inLeaf);
+      this.compareValues(list.of, l[0], r[0], inLeaf);
     } else if (l.length >= 2 && r.length >= 2) {
       if (l.length !== r.length || !sameItems(list.of, l, r)) this.insertModified();
     } else if (l.length >= 2) {
-      if (r.length) this.value(list.of, undefined, r[0], inLeaf);
+      if (r.length) this.compareValues(list.of, undefined, r[0], inLeaf);
       this.insertRemoved();
     } else {
-      if (l.length) this.value(list.of, l[0], undefined, inLeaf);
+      if (l.length) this.compareValues(list.of, l[0], undefined, inLeaf);
       this.insertAdded();
     }
     this.path.pop();

@@ -81,7 +81,7 @@ export function validateManagedFields(entries: readonly ManagedFieldsEntry[] | n
 
 const seconds = (time: string | undefined): number => (time ? Math.floor(Date.parse(time) / 1000) : 0);
 
-function order(p: ManagedFieldsEntry, q: ManagedFieldsEntry): number {
+function compareEntries(p: ManagedFieldsEntry, q: ManagedFieldsEntry): number {
   if (p.operation !== q.operation) return (p.operation ?? "") < (q.operation ?? "") ? -1 : 1;
   if (p.time !== q.time) {
     const d = seconds(p.time) - seconds(q.time);
@@ -120,7 +120,7 @@ export function encodeManaged(managed: ManagedFields): ManagedFieldsEntry[] | un
     if (m.subresource) entry.subresource = m.subresource;
     out.push(entry);
   }
-  return out.sort(order);
+  return out.sort(compareEntries);
 }
 
 const MAX_UPDATE_MANAGERS = 10;
@@ -137,20 +137,20 @@ export function capUpdateManagers(managed: ManagedFields): void {
   const updaters = [...managed.entries()]
     .filter(([, m]) => m.operation === "Update")
     .sort(([a, p], [b, q]) => seconds(p.time) - seconds(q.time) || (a < b ? -1 : 1));
-  const first = new Map<string, string>();
+  const oldestByVersion = new Map<string, string>();
   const folded = new Map<string, FieldSet[]>();
   for (const [id, m] of updaters) {
     if (count <= MAX_UPDATE_MANAGERS) break;
-    const known = first.get(m.apiVersion);
-    if (known === undefined) {
-      first.set(m.apiVersion, id);
+    const oldestId = oldestByVersion.get(m.apiVersion);
+    if (oldestId === undefined) {
+      oldestByVersion.set(m.apiVersion, id);
       continue;
     }
     const bucket = managerIdentifier(ANCIENT, "Update", m.apiVersion, "");
     let into = managed.get(bucket);
     if (!into) {
-      into = managed.get(known) as Manager;
-      managed.delete(known);
+      into = managed.get(oldestId) as Manager;
+      managed.delete(oldestId);
     }
     const sets = folded.get(bucket) ?? [into.set];
     sets.push(m.set);

@@ -94,14 +94,14 @@ export function otherVersions(
   context: WriteContext,
   live: ApiObject,
   next: ApiObject,
-  own: Comparison,
+  requestDiff: Comparison,
 ): (apiVersion: string) => Comparison | undefined {
   const cache = new Map<string, Comparison | undefined>();
   // for custom objects each version resets only its own status (customResourceStrategy.GetResetFields)
   const filter = context.schema.builtIn || context.subresource ? createFieldFilter(context) : {};
   return (apiVersion) => {
     if (!cache.has(apiVersion)) {
-      const found = compareIn(context, apiVersion, live, next, own);
+      const found = compareInVersion(context, apiVersion, live, next, requestDiff);
       cache.set(apiVersion, found && filterComparison(found, filter));
     }
     return cache.get(apiVersion);
@@ -115,17 +115,17 @@ export function otherVersions(
 export const createManagerConverter = (context: WriteContext): VersionConverter | undefined =>
   context.convert && checkedConverter((object, apiVersion) => context.convert?.(object, apiVersion));
 
-function compareIn(
+function compareInVersion(
   context: WriteContext,
   apiVersion: string,
   live: ApiObject,
   next: ApiObject,
-  own: Comparison,
+  requestDiff: Comparison,
 ): Comparison | undefined {
-  const to = createManagerConverter(context);
-  if (!to) return context.isForm?.(apiVersion) ? own : undefined;
-  const before = to(live, apiVersion, "failed to convert old object");
-  const after = before && to(next, apiVersion, "failed to convert new object");
+  const convertTo = createManagerConverter(context);
+  if (!convertTo) return context.isForm?.(apiVersion) ? requestDiff : undefined;
+  const before = convertTo(live, apiVersion, "failed to convert old object");
+  const after = before && convertTo(next, apiVersion, "failed to convert new object");
   return after && compare(before.type, before.object, after.object, isManagedFields);
 }
 
@@ -187,9 +187,9 @@ export function reconcileManaged(
   managed: ManagedFields,
 ): void {
   if (type.go) return;
-  const to = createManagerConverter(context);
+  const convertTo = createManagerConverter(context);
   for (const [id, m] of managed) {
-    const other = m.apiVersion === context.apiVersion || !to ? { type } : to(live, m.apiVersion, "");
+    const other = m.apiVersion === context.apiVersion || !convertTo ? { type } : convertTo(live, m.apiVersion, "");
     const set = other && reconcileFieldSet(other.type, m.set);
     if (set && set !== m.set) managed.set(id, { ...m, set, source: undefined });
   }

@@ -13,7 +13,7 @@ const SCALE_PATH = ["f:spec", "f:replicas"];
  */
 export type ReplicasPaths = Readonly<Record<string, readonly string[] | null>>;
 
-const pathOf = (names: readonly string[]): string[] => names.map((name) => `f:${name}`);
+const toFieldPath = (names: readonly string[]): string[] => names.map((name) => `f:${name}`);
 
 /**
  * Builds a Scale's managedFields from the managers of the parent's replicas field. Throws an Error on malformed
@@ -26,7 +26,7 @@ export function toScaleManagedFields(
   const out: ManagedFields = new Map();
   for (const [id, m] of decodeManaged(parent)) {
     const names = paths[m.apiVersion];
-    if (names && has(m.set, pathOf(names)))
+    if (names && has(m.set, toFieldPath(names)))
       out.set(id, { ...m, apiVersion: SCALE_VERSION, set: SCALE_REPLICAS, source: undefined });
   }
   return encodeManaged(out);
@@ -47,7 +47,7 @@ export function fromScaleManagedFields(
   for (const [id, m] of before) {
     const names = paths[m.apiVersion];
     if (names === undefined) continue;
-    if (names === null || !has(m.set, pathOf(names))) {
+    if (names === null || !has(m.set, toFieldPath(names))) {
       out.set(id, m);
     } else if (after.has(id)) {
       out.set(id, m);
@@ -57,8 +57,8 @@ export function fromScaleManagedFields(
       if (!isEmpty(rest)) out.set(id, { ...m, set: rest });
     }
   }
-  const own = paths[apiVersion];
-  const replicas: FieldSet = own ? setOfFields([own]) : EMPTY;
+  const replicasPath = paths[apiVersion];
+  const replicas: FieldSet = replicasPath ? setOfFields([replicasPath]) : EMPTY;
   for (const [id, m] of after) {
     if (!has(m.set, SCALE_PATH)) continue;
     // upstream looks up the time in the resource's entries, so a manager that is new there has none

@@ -109,7 +109,7 @@ export function typeOfStruct(struct: string): MergeType {
   // registered before its fields are compiled, because types may be recursive
   structs.set(struct, type);
   for (const f of fact.fields) {
-    const field: StructField = { name: f.name, type: fieldType(f), default: f.default, view: viewOf(f) };
+    const field: StructField = { name: f.name, type: fieldType(f), default: f.default, view: createNormalizer(f) };
     fields.set(f.name, field);
     if (field.view?.(undefined) !== undefined) always.push(field);
   }
@@ -179,7 +179,7 @@ function isEmptyContainer(v: unknown): boolean {
  * Returns a function that normalizes a field's value as Go's JSON encoder would. Source: structured-merge-diff
  * value/structreflect.go, which follows encoding/json.
  */
-function viewOf(f: FieldFact): (v: unknown) => unknown {
+function createNormalizer(f: FieldFact): (v: unknown) => unknown {
   const { type } = f;
   if (f.pointer) return f.omitempty ? (v) => v ?? undefined : (v) => v ?? null;
   if (type.k === "list" || type.k === "map" || (type.k === "scalar" && type.name === "bytes")) {

@@ -92,14 +92,14 @@ export function updateOwnershipAfterWrite(
   filter: FieldFilter,
   other: OtherVersion,
 ): FieldSet {
-  const own = filterComparison(changes, filter);
-  if (isSame(own)) {
+  const filteredChanges = filterComparison(changes, filter);
+  if (isSame(filteredChanges)) {
     for (const [id, m] of managed)
       if (isEmpty(m.set) || (m.apiVersion !== apiVersion && !other(m.apiVersion))) managed.delete(id);
-    return own.modified;
+    return filteredChanges.modified;
   }
-  updateOwnership(managed, "", (version) => (version === apiVersion ? own : other(version)), true);
-  return union(own.modified, own.added);
+  updateOwnership(managed, "", (version) => (version === apiVersion ? filteredChanges : other(version)), true);
+  return union(filteredChanges.modified, filteredChanges.added);
 }
 
 interface ApplyStep {

@@ -39,15 +39,15 @@ export const checkedConverter =
   (convert: (object: ApiObject, apiVersion: string) => VersionedObject | undefined): VersionConverter =>
   (object, apiVersion, what) =>
     withErrorContext(what, () => {
-      let found: VersionedObject | undefined;
+      let converted: VersionedObject | undefined;
       try {
-        found = convert(object, apiVersion);
+        converted = convert(object, apiVersion);
       } catch (error) {
         throw error instanceof ApiError ? new VersionConversionError(error.message) : error;
       }
-      const errors = found && !found.type.go ? validate(found.type, found.object, false) : [];
+      const errors = converted && !converted.type.go ? validate(converted.type, converted.object, false) : [];
       if (errors.length > 0) throw new VersionConversionError(formatTypeErrors(errors));
-      return found;
+      return converted;
     });
 
 interface PruneState {
@@ -55,20 +55,21 @@ interface PruneState {
   readonly pruned: VersionedObject;
 }
 
-const fieldsOf = ({ type, object }: VersionedObject): FieldSet => ensureNamedFields(toFieldSet(type, object), type);
+const computeFieldSet = ({ type, object }: VersionedObject): FieldSet =>
+  ensureNamedFields(toFieldSet(type, object), type);
 const without = ({ type, object }: VersionedObject, removed: FieldSet): VersionedObject => ({
   type,
   object: removeItems(type, object, removed) as ApiObject,
 });
 
 /** Restores the fields that the managers of one version own. Source: addBackOwnedItemsForVersion. */
-function addBack(state: PruneState, apiVersion: string, owned: FieldSet, to: VersionConverter): PruneState {
-  const merged = to(state.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
+function addBack(state: PruneState, apiVersion: string, owned: FieldSet, convertTo: VersionConverter): PruneState {
+  const merged = convertTo(state.merged.object, apiVersion, `failed to convert merged object at version ${apiVersion}`);
   const pruned =
-    merged && to(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
+    merged && convertTo(state.pruned.object, apiVersion, `failed to convert pruned object at version ${apiVersion}`);
   if (!pruned) return state;
-  const kept = union(fieldsOf(pruned), ensureNamedFields(owned, merged.type));
-  return { merged, pruned: without(merged, difference(fieldsOf(merged), kept)) };
+  const kept = union(computeFieldSet(pruned), ensureNamedFields(owned, merged.type));
+  return { merged, pruned: without(merged, difference(computeFieldSet(merged), kept)) };
 }
 
 /**
@@ -80,10 +81,10 @@ export function pruneAcrossVersions(
   managed: ManagedFields,
   last: Manager,
   apiVersion: string,
-  to: VersionConverter,
+  convertTo: VersionConverter,
 ): ApiObject {
   if (isEmpty(last.set)) return merged;
-  const start = to(merged, last.apiVersion, "failed to convert merged object to last applied version");
+  const start = convertTo(merged, last.apiVersion, "failed to convert merged object to last applied version");
   if (!start) return merged;
   const owned = new Map<string, FieldSet>();
   for (const { apiVersion: version, set } of managed.values())
@@ -92,14 +93,16 @@ export function pruneAcrossVersions(
   const versions = [...owned.keys()].sort((a, b) => Number(b === last.apiVersion) - Number(a === last.apiVersion));
   const applied = ensureNamedFields(last.set, start.type);
   const { pruned } = withErrorContext("failed add back owned items", () =>
-    versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, to), {
+    versions.reduce((state, version) => addBack(state, version, owned.get(version) as FieldSet, convertTo), {
       merged: start,
       pruned: without(start, applied),
     }),
   );
   const back = withErrorContext("failed add back dangling items", () =>
-    to(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
+    convertTo(pruned.object, last.apiVersion, "failed to convert pruned object to last applied version"),
   );
-  const rest = back ? without(start, intersection(difference(fieldsOf(start), fieldsOf(back)), applied)) : start;
-  return (to(rest.object, apiVersion, "") ?? rest).object;
+  const rest = back
+    ? without(start, intersection(difference(computeFieldSet(start), computeFieldSet(back)), applied))
+    : start;
+  return (convertTo(rest.object, apiVersion, "") ?? rest).object;
 }
