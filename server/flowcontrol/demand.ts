@@ -40,7 +40,10 @@ export class Demand implements SeatDemand {
     const kept = SMOOTHING_COEFFICIENT ** periods;
     this.smoothed = Math.max(envelope, kept * this.smoothed + (1 - kept) * envelope);
     this.peak = this.periodPeak;
-    Object.assign(this, { began: now, most: this.current, sum: 0, squares: 0 });
+    this.periodStart = now;
+    this.periodPeak = this.current;
+    this.sum = 0;
+    this.sumOfSquares = 0;
   }
 
   get isIdle(): boolean {
