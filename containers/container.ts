@@ -42,7 +42,7 @@ export interface FolderSource {
   readonly type?: string;
   /** The capacity in bytes. */
   size?(): number | undefined;
-  /** The folder's own mode, until a program changes it; 0777 when absent, as for an emptyDir. */
+  /** The folder's initial mode. Defaults to 0777, as for an emptyDir. */
   readonly mode?: number;
   readonly group?: number;
   /**
@@ -69,7 +69,7 @@ export type VolumeSource =
   | FilesSource
   /** The files of an image. */
   | { readonly kind: "image"; readonly image: string }
-  /** One file, written by the kubelet: `/etc/hosts`. */
+  /** A single file that the kubelet writes, such as `/etc/hosts`. */
   | { readonly kind: "file"; content(): string };
 
 /**
@@ -132,7 +132,7 @@ export interface ContainerConfig {
   readonly hostname: string;
   /** The pod's address, or its node's. */
   readonly address: string;
-  /** The container's ports, when other pods have the same address. */
+  /** Set if several pods share the address. A server that accepts any port then listens only on these ports. */
   readonly ports?: readonly number[];
   readonly mounts: readonly Mount[];
   /** Whether a skipped program of another container could have written to the volume at this mount path. */
@@ -142,8 +142,8 @@ export interface ContainerConfig {
   /** Runs a placeholder instead of the command. A `resumed` placeholder has already written its log. */
   readonly placeholder?: "new" | "resumed" | undefined;
   /**
-   * The container is expected to exit, like an init container or a Job's. If its result is unknown, it succeeds at
-   * once.
+   * Set for init containers and Jobs, which are expected to exit. If mockube cannot simulate the command, such a
+   * container succeeds immediately.
    */
   readonly mustEnd?: boolean;
   readonly isRootReadOnly?: boolean;
@@ -215,7 +215,8 @@ export interface RunningContainer {
   /** Resolves once all the container's processes are blocked or have exited. */
   whenIdle(): Promise<void>;
   /**
-   * Whether the main process handles the signal, as PID 1 ignores all others. TERM stands for the image's STOPSIGNAL.
+   * Whether the signal has an effect on the main process. PID 1 ignores signals that it has no handler for. TERM is
+   * first mapped to the image's STOPSIGNAL.
    */
   handlesSignal(signal: Signal): boolean;
   signal(signal: Signal): void;
@@ -239,9 +240,11 @@ export interface RunningContainer {
 }
 
 /**
- * When a container's program must start. `acts`: immediately. `waits`: on the first client access, because it has no
- * visible effect before then (such as a `sleep` of ten minutes or more). `none`: like `waits`, but the program is not
- * simulated, so the container is a placeholder.
+ * When a container's program must start.
+ * - `acts`: immediately.
+ * - `waits`: when a client first accesses the container, because the program has no visible effect until then (for
+ *   example, a `sleep` of ten minutes or more).
+ * - `none`: also on first access, but a placeholder runs because the program is not simulated.
  */
 export type ProgramActivity = "none" | "waits" | "acts";
 
@@ -290,7 +293,8 @@ export interface Containers {
   /** Clears cached information about volume folders. Call it after replacing them while no container runs. */
   forgetDisks(): void;
   /**
-   * Call it after all processes have exited, so that containers restarted under the same IDs get new PID namespaces.
+   * Discards the shared PID namespaces, so that restarted containers get new ones. Call it only after all processes
+   * have exited.
    */
   forgetProcesses(): void;
   /**
@@ -305,6 +309,6 @@ export interface Containers {
   dial(address: string, port: number, from: string): Promise<Connected>;
   /** Binds an ephemeral UDP port at an address that belongs to no container. */
   bind(address: string, hear: (message: Uint8Array) => void): Datagrams;
-  /** Whether a program listens at the address now. Starts nothing. */
+  /** Whether a program is listening at the address. Does not wake a container that starts on demand. */
   listens(address: string): boolean;
 }

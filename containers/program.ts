@@ -11,7 +11,10 @@ import type { Signal } from "./kernel/signals.js";
 import type { Supervisor } from "./supervision/supervisor.js";
 import type { ProcessTrace } from "./supervision/trace.js";
 
-/** Runs to its end and returns the exit code. An uncaught SystemError is printed, and the exit code is 1. */
+/**
+ * A simulated program, which returns its exit code. If it throws a SystemError, the message is printed and the exit
+ * code is 1.
+ */
 export type Program = (process: Process) => number | Promise<number>;
 
 /** A process's input stream. */
@@ -53,7 +56,7 @@ export interface Process {
   readonly stderr: ProgramOutput;
   /** All open file descriptors, by number. 0 to 2 are the standard streams. */
   readonly descriptors: ReadonlyMap<number, Descriptor>;
-  /** What the container's processes share, such as the host name and network. */
+  /** The state that the container's processes share, such as the host name and network. */
   readonly machine: ContainerMachine;
   /** Returns the cluster's time in milliseconds since the epoch. */
   now(): number;
@@ -72,9 +75,12 @@ export interface Process {
    * `ProcessEnded`.
    */
   allocate(bytes: number): void;
-  /** Waits for a promise from outside the container. */
+  /**
+   * Waits for a promise that does not come from this object. The process counts as blocked meanwhile, and the call
+   * rejects with `ProcessEnded` if the process ends first.
+   */
   until<T>(promise: Promise<T>): Promise<T>;
-  /** Takes a promise that the program does not await. If it rejects, the process ends as for an uncaught error. */
+  /** Monitors a promise that the program does not await. A rejection ends the process like an uncaught error. */
   background(work: Promise<unknown>): void;
   /**
    * Sets a signal handler. By default a signal ends the process, except that a container's first process ignores it.
@@ -91,13 +97,13 @@ export interface Process {
    */
   become(args: readonly string[], env?: ReadonlyMap<string, string>): Promise<number>;
   /**
-   * Reports to `mockube why` that a command was not really run; without `name`, the container's own. Returns false if
-   * the process must fail: under `kubectl exec`, and with the `strict` option.
+   * Records for `mockube why` that the command `name` was skipped. `name` defaults to the container's command. Returns
+   * false if the program must fail instead, which is the case under `kubectl exec` and with the `strict` option.
    */
   skip(name?: string): boolean;
   /** @internal Absent unless the process belongs to a container's command, a probe or a hook. */
   readonly trace?: ProcessTrace | undefined;
-  /** Replaces or closes one of the process's file descriptors. */
+  /** Sets a file descriptor, like dup2. Pass `undefined` to close it. */
   assign(number: number, descriptor: Descriptor | undefined): void;
 }
 
@@ -109,9 +115,12 @@ export interface ProcessStart {
   readonly env?: ReadonlyMap<string, string>;
   readonly descriptors?: ReadonlyMap<number, Descriptor>;
   readonly files?: ProcessFiles;
-  /** The process leads a new process group, to which a terminal can send its signals. */
+  /** Starts the process in a new process group, so that a terminal can signal it together with its children. */
   readonly leads?: true;
-  /** @internal Default: the parent's. `null` for a job of a server, whose result is not that of the container. */
+  /**
+   * @internal Defaults to the parent's supervisor. Pass `null` for a job that a server starts, because its result does
+   * not affect the container's.
+   */
   readonly supervisor?: Supervisor | null;
 }
 
@@ -148,18 +157,20 @@ export interface ContainerMachine {
   /** The Linux capabilities of root in the container, as a bit mask. */
   readonly capabilities: bigint;
   processes(): readonly ProcessInfo[];
-  /** Sends a signal to a process, or with a negative number to a process group. False if it does not exist. */
+  /**
+   * Sends a signal to a process, or to a process group if `pid` is negative. Returns false if there is no such process.
+   */
   signal(pid: number, signal: Signal): boolean;
-  /** `/proc/1/root` for a process of another container: its files without mounts. */
+  /** Returns the root folder, without mounts, of a process in another container. Used for `/proc/<pid>/root`. */
   rootOf(pid: number): FolderNode | undefined;
-  /** An open stream of a process, as in `/proc/1/fd/1`. */
+  /** Returns a process's open file descriptor. Used for `/proc/<pid>/fd/<number>`. */
   descriptor(pid: number, number: number): Descriptor | undefined;
 }
 
 /** A network interface that a program has added. */
 export interface NetworkLink {
   readonly index: number;
-  /** `dummy` */
+  /** The link type, such as `dummy`. */
   readonly type: string;
   readonly isUp: boolean;
 }
@@ -182,7 +193,7 @@ interface PodNamesOptions {
   /** The container's `/etc/hosts`. */
   readonly hosts: string;
   readonly env: Readonly<Record<string, string>>;
-  /** Gets the lines of its log. */
+  /** Receives each line of the server's log. */
   print(line: string): void;
 }
 
@@ -216,7 +227,7 @@ export interface NetworkStack {
    * `dial` in `shell/system/connection.ts` waits as a real program would.
    */
   connect(address: string, port: number): Promise<Duplex>;
-  /** The open ports of the pod. */
+  /** Lists the pod's open TCP and UDP ports. */
   ports(): Promise<{ readonly tcp: readonly number[]; readonly udp: readonly number[] }>;
   /**
    * Opens a UDP port; 0 picks a free port. `hear` receives each datagram and its sender. Throws EADDRINUSE if the port

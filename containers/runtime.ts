@@ -28,7 +28,7 @@ export interface ContainersOptions extends WiresOptions {
   readonly isFolderLost?: () => boolean;
   /** Sends a DNS query to the cluster's name server on behalf of the client at `from`. */
   ask(message: Uint8Array, from: string): ReturnType<NetworkStack["ask"]>;
-  /** Makes the name server of a pod that runs CoreDNS. */
+  /** Creates the DNS server for a pod that runs CoreDNS. */
   readonly serveNames?: NetworkStack["serveNames"];
   /** Called when a container becomes busy or idle. */
   readonly work?: KernelOptions["work"];
@@ -43,8 +43,8 @@ export interface ContainersOptions extends WiresOptions {
 }
 
 /**
- * File contents live outside the heap, so their limit is higher than `memory`, and always fits one container's writable
- * layer.
+ * The minimum quota for in-memory files, enough for one container's writable layer. The quota can exceed `memory`,
+ * because file contents are stored outside the heap.
  */
 const MIN_FILE_BYTES = 320 * 1024 * 1024;
 /** The heap that a file in memory needs, apart from its content. */
@@ -52,7 +52,7 @@ const ENTRY_BYTES = 512;
 
 const noopTracker: KernelOptions["work"] = { begin() {}, end() {} };
 
-/** Makes the one runtime for all containers of a cluster. */
+/** Creates the container runtime that all nodes of a cluster share. */
 export function createContainers({
   time,
   state,
@@ -96,7 +96,8 @@ export function createContainers({
       )
         return "acts";
       if (activity === "waits" && image.writes && restriction && !mayWrite(image, restriction)) return "acts";
-      // start it anyway: strict mode must report the failure, and a user's program handles missing commands
+      // Start an unsimulated command immediately if strict mode must report its failure, or if a user's program
+      // replaces it.
       return activity === "none" && (strict || main) ? "acts" : activity;
     },
     isOwn: (name) => own?.(name) !== undefined,

@@ -24,7 +24,7 @@ export function parseScript(text: string, isBash: boolean): CommandList | undefi
   return last.script;
 }
 
-/** The script and the options of a shell with these arguments; undefined without `-c`. */
+/** Extracts the script and options from the arguments of `sh -c`. Returns undefined without `-c`. */
 export function inlineScriptOf(
   args: readonly string[],
 ): { readonly text: string; readonly options: string } | undefined {

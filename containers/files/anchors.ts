@@ -1,6 +1,6 @@
 /**
- * The mounted paths of a disk. As on Linux, a mount follows its folder when that is renamed, and stays empty when it is
- * removed, even if another folder gets its name.
+ * Tracks the path of a mounted folder. As on Linux, a mount follows its folder when the folder is renamed. If the
+ * folder is removed, the mount stays empty, even if a new folder gets the same name.
  */
 export interface Anchor<T> {
   /** The folder's current path, or undefined if it was removed. */

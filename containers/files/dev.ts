@@ -37,6 +37,6 @@ const DEVICES = folder({
   zero: device(zeros),
 });
 
-/** `/dev`, as container runtimes make it. */
+/** Creates `/dev`, with the devices that container runtimes provide. */
 export const devVolume = (now: () => number, quota?: FileQuota): ContainerVolume =>
   memoryVolume({ layer: DEVICES, size: SIZE, quota, now });

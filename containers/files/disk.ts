@@ -47,11 +47,11 @@ import type {
 import { Owners, type Ownership } from "./owners.js";
 import { isLinuxName, unescapeName } from "./stored-name.js";
 
-/** O_NONBLOCK: does not wait for the other end, if the file has become a named pipe. */
+/** O_NONBLOCK keeps `open` from blocking if someone has replaced the file with a named pipe. */
 const { O_RDONLY, O_RDWR, O_WRONLY, O_CREAT, O_EXCL, O_NOFOLLOW = 0, O_NONBLOCK = 0 } = constants;
 /** The default capacity, equal to that of a node's disk. */
 const DEFAULT_CAPACITY = 20 * 1024 ** 3;
-/** How many files are measured to find a disk's initial usage. Any others count as empty. */
+/** The maximum number of files to measure for a disk's initial usage. Further files count as empty. */
 const MAX_COUNTED_FILES = 20_000;
 /** Limits folder depth, because each path component is checked synchronously. */
 const MAX_DEPTH = 256;
@@ -108,12 +108,12 @@ class DiskRoot {
     });
   }
 
-  /** Whether no owner or mode was ever recorded. */
+  /** Whether the disk has no ownership journal yet. */
   get isNew(): boolean {
     return lstatIfExists(this.journal) === undefined;
   }
 
-  /** Exposes a folder or file as a volume. `size`: the volume's capacity, if it differs from the disk's. */
+  /** Exposes a folder or file as a volume. Pass `size` to override the default capacity. */
   volume(path: string, deviceInfo: Pick<ContainerVolume, "device" | "type">, size?: SizeLimit): ContainerVolume {
     const anchor = this.anchor(path);
     if (size) anchor.value.limit = size;
@@ -159,7 +159,7 @@ class DiskRoot {
     return this.owners.of(path) ?? { uid: 0, gid: 0, mode: this.initialModes.get(path) ?? this.modeOf(stats) };
   }
 
-  /** The mode of a file for which none is recorded. */
+  /** Returns the mode of a file that has no entry in the ownership journal. */
   private modeOf(stats: Stats): number {
     if (!this.names.host.isWindows) return stats.mode & 0o7777;
     return stats.isFile() ? 0o644 : 0o755;
@@ -168,7 +168,8 @@ class DiskRoot {
   /** Records a new owner or mode. */
   recordOwner({ path, at }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
     if (kind !== "link") callHost(() => chmodSync(at, hostMode(mode, kind === "directory")));
-    // some file systems ignore chmod
+    // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
+    // because some file systems ignore chmod.
     const stats =
       uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path) && lstatIfExists(at);
     if (stats && this.modeOf(stats) === mode) this.owners.forget(path);
@@ -176,7 +177,8 @@ class DiskRoot {
   }
 
   unlink(at: string): void {
-    // Windows may delay deleting an open file until it is closed, and would then delete a new file with that name
+    // Windows may delay deleting an open file until it is closed, and would then delete a new file with the same name.
+    // Move the file to a scratch name first.
     const last = this.names.host.isWindows ? scratchPathIn(dirname(this.folder)) : at;
     if (last !== at) renameSync(at, last);
     unlinkSync(last);
@@ -184,7 +186,7 @@ class DiskRoot {
 
   markRemoved(path: string, stats: Stats | undefined): void {
     this.owners.forget(path);
-    // a single-file mount stays attached to the name, so it shows a recreated file
+    // Only folder mounts are detached. A single-file mount stays attached to the name, so it shows a recreated file.
     if (stats?.isDirectory()) this.anchors.markRemoved(path);
   }
 
@@ -193,7 +195,7 @@ class DiskRoot {
     this.anchors.move(from, to);
   }
 
-  /** The cluster's time, when it differs from the machine's. */
+  /** Returns the cluster's time, or undefined if it is within a second of the host's time. */
   clusterTime(): number | undefined {
     const now = this.disks.now();
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
@@ -420,7 +422,8 @@ class DiskFolder extends DiskNode implements FolderNode {
     // renaming between hard links of the same file is a no-op
     if (source.at === target.at || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino)) return;
     const { names } = this.disk;
-    // the host would replace a file that has the new name as an alias
+    // If the new name is an alias of another file on the host (such as `A` for `a`), renaming would overwrite that
+    // file.
     if (!target.stats && callHost(() => names.host.lstat(target.at))) throw new SystemError("EEXIST");
     callHost(() => (names.host.isWindows ? renameOnWindows(source.at, target) : renameSync(source.at, target.at)));
     if (source.stats.isDirectory()) names.clearListings();
@@ -431,7 +434,7 @@ class DiskFolder extends DiskNode implements FolderNode {
     this.disk.touch(to as DiskFolder);
   }
 
-  /** The location of a file that is about to be created. */
+  /** Locates a file that is about to be created. Throws ENAMETOOLONG if its path is too deep or its name too long. */
   private place(name: string): DiskPath & HostEntry {
     const place = this.childEntry(name);
     if (place.path.length > MAX_DEPTH && place.path.split("/").length > MAX_DEPTH)
@@ -526,12 +529,12 @@ export class Disks {
     return { disk: this.disk(group, name), path: rest.map(unescapeName).join("/") };
   }
 
-  /** The host's path for a pod's path below a folder of a disk. Creates nothing, and does not follow links. */
+  /** Maps a pod's path, relative to `folder`, to a host path. Creates nothing, and does not follow links. */
   hostPath(folder: string, path: string): string {
     return this.namesIn(relative(this.root, folder).split(sep)[0]).path(folder, path);
   }
 
-  /** How many bytes are in a folder. */
+  /** Returns the total size of a folder in bytes. */
   used(folder: string): number {
     const { disk, path } = this.of(folder);
     return disk.anchor(path).value.space().used;
@@ -561,7 +564,7 @@ export class Disks {
     const names = this.namesIn(group);
     names.clearListings();
     const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this, names);
-    // the folder was removed and made again
+    // Ownership records are stale if the folder is new or was recreated.
     if (isNew || known) disk.owners.clear();
     this.known.set(key, new WeakRef(disk));
     this.finalizer.register(disk, key);

@@ -18,7 +18,7 @@ export interface Stat {
   readonly size: number;
   /** The modification time, in milliseconds since the epoch. */
   readonly modified: number;
-  /** Two files with the same number are the same file. */
+  /** The inode number, which identifies the file. */
   readonly inode: number;
   readonly links: number;
   /** Set for devices such as `/dev/null`, which store nothing. */
@@ -57,11 +57,11 @@ export interface Handle {
 
 export interface MountInfo {
   readonly path: string;
-  /** `overlay`, `tmpfs`, `/dev/sda1`. */
+  /** The device name, such as `overlay`, `tmpfs` or `/dev/sda1`. */
   readonly device: string;
   readonly type: string;
   readonly readOnly: boolean;
-  /** Bytes. */
+  /** The capacity in bytes. */
   readonly size: number;
   readonly used: number;
 }
@@ -119,15 +119,17 @@ export interface ProcessFiles {
   setOwner(path: string, uid: number, gid: number): void;
   setTime(path: string, modified: number): void;
   mounts(): readonly MountInfo[];
-  /** Mounts a file system on a folder, or the folder `from` on another one. */
+  /** Mounts a volume at `path`. Pass `{ from }` to bind-mount a folder instead. */
   mount(path: string, what: ContainerVolume | { readonly from: string }): void;
   /** Unmounts a file system. Throws EINVAL if nothing is mounted there. */
   unmount(path: string): void;
   /** Returns the file system view for a child process, optionally as another user. */
   fork(user?: ProcessUser): ProcessFiles;
-  /** Returns the view for a child process with this directory as its root. Throws EPERM unless the user is root. */
+  /**
+   * Returns a view for a child process that has `path` as its root, like chroot. Throws EPERM unless the user is root.
+   */
   below(path: string): ProcessFiles;
-  /** Returns the view for a child process that works on the node, whose disk is mounted at this path. */
+  /** Returns a view of the node's files and mounts for a child process. `path` is where the node's disk is mounted. */
   onNode(path: string): ProcessFiles;
   /** Closes all open files when the process ends. */
   close(): void;

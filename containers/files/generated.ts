@@ -51,7 +51,7 @@ export function generatedFile(
   };
 }
 
-/** A file open for writing. Each write replaces the whole text. */
+/** Opens a generated file for writing. Each write passes its data to `change` as the complete new value. */
 const openForWriting = (stat: () => Stat, change: (text: string) => void): OpenNode => ({
   stat,
   read: throwNotPermitted,

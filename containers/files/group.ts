@@ -22,7 +22,7 @@ export function applyFsGroup(root: FileTreeNode, gid: number): void {
 }
 
 function setGroupRecursively(node: FileTreeNode, gid: number): void {
-  // the volume's root comes last: after an error, the next start tries again
+  // Change children before their parent. If this fails midway, the root still mismatches, so the next start retries.
   if (node.kind === "directory") for (const name of node.names()) setGroupRecursively(node.child(name) ?? node, gid);
   const { uid, mode } = node.stat();
   node.setOwner(uid, gid);

@@ -1,6 +1,6 @@
 /**
- * Gives pods the file names of Linux on any host. A file is stored under its own name if the host allows it, so that
- * users can open it. Otherwise, as for `X` next to `x` on macOS, it is stored under an escaped name.
+ * Lets pods use any Linux file name on any host. A file is stored under its original name if the host allows it, so
+ * that users can find it. Otherwise, as for `X` next to `x` on macOS, the name is escaped.
  */
 import { readdirSync, type Stats } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -15,7 +15,7 @@ export interface HostEntry {
 
 const STRICTEST: HostNameRules = { hasAliases: true, changesNames: true };
 const MAX_NAME_BYTES = 255;
-/** How long a listing is trusted, because users may rename files on the host. */
+/** How long a directory listing is cached. It must expire, because users may rename files on the host. */
 const LISTING_MS = 1000;
 
 export const fitsHost = ({ at }: HostEntry): boolean => Buffer.byteLength(basename(at)) <= MAX_NAME_BYTES;
@@ -44,7 +44,7 @@ export class HostNames {
     return isAllowed && (isPortableName(name) || !this.rules.changesNames) ? { at } : escaped;
   }
 
-  /** The host's path for a pod's path below a folder. It need not exist, and links are not followed. */
+  /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
   path(folder: string, path: string): string {
     let [at, isFolder] = [folder, true];
     for (const name of path.split("/").filter((word) => word !== "")) {
@@ -55,7 +55,7 @@ export class HostNames {
     return at;
   }
 
-  /** The names that pods see in a folder. */
+  /** Lists a host folder, using the unescaped names that pods see. */
   list(folder: string): readonly string[] {
     const names = readdirSync(folder, { withFileTypes: true })
       .filter(
@@ -119,7 +119,7 @@ export class HostNames {
   private isListedNow(at: string): boolean {
     const names = new Set(readdirSync(dirname(at)));
     this.listings.set(dirname(at), names);
-    // an unpaired surrogate becomes U+FFFD, as it does in calls to the host
+    // The round trip through Buffer turns an unpaired surrogate into U+FFFD, as Node's file system calls do.
     return names.has(Buffer.from(basename(at)).toString());
   }
 }

@@ -50,8 +50,8 @@ function keepsName(folder: string, name: string): boolean {
 }
 
 /**
- * A number cannot hold all 64 bits of a file ID on NTFS, and rounding would give neighbouring files the same one. The
- * lower 48 bits are unique among the files that exist.
+ * Replaces an inode number that is too large for a JavaScript number with its lower 48 bits, which are unique among
+ * existing files. NTFS file IDs have 64 bits, and rounding would make neighbouring IDs equal.
  */
 export function withExactInode(stats: Stats, exact: () => { readonly ino: bigint }): Stats {
   if (!Number.isSafeInteger(stats.ino)) stats.ino = Number(BigInt.asUintN(48, exact().ino));

@@ -77,6 +77,6 @@ export function merged(below: FolderEntry, above: FolderEntry): FolderEntry {
     const old = entries.get(name);
     entries.set(name, old?.kind === "directory" && entry.kind === "directory" ? merged(old, entry) : entry);
   }
-  // Object.fromEntries keeps `__proto__` as a normal name, and an assignment would not
+  // Use Object.fromEntries, because assigning a file named `__proto__` would set the prototype.
   return { ...above, entries: Object.fromEntries(entries) };
 }

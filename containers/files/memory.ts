@@ -52,7 +52,7 @@ abstract class MemoryNode {
 
 class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   readonly kind = "file";
-  /** The image's bytes until the first write. */
+  /** The file's contents. They are shared with the image until the first write. */
   private bytes: Uint8Array;
   private size: number;
   private isCopiedUp = false;
@@ -111,7 +111,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
     this.size = 0;
   }
 
-  /** Copies an image file on its first write, and grows it to at least `size`. */
+  /** Resizes the file to `size`. The first call copies the contents, so that the image is not modified. */
   private ensureWritable(size: number): void {
     this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
     const isMuchLess = size < this.bytes.length / 4;

@@ -17,20 +17,21 @@ const SETGID = 0o2000;
 const FILE_SIZE = 1024 * 1024;
 
 interface MountOptions {
-  /** The container's own layer, where missing mount points are made. */
+  /** The container's writable layer, where missing mount points are created. */
   readonly root: ContainerVolume;
   /** The disks of the whole cluster. */
   readonly disks: Disks;
   now(): number;
   layerOf?(image: string): FolderEntry;
-  /** The mounts of every container: `/proc`, `/dev`. */
+  /** The mounts that every container has, such as `/proc` and `/dev`. */
   readonly system?: readonly TreeMount[];
 }
 
 /**
- * Makes the volumes of all mounts. Throws MountError, as from a container runtime: EROFS when a mount point is missing
- * in a read-only volume, ENOTDIR when a folder would be mounted on a file or the reverse, EACCES for a subPath that
- * leads out of its volume.
+ * Creates a container's mount table. Like a container runtime, it throws MountError with one of these codes:
+ * - EROFS if a mount point is missing in a read-only volume.
+ * - ENOTDIR if a folder would be mounted on a file, or a file on a folder.
+ * - EACCES if a subPath leads out of its volume.
  */
 export function mountsOf(
   mounts: readonly Mount[],

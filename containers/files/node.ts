@@ -28,7 +28,7 @@ export interface FileNode extends BaseFileNode {
 export interface LinkNode extends BaseFileNode {
   readonly kind: "link";
   readonly target: string;
-  /** The target of a link that depends on the process: `/proc/self`. */
+  /** Returns the target of a link that differs for each process, such as `/proc/self`. */
   pointed?(pid: number): string;
 }
 
@@ -43,9 +43,9 @@ export interface FolderNode extends BaseFileNode {
   makePipe?(name: string, mode: number, owner: FileOwner): void;
   /** Makes a hard link to a file of the same file system. */
   join(name: string, file: FileNode): void;
-  /** Removes a name; a folder must be empty. */
+  /** Removes an entry. If the entry is a folder, it must be empty. */
   drop(name: string): void;
-  /** Moves an entry into a folder of the same file system, and replaces what has the new name. */
+  /** Moves an entry to a folder of the same file system, replacing any entry named `newName`. */
   move(name: string, to: FolderNode, newName: string): void;
 }
 
@@ -66,7 +66,7 @@ export interface DiskPlace {
 
 /** A file system, or a part of one, that can be mounted. */
 export interface ContainerVolume {
-  /** Read on every path lookup, because it can change. */
+  /** The volume's root. Do not cache it, because a projected volume replaces its root when it is updated. */
   readonly root: FileNode | FolderNode;
   readonly device: string;
   readonly type: string;

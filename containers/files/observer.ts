@@ -15,7 +15,7 @@ export interface FileObserver {
   missed(access: FileAccess): void;
   opened(access: FileAccess, isWrite: boolean): void;
   removed(path: string): void;
-  /** A file could not be created on a read-only file system. */
+  /** Called when a file cannot be created because the file system is read-only. */
   refusedWrite(): void;
   /** Whether a real container may have a program that was not found. */
   mayHaveProgram(name: string): boolean;

@@ -9,11 +9,11 @@ export interface Ownership {
   readonly mode: number;
 }
 
-/** A text file to which whole lines are added. */
+/** A text file that is appended to line by line. */
 interface LineJournal {
   read(): string;
   append(text: string): void;
-  /** Replaces the whole text. */
+  /** Replaces the file's contents. */
   replace(text: string): void;
 }
 
@@ -30,8 +30,11 @@ const set = (path: string, { uid, gid, mode }: Ownership): string => line(path, 
 const join = (path: string, other: string): string => line(path, other, "join");
 
 /**
- * One line for each change: `["a/b",1000,1000,420]` sets, `["a/b"]` removes, `["a/b","c"]` renames with everything
- * below, `["a/b","c","join"]` adds a hard link.
+ * Stores file ownership in a journal, with one JSON line per change:
+ * - `["a/b",1000,1000,420]` sets the UID, GID and mode.
+ * - `["a/b"]` removes the record.
+ * - `["a/b","c"]` renames a path and its descendants.
+ * - `["a/b","c","join"]` adds a hard link.
  */
 export class Owners {
   private cachedRecords: OwnerRecords | undefined;
@@ -56,7 +59,7 @@ export class Owners {
     this.append(set(path, rights), (all) => setRecord(all, path, rights));
   }
 
-  /** A file has a new hard link: later changes apply to both names. */
+  /** Records a hard link, so that later ownership changes apply to both paths. */
   addHardLink(path: string, other: string, rights: Ownership): void {
     this.set(path, rights);
     this.append(join(path, other), (all) => linkRecord(all, path, other));

@@ -16,7 +16,7 @@ export interface ProcContext {
   readonly machine: ContainerMachine;
   mounts(): readonly MountInfo[];
   now(): number;
-  /** When the container started, in milliseconds of the clock. */
+  /** The container's start time on the cluster's clock, in milliseconds. */
   readonly startedAt: number;
   readonly cpus?: number;
   /** The total memory in bytes. */
@@ -25,7 +25,7 @@ export interface ProcContext {
   readonly isFiltered?: boolean;
   readonly isBound?: boolean;
   limits?(): Limits;
-  /** The container's own kernel settings. */
+  /** Sysctl values that override the defaults. */
   readonly settings?: Map<string, string>;
 }
 
@@ -163,7 +163,7 @@ function procEntries(context: ProcContext): FolderContents {
 
 function sysEntries({ machine, cpus = CPUS }: ProcContext): FolderContents {
   const online = text(cpus === 1 ? "0" : `0-${cpus - 1}`);
-  // Docker makes a MAC address from the IP address
+  // Derive the MAC address from the IP address, as Docker does.
   const hex = machine.network.address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
   const mac = hex.length === 4 ? ["02", "42", ...hex].join(":") : "02:42:00:00:00:01";
   const interfaceFolder = (address: string, mtu: number): FolderNode =>

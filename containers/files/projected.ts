@@ -8,9 +8,8 @@ import { type FolderEntry, file, folder, type LayerEntry, link, merged, nested }
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK, MEMORY } from "./node.js";
 
-/** The mode of a tmpfs by default. */
 const TMPFS = 0o1777;
-/** Larger than any API object. */
+/** The volume's capacity, chosen to be larger than any API object. */
 const SIZE = 64 * 1024 * 1024;
 
 const bytesOf = (content: string | Uint8Array): Uint8Array =>
@@ -41,7 +40,7 @@ interface VolumeOwnership {
   readonly isShared: boolean;
 }
 
-/** The files as nested folders. */
+/** Converts a flat list of files into nested folders. */
 function treeOf(files: readonly VolumeFile[], shared: VolumeOwnership): FolderEntry {
   const { gid, isShared } = shared;
   const entries = new Map<string, LayerEntry>();
@@ -81,8 +80,9 @@ function layerOf(
 }
 
 /**
- * A volume that rereads its API objects on every path lookup. Open files keep their contents. `within`: nested mount
- * points to create, because the volume is read-only. Source: pkg/volume/util/nested_volumes.go.
+ * Creates a volume that rereads its API objects on every path lookup. Open files keep their contents. The folders in
+ * `nestedMountPaths` are created in advance, because the volume is read-only. Source:
+ * pkg/volume/util/nested_volumes.go.
  */
 export function projectedVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
   let files: readonly VolumeFile[] | undefined;

@@ -4,7 +4,7 @@
  */
 import { SystemError } from "../errors.js";
 
-/** Counts bytes and directory entries against limits, and against those of its parent. */
+/** Limits bytes and directory entries. Usage also counts against the parent quota. */
 export class FileQuota {
   bytes = 0;
   /** How many times the usage has changed. */

@@ -8,7 +8,7 @@ import { createHash } from "node:crypto";
 const DEVICE = /^(?:con|prn|aux|nul|conin\$|conout\$|(?:com|lpt)[\d\xb9\xb2\xb3]) *(?:\.|$)/i;
 const ESCAPED = /^(.+)~[0-9a-f]{16}$/;
 
-/** Whether a name is a single entry of a folder on Linux. */
+/** Whether a string is a valid Linux file name, excluding `.` and `..`. */
 export const isLinuxName = (name: string): boolean => !/^\.{0,2}$|[/\0]/.test(name);
 
 /** Whether Windows allows a name. Source: "Naming Files, Paths, and Namespaces" in the Win32 documentation. */
@@ -22,8 +22,8 @@ const percentEncode = (text: string): string =>
   [...Buffer.from(text)].map((byte) => `%${byte.toString(16).padStart(2, "0")}`).join("");
 
 /**
- * A portable name: `a:b` becomes `a%3ab~6783a31eabf68ccc`. The hash keeps apart names that differ only in case, and
- * prevents an ordinary name from being mistaken for an escaped one.
+ * Escapes a name so that any host can store it, such as `a:b` to `a%3ab~6783a31eabf68ccc`. The hash separates names
+ * that differ only in case, and keeps ordinary names from being mistaken for escaped ones.
  */
 export function escapeName(name: string): string {
   const text = name
@@ -32,7 +32,7 @@ export function escapeName(name: string): string {
   return `${text}~${createHash("sha256").update(name).digest("hex").slice(0, 16)}`;
 }
 
-/** The name that pods see for a stored name. */
+/** Reverses `escapeName`. Returns a name that was not escaped unchanged. */
 export function unescapeName(stored: string): string {
   const text = ESCAPED.exec(stored)?.[1];
   if (text === undefined) return stored;

@@ -42,13 +42,13 @@ const NAMES = [...Object.keys(SETTINGS), "kernel.hostname", "kernel.random.uuid"
 
 interface KernelSettings {
   readonly hostname: string;
-  /** The container's own values. */
+  /** Sysctl values that override the defaults. */
   readonly settings?: Map<string, string>;
   /** Only a privileged container may change sysctls. */
   readonly isPrivileged?: boolean;
 }
 
-/** The settings whose names begin with `before`. */
+/** Creates the folder of the sysctls whose names start with `prefix`. */
 export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode {
   const { hostname, settings = new Map<string, string>(), isPrivileged } = kernel;
   const readSetting = (name: string): string => {

@@ -46,7 +46,7 @@ interface PathEnd {
   readonly place: MountedNode | undefined;
 }
 
-/** Linux's limits; lengths in bytes. */
+/** Linux's limits on path resolution. Lengths are in bytes. */
 const MAX_LINKS = 40;
 const NAME_MAX = 255;
 const PATH_MAX = 4095;
@@ -54,7 +54,7 @@ const PATH_MAX = 4095;
 /** The credentials of the process that resolves a path. */
 export interface LookupCredentials extends ProcessUser {
   readonly pid?: number;
-  /** Called when a path component is missing in this folder. `rest`: the remaining components, in reverse order. */
+  /** Called when `name` is missing in `folder`. `rest` holds the remaining path components, in reverse order. */
   onMiss?(folder: FolderPlace, name: string, rest: readonly string[]): void;
 }
 
@@ -79,7 +79,7 @@ function onDisk({ path, volume }: TreeMount, at: string): DiskPlace | undefined 
   return place && { mounts: place.mounts, path: posix.join(place.path, path === "/" ? at : at.slice(path.length)) };
 }
 
-/** The propagated mounts below a mount's root. */
+/** Lists the node's propagated mounts that lie inside a mount. */
 export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
   const place = onDisk(mount, mount.path);
   if (!place || place.mounts.size === 0) return [];
@@ -160,13 +160,13 @@ export class FileTree {
   }
 
   /**
-   * The tree after a chroot to this folder. `isNode`: the folder is the node's root, and processes see the node's
-   * mounts.
+   * Returns the tree after a chroot to a folder. Set `isNode` if the folder is the node's root, so that the new tree
+   * shares the node's mounts.
    */
   chroot({ path, node, mount: { volume, readOnly } }: FolderPlace, isNode = false): FileTree {
     if (path === "/") return this;
     const mounts = [...this.mounted.values()].flatMap((mount) =>
-      // on the node, its current mounts replace those copied at container start
+      // Drop the node mounts that were copied at container start, because the new tree sees the node's live mounts.
       mount.path.startsWith(`${path}/`) && !(isNode && mount.isNodes)
         ? [{ ...mount, path: mount.path.slice(path.length) }]
         : [],
@@ -252,7 +252,10 @@ export class FileTree {
     return end;
   }
 
-  /** The folders from the root to a working directory, without permission checks: the process is already in it. */
+  /**
+   * Returns the folders from the root down to a working directory. Permissions are not checked, because the process has
+   * already entered the directory.
+   */
   private ancestorsOf(folder: string): MountedNode[] | undefined {
     const ancestors = [mountRootOf(this.rootMount)];
     for (const name of folder.split("/").filter((word) => word !== "")) {

@@ -22,7 +22,6 @@ const MAX_OPEN_FILES = 1024;
 const SETGID = 0o2000;
 const STICKY = 0o1000;
 
-/** Removes trailing slashes. */
 const stripTrailingSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const hasDirectorySuffix = (path: string): boolean => path.endsWith("/");
 
@@ -344,7 +343,9 @@ export class FileTreeView implements ProcessFiles {
     return this.user.uid === 0 || this.user.gid === gid || this.user.groups.includes(gid);
   }
 
-  /** A node whose mode and owner the user may change. */
+  /**
+   * Resolves a path for chmod or chown. Throws unless the mount is writable and the user is root or the file's owner.
+   */
   private resolveOwned(path: string): FileTreeNode {
     const { node, mount } = this.find(path);
     if (mount.readOnly) throw new SystemError("EROFS");

@@ -1,6 +1,6 @@
 import type { Duplex } from "node:stream";
 
-/** The connections of a container. They end with it, even if a user's own program has not closed them. */
+/** Tracks a container's connections, so that they can be closed when it exits, even if a program has leaked them. */
 export class ContainerConnections {
   private readonly open = new Set<Duplex>();
 

@@ -9,15 +9,15 @@ type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 interface UdpSocket {
   readonly onMessage: DatagramListener;
   /**
-   * Connection tracking: maps each endpoint to the address that was sent to. Replies from these endpoints bypass
-   * NetworkPolicies.
+   * Maps each endpoint that this socket has sent to back to the original destination, such as a Service address.
+   * Replies from these endpoints bypass NetworkPolicies.
    */
   readonly conntrack: Map<string, NetworkAddress>;
 }
 
 const LOOPBACK = "127.0.0.1";
 const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
-/** How many endpoints a port remembers. */
+/** The maximum number of conntrack entries per socket. */
 const MAX_TRACKED_ENDPOINTS = 1000;
 
 const keyOf = ({ address, port }: NetworkAddress): string => `${address} ${port}`;
@@ -93,7 +93,9 @@ export class DatagramWires {
     return socket !== undefined;
   }
 
-  /** Picks the endpoint for an address. A Service keeps its previous endpoint while that exists. */
+  /**
+   * Selects the endpoint for a destination. A socket keeps using the same endpoint of a Service until it is removed.
+   */
   private endpointFor(
     own: NetworkAddress,
     conntrack: ReadonlyMap<string, NetworkAddress>,

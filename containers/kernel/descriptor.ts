@@ -35,7 +35,7 @@ export interface Descriptor {
 export interface Terminal {
   readonly columns: number;
   readonly rows: number;
-  /** The program gets each key at once, and edits lines and echoes them itself. */
+  /** In raw mode, keys reach the program immediately, without line editing or echo. */
   raw: boolean;
   /** Shows what the user types, unless the terminal is raw. */
   echo: boolean;
@@ -65,7 +65,7 @@ export function refCounted(close: () => void): Pick<Descriptor, "hold" | "releas
 export const reading = (source: ByteSource, close: () => void = noop): Descriptor => ({ source, ...refCounted(close) });
 export const writing = (sink: ByteSink, close: () => void = noop): Descriptor => ({ sink, ...refCounted(close) });
 
-/** `/dev/null`. */
+/** A descriptor that is always at EOF and discards writes. */
 export const NULL: Descriptor = {
   source: {
     take(done) {

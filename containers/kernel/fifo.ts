@@ -3,8 +3,8 @@ import { type Descriptor, reading, writing } from "./descriptor.js";
 import { Pipe } from "./pipe.js";
 
 /**
- * A named pipe. Unlike on Linux, opening it does not wait for the other side: a reader waits for bytes, and a writer
- * only when it is full.
+ * A named pipe. Unlike on Linux, opening it never blocks. Reads block until there is data, and writes block only when
+ * the pipe is full.
  */
 class Fifo {
   private readonly pipe = new Pipe();
@@ -16,7 +16,7 @@ class Fifo {
   }
 
   open({ write }: Opening): Descriptor {
-    // the next reader gets the previous writer's remaining bytes, then EOF
+    // Do not reopen for a reader while data is buffered: it must get the previous writer's remaining bytes, then EOF.
     if (write || this.isIdle) this.pipe.reopen();
     if (write) {
       this.writers++;

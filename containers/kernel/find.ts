@@ -21,7 +21,7 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
-  // a real binary, or a copy of one of mockube's programs
+  // An ELF file without a simulated program is a real binary or a copy of a built-in one. Neither can run.
   if (head.startsWith("\x7fELF")) return { program: unsimulatedStub, args };
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
@@ -43,10 +43,10 @@ export function locate(files: ProcessFiles, name: string, path = PATH): string {
 
 /** Holds the commands of packages that are not installed yet. */
 export const PACKAGE_FOLDER = "/usr/lib/mockube";
-/** A marker file in containers whose programs are not all known. */
+/** This file exists if the real image may have programs that mockube does not know about. */
 export const INCOMPLETE = `${PACKAGE_FOLDER}/incomplete`;
 
-/** Whether a real container may have a program that this one lacks. */
+/** Whether the real image may have a program that the simulated container lacks. */
 export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   // matches paths such as /usr/lib/postgresql/17/bin/pg_dump

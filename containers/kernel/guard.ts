@@ -21,7 +21,7 @@ export function markHandled<T>(promise: Promise<T>): Promise<T> {
   return promise;
 }
 
-/** A network in which an error of a listener goes to `onError`, and not to the other end of the connection. */
+/** Wraps a network stack so that errors thrown by listeners go to `onError`, instead of into the peer's code. */
 export function guardNetwork(network: NetworkStack, onError: OnError): NetworkStack {
   const abort = (connection: Duplex, error: unknown): void => {
     connection.destroy();

@@ -27,9 +27,9 @@ export interface KernelOptions {
   readonly network: NetworkStack;
   readonly time: Time;
   readonly turns: ProgramTurns;
-  /** The memory of all containers; unlimited when absent. */
+  /** The memory pool shared by all containers. Defaults to unlimited. */
   readonly memory?: MemoryPool;
-  /** The container's own limit, in bytes. */
+  /** Returns the container's memory limit in bytes. */
   memoryLimit?(): number | undefined;
   /** The OOM killer ends only one process, as on an ordinary machine. */
   readonly killsSingleProcess?: boolean;
@@ -38,7 +38,7 @@ export interface KernelOptions {
   /** Sets no_new_privs: a program cannot gain more privileges than its parent. */
   readonly isBound?: boolean | undefined;
   readonly capabilities?: bigint;
-  /** Errors are printed with their stack traces, as the programs are the user's own. */
+  /** Prints uncaught errors with stack traces. Set for programs written by the user. */
   readonly isTracing?: boolean | undefined;
   /** Called when the container becomes busy, and when all its processes are blocked or have exited. */
   readonly work: { begin(): void; end(): void };
@@ -54,7 +54,7 @@ export interface Boot {
   readonly supervisor?: Supervisor | undefined;
 }
 
-/** Stops fork bombs. */
+/** The process limit per container, which stops fork bombs. */
 const MAX_PROCESSES = 1000;
 /**
  * The estimated heap usage of a process. A container's first few processes are not charged, as they are part of a pod's
@@ -69,10 +69,10 @@ const NEGLIGIBLE_BYTES = 1024 * 1024;
 export class Kernel implements ContainerMachine {
   private readonly tasks = new Map<number, Task>();
   private readonly pids: PidAllocator;
-  /** The root folder of the container's own files. */
+  /** The root of the container's file system, without mounts. */
   root: FolderNode | undefined;
   isOomKilled = false;
-  /** The bytes that all processes have declared. */
+  /** The total bytes that the processes have reported with `allocate`. */
   private allocated = 0;
   private firstPid: number | undefined;
   private busyCount = 0;
@@ -150,7 +150,10 @@ export class Kernel implements ContainerMachine {
     return () => time.clearTimeout(timer);
   }
 
-  /** Starts a process: the child of another one, or the container's first. Throws like Process.run, and EAGAIN. */
+  /**
+   * Starts a process, as a child if `from` is a task. Throws EAGAIN at the process limit, and otherwise the same errors
+   * as `Process.run`.
+   */
   start(start: ProcessStart, from: Task | Boot): Task {
     if (this.tasks.size >= MAX_PROCESSES) throw new SystemError("EAGAIN");
     return this.spawn(start, from);
@@ -209,8 +212,8 @@ export class Kernel implements ContainerMachine {
   }
 
   /**
-   * Ends all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. `culprit`: by
-   * default the largest process.
+   * Kills all processes, including those of `kubectl exec`, because the kubelet sets `memory.oom.group`. With
+   * `killsSingleProcess`, kills only `culprit`, which defaults to the largest process.
    */
   oomKill(culprit?: Task): void {
     if (this.options.killsSingleProcess) {

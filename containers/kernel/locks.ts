@@ -20,7 +20,7 @@ const locks = new Map<number, FileLock>();
 
 const keyOf = (file: OpenedFile): number => file.stat().inode;
 
-/** Takes the lock, if no other open file has it. */
+/** Tries to take a shared or exclusive lock. Returns false if another open file holds a conflicting lock. */
 export function tryLock(file: OpenedFile, isShared: boolean): boolean {
   const key = keyOf(file);
   const lock = locks.get(key) ?? { owners: new Set(), isShared, waiting: new Set() };

@@ -1,6 +1,6 @@
 /**
- * Memory accounting. Programs share the heap with the whole cluster, so they declare what they buffer, and an OOM
- * killer ends those that take too much.
+ * Memory accounting. Programs share the heap with the cluster, so they report the size of their buffers, and an OOM
+ * killer enforces the limits.
  */
 
 /** A container, as the OOM killer sees it. */

@@ -10,7 +10,7 @@ export interface SocketPeer {
   readonly remotePort: number;
 }
 
-/** Streams pass this option on to EventEmitter. guard.ts handles the errors of asynchronous listeners. */
+/** Makes a stream capture the rejections of async event listeners, so that guard.ts can handle them. */
 const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
 
 class ConnectionEnd extends Duplex {
@@ -60,7 +60,7 @@ type Accept = (createConnectionPair: Duplex & SocketPeer) => void;
 
 type Relay = Parameters<NetworkStack["relay"]>[0];
 
-/** Linux's range for the ports of clients: ip_local_port_range. */
+/** Linux's default range of ephemeral ports (ip_local_port_range). */
 const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 const LOOPBACK = "127.0.0.1";
 const DNS_PORT = 53;
@@ -71,7 +71,7 @@ const DNS_PORT = 53;
  */
 export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPlaceholder?: boolean };
 
-/** Lets the client of an accepted connection know that a placeholder answers it. */
+/** Sets `isPlaceholder` on the client's end of an accepted connection. */
 export function markPlaceholder(accepted: Duplex): void {
   if (accepted instanceof ConnectionEnd) Object.assign(accepted.other, { isPlaceholder: true });
 }
@@ -86,7 +86,7 @@ export type TransportProtocol = "TCP" | "UDP";
 export interface ServiceRoute {
   /** Endpoints, in the order in which they are tried. */
   readonly places: readonly NetworkAddress[];
-  /** The client's address as the endpoints see it, when it differs. */
+  /** The source address that the endpoints see, if the client's address is translated. */
   readonly as?: string | undefined;
 }
 
@@ -96,16 +96,19 @@ export interface WiresOptions {
    * is none.
    */
   wake?(address: string): Promise<boolean>;
-  /** The server at an address outside of pods, such as the API server. `from`: the client's address. */
+  /** Finds a built-in TCP server, such as the API server, for a client at the address `from`. */
   host?(address: string, port: number, from: string): ((createConnectionPair: Duplex & SocketPeer) => void) | undefined;
   /**
-   * The fallback when no simulated program listens: connects to a program outside this process. Undefined if that does
-   * not listen either.
+   * Connects to a program outside this Node process, when no simulated program listens on the port. Resolves to
+   * undefined if no external program listens either.
    */
   beyond?(address: string, port: number): Promise<Duplex | undefined>;
-  /** The UDP server at an address outside of pods: the name server. */
+  /** Finds a built-in UDP server, such as the cluster's DNS server. */
   answers?(to: NetworkAddress): ((message: Uint8Array, from: string) => Promise<Uint8Array | undefined>) | undefined;
-  /** Resolves a destination to endpoints. `lost`: the packets are dropped. Undefined: the address is not translated. */
+  /**
+   * Resolves a destination to endpoints. Returns "lost" if the packets are dropped, or undefined if the address needs
+   * no translation.
+   */
   route?(to: NetworkAddress, from: string, protocol: TransportProtocol): ServiceRoute | "lost" | undefined;
   /** Whether network policies allow the connection. */
   lets?(from: string, to: NetworkAddress, protocol: TransportProtocol, as?: string): boolean;
@@ -128,8 +131,8 @@ export class VirtualNetwork {
   }
 
   /**
-   * Creates a container's network stack. `ask` sends a DNS query to its name server. `others` lists its ports if
-   * several pods share the address.
+   * Creates a container's network stack. `ask` sends a query to its DNS server. If several pods share the address,
+   * `others` restricts a catch-all listener to the container's ports.
    */
   at(address: string, ask: NetworkStack["ask"], others?: readonly number[]): NetworkStack {
     return {
@@ -202,8 +205,8 @@ export class VirtualNetwork {
   }
 
   /**
-   * Connects to a pod. `from`: the client's address; by default it is within the pod. Throws SystemError ECONNREFUSED
-   * or EHOSTUNREACH.
+   * Connects to a pod from the address `from`, which defaults to the pod's loopback address. Throws SystemError
+   * ECONNREFUSED or EHOSTUNREACH.
    */
   connect(address: string, port: number, from = LOOPBACK): Promise<Connected> {
     return this.connectToEndpoints({ places: [{ address, port }] }, from);

@@ -9,7 +9,7 @@ import type { OpenedFile } from "./locks.js";
 const CHUNK = 65_536;
 const noop = (): void => {};
 
-/** An open file as a stream. */
+/** Wraps an open file in a descriptor. */
 function fileStream(handle: Handle): Descriptor {
   let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
@@ -40,7 +40,7 @@ function fileStream(handle: Handle): Descriptor {
     sink,
     file,
     hold() {
-      // the stream may pass to another process that lives longer than this one
+      // Detach the file from the process that opened it, because a child that inherits the descriptor may outlive it.
       handle.keep();
       hold();
     },
@@ -48,7 +48,7 @@ function fileStream(handle: Handle): Descriptor {
   };
 }
 
-/** A stream without an end: `/dev/zero` and `/dev/urandom`. */
+/** Creates an endless stream, such as `/dev/zero` or `/dev/urandom`. */
 const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => ({
   ...NULL,
   source: {
@@ -89,7 +89,7 @@ function descriptorAt(process: Process, path: string): Descriptor | undefined {
   return found;
 }
 
-/** Follows the links at the end of a path until one names an open stream. */
+/** Follows symlinks until a path names a device or an open descriptor. Returns undefined for other files. */
 function streamBehind(process: Process, path: string): Descriptor | undefined {
   const { files } = process;
   let at = path.startsWith("/") ? path : `${files.folder}/${path}`;

@@ -7,7 +7,7 @@ export class PidAllocator {
   /** The kernels of the containers in this namespace. */
   readonly kernels = new Set<Kernel>();
 
-  /** `first` is the pod's pause process, which runs no program. */
+  /** `pauseProcess` is only listed. It runs no program. */
   constructor(readonly first?: ProcessInfo) {
     if (first) this.last = first.pid;
   }

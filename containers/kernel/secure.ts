@@ -20,7 +20,7 @@ export interface TlsTrust {
 export class TlsError extends Error {
   constructor(
     message: string,
-    /** Why the client does not trust the server. `name`: the certificate is for another name. */
+    /** Why verification failed: the certificate chain is untrusted, or the certificate is for another host name. */
     readonly verifyFailure?: "chain" | "name",
   ) {
     super(message);
@@ -51,7 +51,7 @@ export function connectTls(
       reject(errorOf(error));
     };
     try {
-      // without given CAs, Node would trust its built-in ones
+      // Default to an empty CA list, because Node would otherwise trust its built-in CAs.
       const given = { ca: (ca as string | undefined) ?? [], cert: cert as string, key: key as string };
       const socket = connect({
         ...given,
@@ -68,7 +68,7 @@ export function connectTls(
         resolve(socket);
       });
     } catch (error) {
-      // the given data are not PEM
+      // `connect` throws synchronously if a certificate or key is not valid PEM.
       fail(error as Error);
     }
   });
@@ -83,7 +83,7 @@ export interface TlsIdentity {
   readonly named?: (name: string) => TlsIdentity | undefined;
 }
 
-/** Reads certificate and key. Throws TlsError when one is invalid, or they do not belong together. */
+/** Loads a certificate and key. Throws TlsError if either is invalid, or if they do not match. */
 export function contextOf({ cert, key }: Partial<TlsIdentity>): SecureContext {
   try {
     return createSecureContext({ cert: cert as string, key: key as string });

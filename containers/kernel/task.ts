@@ -52,7 +52,7 @@ export class Task implements Process, Child {
   readonly trace: ProcessTrace | undefined;
   readonly exited: Promise<number>;
   endedBy: Signal | undefined;
-  /** The bytes that the program has declared. */
+  /** The bytes that the program has reported with `allocate`. */
   memory = 0;
   private exit!: (code: number) => void;
   private hasExited = false;
@@ -129,7 +129,7 @@ export class Task implements Process, Child {
   }
 
   until<T>(promise: Promise<T>): Promise<T> {
-    // a process that has ended does not wait, but the promise can still reject
+    // After exit, `wait` never subscribes to the promise, so a rejection would be reported as unhandled.
     if (this.hasExited) void markHandled(promise);
     return this.wait((done, fail) => void promise.then(done, fail));
   }
@@ -200,7 +200,7 @@ export class Task implements Process, Child {
   }
 
   private async main(program: Program): Promise<void> {
-    // the parent continues before its new child
+    // Yield once, so that the parent continues before the child starts.
     await undefined;
     try {
       this.finish(await program(this));
@@ -217,7 +217,7 @@ export class Task implements Process, Child {
     this.end(code);
   }
 
-  /** Runs a callback of the program. */
+  /** Runs one of the program's callbacks, and fails the process if it throws. */
   private call(run: () => unknown): void {
     callGuarded(run, (error) => void this.fail(error));
   }

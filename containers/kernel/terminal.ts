@@ -52,10 +52,10 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   echo = true;
   redraw: (() => void) | undefined;
   private isRaw = false;
-  /** Complete input for readers, in order; undefined is a typed ^D. */
+  /** Input that is ready to be read. An undefined entry is an EOF typed with ^D. */
   private ready: (Uint8Array | undefined)[] = [];
   private size = 0;
-  /** The unfinished line, by characters. */
+  /** The characters of the line being typed. */
   private line: string[] = [];
   /** The first bytes of an incomplete character. */
   private partialChar: number[] = [];

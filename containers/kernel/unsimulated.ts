@@ -8,7 +8,7 @@ export const unsimulatedOrUnknown = (what: string): string => `${unsimulated(wha
 
 const REFUSAL = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
 
-/** Whether a program's message refuses something as unsimulated. Warnings about ignored settings do not. */
+/** Whether a message is a "not simulated" error, as opposed to a warning that something was ignored or skipped. */
 export const isRefusal = (text: string): boolean => REFUSAL.test(text) && !text.startsWith("mockube skipped");
 
 /** The exit code of "command not found". */
@@ -22,7 +22,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   const supervisor = process.trace?.supervisor;
   if (!supervisor?.isActive) return undefined;
   const [name] = process.args;
-  // a script that is expected to exit probably waits for its background jobs
+  // Assume that a script that is expected to exit waits for its background jobs, and so needs their results.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
   supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
   return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);
@@ -43,7 +43,10 @@ export const unsimulatedStub = createFailingStub(unsimulated);
 /** A stub for a command that the real image may have. */
 export const unknownCommandStub = createFailingStub(unsimulatedOrUnknown);
 
-/** Warns of settings that have no effect. Servers start all the same, because charts depend on that. */
+/**
+ * Warns about settings that mockube ignores. They are not errors, because Helm charts set them and need the server to
+ * start.
+ */
 export async function warnOfIgnored({ args, stderr }: Process, settings: Iterable<string>): Promise<void> {
   const names = [...new Set(settings)].join(", ");
   if (names) await stderr.write(`${args[0]}: not simulated by mockube, and ignored: ${names}\n`);

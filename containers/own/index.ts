@@ -1,4 +1,4 @@
-/** Images for a user's own programs. They belong to a cluster, and take precedence over mockube's. */
+/** Images for user-supplied programs. They are registered per cluster, and take precedence over built-in images. */
 import { debianSystem } from "../images/debian.js";
 import { type Image, nameSuffixes } from "../images/image.js";
 import { ALL_PACKAGES } from "../images/packages.js";

@@ -7,7 +7,7 @@ import type { PodProgram, WebProgram } from "./types.js";
 
 const TERMINATED = 128 + 15;
 
-/** A user's program as the main program of a container. */
+/** Adapts a user's program to run as a container's main process. */
 export const wrapPodProgram =
   (program: PodProgram): Program =>
   async (process) => {

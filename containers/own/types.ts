@@ -1,4 +1,4 @@
-/** The types of a user's own programs. They are part of the library. */
+/** The public types for user-supplied programs. */
 import type { Duplex } from "node:stream";
 import type { Process } from "../program.js";
 

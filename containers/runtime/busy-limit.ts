@@ -7,7 +7,10 @@ const MAX_BUSY_MS = 2000;
 /** A shorter pause does not count as idle, because a loop that writes keeps blocking briefly on its reader. */
 const MIN_IDLE_MS = 20;
 
-/** Wraps a container's busy notifications, so that it cannot keep callers waiting forever. */
+/**
+ * Wraps a container's busy notifications with a time limit, so that an endless loop cannot block callers that wait for
+ * the cluster to become idle.
+ */
 export function limitBusyTime(work: KernelWork): KernelWork {
   let since = 0;
   let idleSince = Number.NEGATIVE_INFINITY;

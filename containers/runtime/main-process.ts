@@ -13,8 +13,8 @@ import { ContainerKnowledge } from "../supervision/knowledge.js";
 import { type Gap, Supervisor } from "../supervision/supervisor.js";
 
 /**
- * Fails at run time, because runc has already reported a successful start when `execve` fails. Source: runc's
- * libcontainer/standard_init_linux.go.
+ * Stands in for a script whose interpreter is missing. The container starts and then fails, because runc has already
+ * reported success when `execve` fails. Source: runc's libcontainer/standard_init_linux.go.
  */
 const noInterpreter: Program = ({ args, stderr }) =>
   finish(stderr, `exec ${args[0]}: no such file or directory\n`, 255);
@@ -94,7 +94,7 @@ export class MainProcess {
 
   private report({ kind, name }: Gap): void {
     if (this.image.main && kind !== "result") return;
-    // without a script around it, the missing program is the whole command
+    // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
     if (kind !== "program" || name !== this.args[0]) this.config.skipped?.(name);
     if (kind === "program" && !this.config.mustEnd && !this.isStrict)
       this.closePorts ??= answerOtherPorts(this.kernel.network, this.args);
@@ -102,10 +102,10 @@ export class MainProcess {
 
   private isUnknown(code: number): boolean {
     const { supervisor, config } = this;
-    // a skipped program may be a server that would still run
+    // The skipped program may be a server, in which case the real container would not have exited.
     if (supervisor.has("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
     if (code === 0) return config.isRoutine === true && supervisor.has("content");
-    // an attached user sees the error, as under `kubectl exec`
+    // Let an interactive container fail, because the attached user sees the error, as under `kubectl exec`.
     return supervisor.isFailureUncertain && (!config.stdin || config.mustEnd === true || config.isRoutine === true);
   }
 

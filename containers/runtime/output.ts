@@ -43,7 +43,7 @@ export class ContainerOutput implements ByteSink {
   }
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    // a client does not need the beginning of a long output
+    // Give up on replaying once the output exceeds the limit. A client does not need the start of a long output.
     if (this.replay)
       this.replay =
         this.replay.length + bytes.length > MAX_REPLAY_BYTES ? undefined : Buffer.concat([this.replay, bytes]);
@@ -67,7 +67,7 @@ export class ContainerOutput implements ByteSink {
       if (!isRead) this.readers.delete(reader);
       done();
     });
-    // the write above calls back when the stream is destroyed
+    // Disconnect a slow client. Destroying its stream also completes the pending write.
     if (!isOver) timer = this.time.setTimeout(() => reader.destroy(), SLOW_READER_TIMEOUT_MS, "periodic");
     return () => {
       this.time.clearTimeout(timer);

@@ -1,4 +1,4 @@
-/** The files of a container: its image, its own layer above that, and its mounts. */
+/** Builds a container's file system from its image, a writable layer and its mounts. */
 import type { ContainerConfig } from "../container.js";
 import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";
@@ -15,9 +15,8 @@ import { FileTreeView } from "../files/view.js";
 import type { Kernel } from "../kernel/kernel.js";
 import { createNvidiaSmi } from "../shell/system/nvidia.js";
 
-/** The size of a container's own layer, in bytes. */
 const WRITABLE_LAYER_BYTES = 256 * 1024 * 1024;
-/** More than the kubelet reads of a termination message. */
+/** The capacity of the termination log, which is more than the kubelet reads. */
 const TERMINATION_LOG_BYTES = 64 * 1024;
 const ROOT = { uid: 0, gid: 0, groups: [] };
 
@@ -36,7 +35,7 @@ function terminationLogVolume(now: () => number): ContainerVolume {
   return { ...volume, root: root.child("file") as ContainerVolume["root"] };
 }
 
-/** The runtime adds the tools of NVIDIA to containers with GPUs. */
+/** Adds `nvidia-smi` to the image of a container that has GPUs. */
 const withGpuTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntry =>
   gpus?.length ? merged(layer, nested("usr/bin", folder({ "nvidia-smi": executable(createNvidiaSmi(gpus)) }))) : layer;
 
@@ -46,7 +45,7 @@ export interface ContainerStorage {
   readonly quota: FileQuota;
 }
 
-/** Builds the container's file system, as seen by root. Throws like `mountsOf`. */
+/** Builds the container's file system, as seen by root. Throws like `createMounts`. */
 export function rootOf(
   config: ContainerConfig,
   layerOf: (image: string) => FolderEntry,

@@ -34,7 +34,7 @@ interface ContainerParts {
   readonly terminal: OpenTerminal | undefined;
 }
 
-/** A started container. Its files stay readable after its end. */
+/** A started container. Its files stay readable after it exits. */
 export class KernelContainer implements RunningContainer {
   private hasExited = false;
 

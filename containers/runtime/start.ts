@@ -50,7 +50,7 @@ export function startContainer(
     pids: config.processes && pidNamespaces.of(config.processes),
     time: clock,
   });
-  // it joins the shared quota only when the program has started, so that a failed start leaves nothing in it
+  // Attach this quota to the shared quota only after the program has started, so that a failed start leaks no space.
   const quota = new FileQuota({});
   const { root, writableRoot } = rootOf(config, (name) => imageOf(name).layer, kernel, { ...storage, quota });
   const { user, home } = accountOf(config, image.uid ?? 0, root);
@@ -65,7 +65,7 @@ export function startContainer(
     new ContainerOutput(config.stdout, outside.time, isAwaited),
     new ContainerOutput(config.stderr, outside.time, isAwaited),
   ];
-  // the input of a terminal stays open. Source: containerd, internal/cri/io/container_io.go Attach
+  // `stdinOnce` has no effect with a terminal. Source: containerd, internal/cri/io/container_io.go Attach
   const isOnce = config.stdinOnce === true && !config.tty;
   const input = isAwaited ? new ContainerInput(isOnce) : undefined;
   const stdin = input?.reader ?? NULL;

@@ -1,4 +1,4 @@
-/** Whether a real container may have something that the simulated one lacks. */
+/** Decides whether a real container may have a file or program that the simulated container lacks. */
 import { posix } from "node:path";
 import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
@@ -13,7 +13,7 @@ const PACKAGE_FILE = /^\/(?:s?bin|etc|lib|opt|usr)\//;
 /** Folders whose contents are incomplete even in simulated images. */
 const LIBRARY_FILE = /^\/(?:etc\/(?:ssl|pki)|usr\/(?:local\/)?(?:lib|share))\/(?!nginx\/html)/;
 const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
-/** mockube's kernel has only the most used of these files. */
+/** Paths in /sys and /proc, of which mockube simulates only the most common. */
 const KERNEL_FILE = /^\/(?:sys|proc)\/\D/;
 /** Programs of built-in images that can install any other program. */
 const INSTALLER = /^(?:cpan|dnf|dpkg|microdnf|python3?|rpm|yum)$/;
@@ -29,7 +29,10 @@ export const isInternetHost = (name: string): boolean =>
 export class ContainerKnowledge {
   /** The user's program has replaced the image, so any file that it has not written is certainly missing. */
   hasOwnProgram = false;
-  /** apt or apk has installed packages. mockube knows their main programs, but not the others or their dependencies. */
+  /**
+   * Set after apt or apk has installed packages. mockube knows only each package's main programs, so any other program
+   * may now exist.
+   */
   hasInstalledPackages = false;
   private hasSkippedInstaller = false;
   private readonly changed = new Set<string>();
@@ -81,7 +84,7 @@ export class ContainerKnowledge {
     return this.isUndescribed(path) || (PACKAGE_FILE.test(path) && files.kind(INCOMPLETE) !== undefined);
   }
 
-  /** Whether a file or folder is only mockube's substitute for that of an unknown image. */
+  /** Whether the file comes from the generic file system that stands in for an unknown image. */
   isSubstitute({ path, isInImage }: FileAccess): boolean {
     return isInImage && this.isUnknownImage && !this.changed.has(path) && !RUNTIME_FILE.test(path);
   }
@@ -92,7 +95,7 @@ export class ContainerKnowledge {
    */
   mayHaveProgram(files: ProcessFiles, env: ReadonlyMap<string, string>, name: string, hasSkipped = false): boolean {
     const { isComplete, hasUnsimulated, layer } = this.image;
-    // the runtime adds it to containers with GPUs, and to no others
+    // `nvidia-smi` comes from the runtime, not the image, so it is certainly missing in a container without GPUs.
     if (name === "" || posix.basename(name) === "nvidia-smi") return false;
     const folders = (env.get("PATH") ?? PATH).split(":");
     const isInImage =
@@ -100,17 +103,17 @@ export class ContainerKnowledge {
       this.mayHaveInstalled(files, name) ||
       !(isComplete || hasUnsimulated || layer.entries.usr);
     if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.mountOf(folder)));
-    // it is a script, and its interpreter is missing
+    // The file exists, so it must be a script whose interpreter is missing.
     if (files.kind(name)) return isInImage;
     const mount = this.mountOf(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
-    // the real image can have mockube's programs in other folders
+    // The real image may install a program that mockube has on the PATH in a different folder.
     const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
     return hasSkipped || isInImage || isElsewhere || this.isUndescribed(name);
   }
 
   private mayHaveInstalled(files: ProcessFiles, name: string): boolean {
-    // the programs in PACKAGE_FOLDER belong to known packages, which were not among those installed
+    // A program still in PACKAGE_FOLDER belongs to a known package that was not installed, so it is certainly missing.
     return this.hasSkippedInstaller || (this.hasInstalledPackages && !files.kind(`${PACKAGE_FOLDER}/${name}`));
   }
 

@@ -1,9 +1,9 @@
 /**
- * Follows one command of the kubelet (a container's own, a probe or a hook) through all its processes, and decides
- * whether its result is known. Commands of `kubectl exec` have no supervisor.
+ * Tracks a container's command, a probe or a hook across all its processes, and decides whether the simulated result
+ * can be trusted. Commands run by `kubectl exec` have no supervisor.
  *
- * A gap is a point where the command needed something that mockube lacks. After a gap, a failure counts only if its
- * cause is certain. A command that cannot go on without the missing result is abandoned.
+ * A gap is a point where the command needed something that mockube lacks. After a gap, a failure counts only if it
+ * would also occur on a real node. A command that cannot continue without the missing result is abandoned.
  */
 import { type Descriptor, NULL } from "../kernel/descriptor.js";
 import type { Process } from "../program.js";
@@ -11,12 +11,14 @@ import type { ContainerKnowledge } from "./knowledge.js";
 
 export interface Gap {
   /**
-   * `program`: it was skipped, and might have done anything. `content`: a file, account or variable that the real
-   * container may have. `result`: the outcome of a statement or request.
+   * What was missing.
+   * - `program`: a skipped program, which might have done anything.
+   * - `content`: a file, account or variable that the real container may have.
+   * - `result`: the outcome of a statement or request.
    */
   readonly kind: "program" | "content" | "result";
   readonly name: string;
-  /** Nothing has failed yet, so it is reported only if the command's result turns out to be unknown. */
+  /** Set if the gap has not caused a failure yet. It is reported only if the command is later abandoned. */
   readonly isLatent?: true;
 }
 
@@ -35,7 +37,7 @@ export interface SupervisorOptions {
   onGap(gap: Gap): void;
   /** Called when the command is abandoned. It must end the command's processes. */
   onAbandon(): void;
-  /** Whether the result is unknown when the command ends. Default: if it fails for an uncertain cause. */
+  /** Decides whether the exit code is unreliable. By default, it is unreliable if a gap may have caused the failure. */
   isUnknown?(code: number): boolean;
 }
 

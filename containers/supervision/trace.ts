@@ -1,6 +1,6 @@
 /**
- * Records what a supervised process has accessed. Programs look for many optional things, so most misses become gaps
- * only if the process then fails.
+ * Records what a supervised process has accessed. Programs probe for many optional files, so a missing file is usually
+ * reported to the supervisor only if the process then fails.
  */
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
@@ -48,7 +48,9 @@ export class ProcessTrace implements FileObserver {
     if (isAwaited) this.abandonIfWriterSkipped(path);
   }
 
-  /** The process opens an empty named pipe that has no writer. A background job might still open it. */
+  /**
+   * Called when the process opens an empty named pipe without a writer. Only a background job could still write to it.
+   */
   openedIdlePipe(path: string): void {
     if (!this.supervisor.hasBackgroundJobs) this.abandonIfWriterSkipped(path);
   }
@@ -89,14 +91,14 @@ export class ProcessTrace implements FileObserver {
   }
 
   refusedWrite(): void {
-    // a missing variable may have made the path wrong
+    // The error is not certain if a variable was missing, because the path may have been built from it.
     if (this.definition === undefined) this.hasCertainError = true;
   }
 
   mayHaveProgram(name: string): boolean {
     const { supervisor, process } = this;
     if (this.knowledge.mayHaveProgram(process.files, process.env, name, supervisor.has("program"))) return true;
-    // a failed download might have installed it
+    // The program is certainly missing, unless an unsimulated download could have installed it.
     if (!supervisor.has("result")) supervisor.failCertainly();
     return false;
   }
