@@ -9,10 +9,10 @@ import { imageOf as ourImageOf } from "./images/index.js";
 import { laptopImage } from "./images/laptop.js";
 import type { KernelOptions, Time } from "./kernel/kernel.js";
 import { MemoryPool } from "./kernel/memory.js";
-import { VirtualNetwork, type WiresOptions } from "./kernel/network.js";
+import { VirtualNetwork, type VirtualNetworkOptions } from "./kernel/network.js";
 import { PidNamespaces } from "./kernel/pids.js";
 import { ProgramTurns } from "./kernel/turns.js";
-import { ownImages } from "./own/index.js";
+import { createUserImageLookup } from "./own/index.js";
 import type { Programs } from "./own/types.js";
 import type { NetworkStack, Program } from "./program.js";
 import { limitBusyTime } from "./runtime/busy-limit.js";
@@ -20,7 +20,7 @@ import { kindAt } from "./runtime/root.js";
 import { startContainer } from "./runtime/start.js";
 import { mayWrite } from "./runtime/write-access.js";
 
-export interface ContainersOptions extends WiresOptions {
+export interface ContainersOptions extends VirtualNetworkOptions {
   readonly time: Time;
   /** The state folder, which contains the mounted folders. */
   readonly state: string;
@@ -67,7 +67,7 @@ export function createContainers({
   ...network
 }: ContainersOptions): Containers {
   const podNetwork = new VirtualNetwork(network);
-  const shared = {
+  const kernelOptions = {
     time,
     turns: new ProgramTurns(),
     memory: new MemoryPool(memory),
@@ -77,12 +77,12 @@ export function createContainers({
   let disks = openDisks();
   let pidNamespaces = new PidNamespaces(() => time.now());
   const quota = new FileQuota({ bytes: Math.max(MIN_FILE_BYTES, 4 * memory), entries: memory / ENTRY_BYTES });
-  const own = programs && ownImages(programs);
-  const machine = laptop && laptopImage(laptop);
-  const imageOf = (name: string): Image => machine ?? own?.(name) ?? ourImageOf(name);
+  const findUserImage = programs && createUserImageLookup(programs);
+  const workstationImage = laptop && laptopImage(laptop);
+  const resolveImage = (name: string): Image => workstationImage ?? findUserImage?.(name) ?? ourImageOf(name);
   return {
     classifyCommand(name, command, args, { places = [], restriction } = {}) {
-      const image = imageOf(name);
+      const image = resolveImage(name);
       const activity = classifyCommand(
         image,
         resolveCommand(image, command, args),
@@ -100,19 +100,19 @@ export function createContainers({
       // replaces it.
       return activity === "none" && (strict || main) ? "acts" : activity;
     },
-    isOwn: (name) => own?.(name) !== undefined,
-    portsOf: (name) => imageOf(name).ports ?? [],
-    kindAt: (image, path) => kindAt(imageOf(image).layer, path),
+    isOwn: (name) => findUserImage?.(name) !== undefined,
+    portsOf: (name) => resolveImage(name).ports ?? [],
+    kindAt: (image, path) => kindAt(resolveImage(image).layer, path),
     start(config) {
       const { address, ports } = config;
-      const own = {
+      const networkStack = {
         ...podNetwork.at(address, (message) => ask(message, address), ports),
         ...(serveNames ? { serveNames } : {}),
       };
       return startContainer(
         config,
-        imageOf,
-        { ...shared, work: limitBusyTime(work), network: own, isStrict: strict },
+        resolveImage,
+        { ...kernelOptions, work: limitBusyTime(work), network: networkStack, isStrict: strict },
         { disks, quota },
         pidNamespaces,
       );

@@ -11,8 +11,8 @@ export interface Anchor<T> {
 export class Anchors<T> {
   private readonly byPath = new Map<string, Anchor<T>>();
 
-  getOrCreate(path: string, make: () => T): Anchor<T> {
-    const anchor = this.byPath.get(path) ?? { path, value: make() };
+  getOrCreate(path: string, create: () => T): Anchor<T> {
+    const anchor = this.byPath.get(path) ?? { path, value: create() };
     this.byPath.set(path, anchor);
     return anchor;
   }

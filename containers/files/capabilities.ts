@@ -19,22 +19,22 @@ const ALL = (1n << BigInt(NAMES.length)) - 1n;
 /** containerd's default capability set. */
 export const DEFAULT_CAPABILITIES = 0xa80425fbn;
 
-const bitsOf = (names: readonly string[]): bigint =>
+const toBitMask = (names: readonly string[]): bigint =>
   names.reduce((bits, name) => {
-    const at = NAMES.indexOf(name.toUpperCase());
-    return at < 0 ? bits : bits | (1n << BigInt(at));
+    const bit = NAMES.indexOf(name.toUpperCase());
+    return bit < 0 ? bits : bits | (1n << BigInt(bit));
   }, 0n);
 
 /**
  * Computes a container's capability mask. `ALL` is applied before the individual additions and drops. Source:
  * containerd, internal/cri/opts WithCapabilities.
  */
-export function capabilitiesOf(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
+export function computeCapabilities(isPrivileged = false, { add = [], drop = [] }: CapabilityChanges = {}): bigint {
   if (isPrivileged) return ALL;
   const isAll = (name: string): boolean => name.toUpperCase() === "ALL";
-  const first = drop.some(isAll) ? 0n : add.some(isAll) ? ALL : DEFAULT_CAPABILITIES;
-  return (first | bitsOf(add)) & ~bitsOf(drop);
+  const baseMask = drop.some(isAll) ? 0n : add.some(isAll) ? ALL : DEFAULT_CAPABILITIES;
+  return (baseMask | toBitMask(add)) & ~toBitMask(drop);
 }
 
 export const hasCapability = ({ machine, files }: Process, name: Capability): boolean =>
-  files.user.uid === 0 && (machine.capabilities & bitsOf([name])) !== 0n;
+  files.user.uid === 0 && (machine.capabilities & toBitMask([name])) !== 0n;

@@ -13,12 +13,12 @@ interface ControlGroup {
   limits?(): Limits;
 }
 
-const PERIOD = 100_000;
+const CPU_PERIOD_MICROS = 100_000;
 /** The memory usage reported for each process, in bytes. mockube does not measure it. */
 const BYTES_PER_PROCESS = 4 * 1024 * 1024;
 
 /** Source: github.com/opencontainers/cgroups ConvertCPUSharesToCgroupV2Value. */
-function weightOf(shares: number): number {
+function sharesToWeight(shares: number): number {
   if (shares <= 2) return 1;
   if (shares >= 262_144) return 10_000;
   const log = Math.log2(shares);
@@ -27,7 +27,7 @@ function weightOf(shares: number): number {
 
 export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): ContainerVolume {
   const events = "low 0\nhigh 0\nmax 0\noom 0\noom_kill 0\noom_group_kill 0";
-  const count = (): number => machine.processes().length;
+  const processCount = (): number => machine.processes().length;
   const files: Readonly<Record<string, () => string | number>> = {
     "cgroup.controllers": () => "cpuset cpu io memory hugetlb pids",
     "cgroup.procs": () =>
@@ -36,19 +36,19 @@ export function cgroupVolume({ machine, limits = () => ({}) }: ControlGroup): Co
         .map(({ pid }) => pid)
         .join("\n"),
     "cgroup.type": () => "domain",
-    "cpu.max": () => `${limits().cpuQuota ?? "max"} ${PERIOD}`,
+    "cpu.max": () => `${limits().cpuQuota ?? "max"} ${CPU_PERIOD_MICROS}`,
     "cpu.stat": () => "usage_usec 0\nuser_usec 0\nsystem_usec 0\nnr_periods 0\nnr_throttled 0\nthrottled_usec 0",
-    "cpu.weight": () => weightOf(limits().cpuShares ?? 2),
-    "memory.current": () => count() * BYTES_PER_PROCESS,
+    "cpu.weight": () => sharesToWeight(limits().cpuShares ?? 2),
+    "memory.current": () => processCount() * BYTES_PER_PROCESS,
     "memory.events": () => events,
     "memory.high": () => "max",
     "memory.low": () => 0,
     "memory.max": () => limits().memory ?? "max",
     "memory.min": () => 0,
-    "memory.stat": () => `anon ${count() * BYTES_PER_PROCESS}\nfile 0\nkernel 0\ninactive_file 0`,
+    "memory.stat": () => `anon ${processCount() * BYTES_PER_PROCESS}\nfile 0\nkernel 0\ninactive_file 0`,
     "memory.swap.current": () => 0,
     "memory.swap.max": () => 0,
-    "pids.current": count,
+    "pids.current": processCount,
     "pids.max": () => "max",
   };
   const root = generatedFolder(() =>

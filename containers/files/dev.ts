@@ -13,18 +13,18 @@ const device = (read: DeviceEntry["read"], write: DeviceEntry["write"] = () => {
   read,
   write,
 });
-const nothing = (): Uint8Array => new Uint8Array();
-const zeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MAX_READ_BYTES));
+const readNothing = (): Uint8Array => new Uint8Array();
+const readZeros = (length: number): Uint8Array => new Uint8Array(Math.min(length, MAX_READ_BYTES));
 /** The random device. Reads are capped at 64 KiB, the limit of `getRandomValues`. */
 const random = device((length) => crypto.getRandomValues(new Uint8Array(Math.min(length, 65_536))));
-const full = device(zeros, () => {
+const full = device(readZeros, () => {
   throw new SystemError("ENOSPC");
 });
 
 const DEVICES = folder({
   fd: link("/proc/self/fd"),
   full,
-  null: device(nothing),
+  null: device(readNothing),
   ptmx: link("pts/ptmx"),
   pts: folder({}),
   random,
@@ -32,9 +32,9 @@ const DEVICES = folder({
   stderr: link("/proc/self/fd/2"),
   stdin: link("/proc/self/fd/0"),
   stdout: link("/proc/self/fd/1"),
-  tty: device(nothing),
+  tty: device(readNothing),
   urandom: random,
-  zero: device(zeros),
+  zero: device(readZeros),
 });
 
 /** Creates `/dev`, with the devices that container runtimes provide. */

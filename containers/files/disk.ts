@@ -36,7 +36,7 @@ import { type HostFileSystem, scratchPathIn, THIS_HOST, withExactInode } from ".
 import { fitsHost, type HostEntry, HostNames } from "./host-names.js";
 import type {
   ContainerVolume,
-  DiskPlace,
+  DiskLocation,
   FileNode,
   FileOwner,
   FileTreeNode,
@@ -77,7 +77,7 @@ interface DiskPath {
   /** The path on the disk as pods see it, with slashes. */
   readonly path: string;
   /** The absolute path on the host, whose names may be escaped. */
-  readonly at: string;
+  readonly hostPath: string;
 }
 
 /** A host folder that acts as one disk. */
@@ -86,7 +86,7 @@ class DiskRoot {
   /** Modes of folders that no program has changed yet. */
   private readonly initialModes = new Map<string, number>();
   private readonly anchors = new Anchors<DiskSpace>();
-  readonly mounts: DiskPlace["mounts"] = new Map();
+  readonly mounts: DiskLocation["mounts"] = new Map();
 
   constructor(
     readonly folder: string,
@@ -121,7 +121,7 @@ class DiskRoot {
   }
 
   anchor(path: string): Anchor<DiskSpace> {
-    const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.sizeOf(anchor.path)));
+    const anchor = this.anchors.getOrCreate(path, () => new DiskSpace(() => this.measureSize(anchor.path)));
     return anchor;
   }
 
@@ -129,20 +129,20 @@ class DiskRoot {
   find(path: string | undefined, diskSpace: DiskSpace): DiskFile | DiskFolder {
     this.disks.assertAvailable();
     if (path === undefined) throw new SystemError("ENOENT");
-    let entry: HostEntry = { at: this.folder, stats: lstatIfExists(this.folder) };
+    let entry: HostEntry = { hostPath: this.folder, stats: lstatIfExists(this.folder) };
     for (const name of path.split("/").filter((word) => word !== "")) {
       if (!entry.stats?.isDirectory()) throw new SystemError("ENOENT");
-      entry = callHost(() => this.names.entry(entry.at, name));
+      entry = callHost(() => this.names.lookUp(entry.hostPath, name));
     }
-    const { at, stats } = entry;
-    if (stats?.isDirectory()) return new DiskFolder(this, { path, at }, diskSpace, stats);
-    if (stats?.isFile()) return new DiskFile(this, { path, at }, diskSpace, stats);
+    const { hostPath, stats } = entry;
+    if (stats?.isDirectory()) return new DiskFolder(this, { path, hostPath }, diskSpace, stats);
+    if (stats?.isFile()) return new DiskFile(this, { path, hostPath }, diskSpace, stats);
     throw new SystemError("ENOENT");
   }
 
-  private sizeOf(path: string | undefined): number {
+  private measureSize(path: string | undefined): number {
     try {
-      return sizeOf(this.find(path, NO_SPACE).at);
+      return measureSize(this.find(path, UNTRACKED_SPACE).hostPath);
     } catch (error) {
       if (error instanceof SystemError) return 0;
       throw error;
@@ -154,34 +154,34 @@ class DiskRoot {
     this.initialModes.set(path, mode);
   }
 
-  ownership(path: string, stats: Stats): Ownership {
+  getOwnership(path: string, stats: Stats): Ownership {
     // files without a recorded owner belong to mockube's user, who is root inside, as in rootless containers
-    return this.owners.of(path) ?? { uid: 0, gid: 0, mode: this.initialModes.get(path) ?? this.modeOf(stats) };
+    return this.owners.get(path) ?? { uid: 0, gid: 0, mode: this.initialModes.get(path) ?? this.defaultMode(stats) };
   }
 
   /** Returns the mode of a file that has no entry in the ownership journal. */
-  private modeOf(stats: Stats): number {
+  private defaultMode(stats: Stats): number {
     if (!this.names.host.isWindows) return stats.mode & 0o7777;
     return stats.isFile() ? 0o644 : 0o755;
   }
 
   /** Records a new owner or mode. */
-  recordOwner({ path, at }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
-    if (kind !== "link") callHost(() => chmodSync(at, hostMode(mode, kind === "directory")));
+  recordOwner({ path, hostPath }: DiskPath, kind: Stat["kind"], { uid, gid }: FileOwner, mode: number): void {
+    if (kind !== "link") callHost(() => chmodSync(hostPath, hostMode(mode, kind === "directory")));
     // A root-owned file needs no journal entry if the host stores its mode exactly. Read the mode back to check,
     // because some file systems ignore chmod.
     const stats =
-      uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path) && lstatIfExists(at);
-    if (stats && this.modeOf(stats) === mode) this.owners.forget(path);
+      uid === 0 && gid === 0 && !this.initialModes.has(path) && !this.owners.isShared(path) && lstatIfExists(hostPath);
+    if (stats && this.defaultMode(stats) === mode) this.owners.forget(path);
     else this.owners.set(path, { uid, gid, mode });
   }
 
-  unlink(at: string): void {
+  unlink(hostPath: string): void {
     // Windows may delay deleting an open file until it is closed, and would then delete a new file with the same name.
     // Move the file to a scratch name first.
-    const last = this.names.host.isWindows ? scratchPathIn(dirname(this.folder)) : at;
-    if (last !== at) renameSync(at, last);
-    unlinkSync(last);
+    const pathToDelete = this.names.host.isWindows ? scratchPathIn(dirname(this.folder)) : hostPath;
+    if (pathToDelete !== hostPath) renameSync(hostPath, pathToDelete);
+    unlinkSync(pathToDelete);
   }
 
   markRemoved(path: string, stats: Stats | undefined): void {
@@ -190,7 +190,7 @@ class DiskRoot {
     if (stats?.isDirectory()) this.anchors.markRemoved(path);
   }
 
-  moved(from: string, to: string): void {
+  markMoved(from: string, to: string): void {
     this.owners.move(from, to);
     this.anchors.move(from, to);
   }
@@ -201,8 +201,8 @@ class DiskRoot {
     return Math.abs(now - Date.now()) < 1000 ? undefined : now;
   }
 
-  touch({ at }: DiskPath, modified = this.clusterTime()): void {
-    if (modified !== undefined) callHost(() => lutimesSync(at, modified / 1000, modified / 1000));
+  touch({ hostPath }: DiskPath, modified = this.clusterTime()): void {
+    if (modified !== undefined) callHost(() => lutimesSync(hostPath, modified / 1000, modified / 1000));
   }
 }
 
@@ -225,7 +225,7 @@ class DiskVolume implements ContainerVolume {
     return this.disk.find(this.anchor.path, this.diskSpace);
   }
 
-  get onDisk(): DiskPlace | undefined {
+  get onDisk(): DiskLocation | undefined {
     const { path } = this.anchor;
     return path === undefined ? undefined : { mounts: this.disk.mounts, path: `/${path}` };
   }
@@ -244,10 +244,10 @@ class DiskSpace {
   limit: SizeLimit = () => undefined;
   private usedBytes: number | undefined;
 
-  constructor(private readonly count: () => number) {}
+  constructor(private readonly measureUsage: () => number) {}
 
   space(): { readonly size: number; readonly used: number } {
-    this.usedBytes ??= this.count();
+    this.usedBytes ??= this.measureUsage();
     return { size: this.limit() ?? DEFAULT_CAPACITY, used: this.usedBytes };
   }
 
@@ -258,14 +258,15 @@ class DiskSpace {
   }
 }
 
-const NO_SPACE = new DiskSpace(() => 0);
+const UNTRACKED_SPACE = new DiskSpace(() => 0);
 
 /** Returns the total size of a path in bytes. Unreadable files count as empty. */
-function sizeOf(path: string, count = { left: MAX_COUNTED_FILES }): number {
+function measureSize(path: string, budget = { remainingFiles: MAX_COUNTED_FILES }): number {
   const stats = lstatIfExists(path);
   if (!stats?.isDirectory()) return stats?.isFile() ? stats.size : 0;
   let bytes = 0;
-  for (const name of listIfReadable(path)) if (count.left-- > 0) bytes += sizeOf(join(path, name), count);
+  for (const name of listIfReadable(path))
+    if (budget.remainingFiles-- > 0) bytes += measureSize(join(path, name), budget);
   return bytes;
 }
 
@@ -280,23 +281,23 @@ function listIfReadable(path: string): readonly string[] {
 abstract class DiskNode {
   abstract readonly kind: Stat["kind"];
   readonly path: string;
-  readonly at: string;
+  readonly hostPath: string;
 
   constructor(
     readonly disk: DiskRoot,
-    place: DiskPath,
+    entry: DiskPath,
     protected readonly diskSpace: DiskSpace,
     /** The lstat result from the lookup, reused for the first `stat`. */
-    private found?: Stats,
+    private cachedStats?: Stats,
   ) {
-    ({ path: this.path, at: this.at } = place);
+    ({ path: this.path, hostPath: this.hostPath } = entry);
   }
 
   stat(): Stat {
-    const stats = this.found ?? lstatIfExists(this.at);
-    this.found = undefined;
+    const stats = this.cachedStats ?? lstatIfExists(this.hostPath);
+    this.cachedStats = undefined;
     if (!stats) throw new SystemError("ENOENT");
-    return this.seen(stats);
+    return this.toContainerStat(stats);
   }
 
   setMode(mode: number): void {
@@ -311,9 +312,9 @@ abstract class DiskNode {
     this.disk.touch(this, modified);
   }
 
-  protected seen(stats: Stats): Stat {
+  protected toContainerStat(stats: Stats): Stat {
     const { size, mtimeMs, ino, nlink } = stats;
-    const { uid, gid, mode } = this.disk.ownership(this.path, stats);
+    const { uid, gid, mode } = this.disk.getOwnership(this.path, stats);
     // use an inode range that in-memory files never reach
     return { kind: this.kind, mode, uid, gid, size, modified: mtimeMs, inode: 2 ** 40 + ino, links: nlink };
   }
@@ -323,23 +324,24 @@ class DiskFile extends DiskNode implements FileNode {
   readonly kind = "file";
 
   open(toWrite: boolean): OpenNode {
-    const file = callHost(() => openSync(this.at, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
+    const file = callHost(() => openSync(this.hostPath, (toWrite ? O_RDWR : O_RDONLY) | O_NOFOLLOW | O_NONBLOCK));
     const { disk, diskSpace } = this;
     const size = (): number => callHost(() => fstatSync(file)).size;
     let isChanged = false;
     return {
-      stat: () => this.seen(callHost(() => withExactInode(fstatSync(file), () => fstatSync(file, { bigint: true })))),
+      stat: () =>
+        this.toContainerStat(callHost(() => withExactInode(fstatSync(file), () => fstatSync(file, { bigint: true })))),
       read(position, length) {
         const bytes = new Uint8Array(Math.max(0, Math.min(length, size() - position)));
         let read = 0;
-        for (let more = 1; more > 0 && read < bytes.length; read += more)
-          more = callHost(() => readSync(file, bytes, read, bytes.length - read, position + read));
+        for (let chunkLength = 1; chunkLength > 0 && read < bytes.length; read += chunkLength)
+          chunkLength = callHost(() => readSync(file, bytes, read, bytes.length - read, position + read));
         return read < bytes.length ? bytes.subarray(0, read) : bytes;
       },
       write(position, bytes) {
-        const end = size();
-        const from = position === "end" ? end : position;
-        diskSpace.reserve(Math.max(0, from + bytes.length - end));
+        const fileSize = size();
+        const from = position === "end" ? fileSize : position;
+        diskSpace.reserve(Math.max(0, from + bytes.length - fileSize));
         isChanged = true;
         for (let written = 0; written < bytes.length; )
           written += callHost(() => writeSync(file, bytes, written, bytes.length - written, from + written));
@@ -363,7 +365,7 @@ class DiskLink extends DiskNode implements LinkNode {
   readonly kind = "link";
 
   get target(): string {
-    return callHost(() => readlinkSync(this.at)).replaceAll(sep, "/");
+    return callHost(() => readlinkSync(this.hostPath)).replaceAll(sep, "/");
   }
 }
 
@@ -371,81 +373,84 @@ class DiskFolder extends DiskNode implements FolderNode {
   readonly kind = "directory";
 
   child(name: string): FileTreeNode | undefined {
-    const { stats, ...place } = this.childEntry(name);
-    if (stats?.isFile()) return new DiskFile(this.disk, place, this.diskSpace, stats);
-    if (stats?.isDirectory()) return new DiskFolder(this.disk, place, this.diskSpace, stats);
-    return stats?.isSymbolicLink() ? new DiskLink(this.disk, place, this.diskSpace, stats) : undefined;
+    const { stats, ...entry } = this.childEntry(name);
+    if (stats?.isFile()) return new DiskFile(this.disk, entry, this.diskSpace, stats);
+    if (stats?.isDirectory()) return new DiskFolder(this.disk, entry, this.diskSpace, stats);
+    return stats?.isSymbolicLink() ? new DiskLink(this.disk, entry, this.diskSpace, stats) : undefined;
   }
 
   names(): readonly string[] {
-    return callHost(() => this.disk.names.list(this.at));
+    return callHost(() => this.disk.names.list(this.hostPath));
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    const place = this.createEntry(name, "file", mode, owner, (at) =>
-      closeSync(openSync(at, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
+    const entry = this.createEntry(name, "file", mode, owner, (hostPath) =>
+      closeSync(openSync(hostPath, O_WRONLY | O_CREAT | O_EXCL | O_NOFOLLOW, 0o600)),
     );
-    return new DiskFile(this.disk, place, this.diskSpace);
+    return new DiskFile(this.disk, entry, this.diskSpace);
   }
 
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
-    const place = this.createEntry(name, "directory", mode, owner, (at) => mkdirSync(at, 0o700));
-    return new DiskFolder(this.disk, place, this.diskSpace);
+    const entry = this.createEntry(name, "directory", mode, owner, (hostPath) => mkdirSync(hostPath, 0o700));
+    return new DiskFolder(this.disk, entry, this.diskSpace);
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
     // even with the privilege to create links, Windows would rewrite the target as one of its own paths
     if (this.disk.names.host.isWindows) throw new SystemError("EPERM", "volumes have no symbolic links on Windows");
-    this.createEntry(name, "link", 0o777, owner, (at) => symlinkSync(target, at));
+    this.createEntry(name, "link", 0o777, owner, (hostPath) => symlinkSync(target, hostPath));
   }
 
-  join(name: string, file: FileNode): void {
-    const [from, to] = [file as DiskFile, this.place(name)];
-    callHost(() => linkSync(from.at, to.at));
-    this.disk.names.added(to.at);
+  addHardLink(name: string, file: FileNode): void {
+    const [from, to] = [file as DiskFile, this.entryForCreate(name)];
+    callHost(() => linkSync(from.hostPath, to.hostPath));
+    this.disk.names.markAdded(to.hostPath);
     const { uid, gid, mode } = file.stat();
     this.disk.owners.addHardLink(from.path, to.path, { uid, gid, mode });
     this.disk.touch(this);
   }
 
-  drop(name: string): void {
-    const { path, at, stats } = this.childEntry(name);
+  removeChild(name: string): void {
+    const { path, hostPath, stats } = this.childEntry(name);
     if (!stats) throw new SystemError("ENOENT");
-    callHost(() => (stats.isDirectory() ? rmdirSync(at) : this.disk.unlink(at)));
-    this.disk.names.removed(at);
+    callHost(() => (stats.isDirectory() ? rmdirSync(hostPath) : this.disk.unlink(hostPath)));
+    this.disk.names.markRemoved(hostPath);
     this.markRemoved(path, stats);
   }
 
   move(name: string, to: FolderNode, newName: string): void {
-    const [source, target] = [this.childEntry(name), (to as DiskFolder).place(newName)];
+    const [source, target] = [this.childEntry(name), (to as DiskFolder).entryForCreate(newName)];
     if (!source.stats) throw new SystemError("ENOENT");
     // renaming between hard links of the same file is a no-op
-    if (source.at === target.at || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino)) return;
+    if (source.hostPath === target.hostPath || (source.stats.nlink > 1 && source.stats.ino === target.stats?.ino))
+      return;
     const { names } = this.disk;
     // If the new name is an alias of another file on the host (such as `A` for `a`), renaming would overwrite that
     // file.
-    if (!target.stats && callHost(() => names.host.lstat(target.at))) throw new SystemError("EEXIST");
-    callHost(() => (names.host.isWindows ? renameOnWindows(source.at, target) : renameSync(source.at, target.at)));
+    if (!target.stats && callHost(() => names.host.lstat(target.hostPath))) throw new SystemError("EEXIST");
+    callHost(() =>
+      names.host.isWindows ? renameOnWindows(source.hostPath, target) : renameSync(source.hostPath, target.hostPath),
+    );
     if (source.stats.isDirectory()) names.clearListings();
-    names.removed(source.at);
-    names.added(target.at);
+    names.markRemoved(source.hostPath);
+    names.markAdded(target.hostPath);
     this.markRemoved(target.path, target.stats);
-    this.disk.moved(source.path, target.path);
+    this.disk.markMoved(source.path, target.path);
     this.disk.touch(to as DiskFolder);
   }
 
   /** Locates a file that is about to be created. Throws ENAMETOOLONG if its path is too deep or its name too long. */
-  private place(name: string): DiskPath & HostEntry {
-    const place = this.childEntry(name);
-    if (place.path.length > MAX_DEPTH && place.path.split("/").length > MAX_DEPTH)
+  private entryForCreate(name: string): DiskPath & HostEntry {
+    const entry = this.childEntry(name);
+    if (entry.path.length > MAX_DEPTH && entry.path.split("/").length > MAX_DEPTH)
       throw new SystemError("ENAMETOOLONG");
-    if (!fitsHost(place)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
-    return place;
+    if (!fitsHost(entry)) throw new SystemError("ENAMETOOLONG", "once escaped for the host's file system");
+    return entry;
   }
 
   private childEntry(name: string): DiskPath & HostEntry {
     if (!isLinuxName(name)) throw new SystemError("EINVAL");
-    const entry = callHost(() => this.disk.names.entry(this.at, name));
+    const entry = callHost(() => this.disk.names.lookUp(this.hostPath, name));
     return { path: this.path === "" ? name : `${this.path}/${name}`, ...entry };
   }
 
@@ -454,17 +459,17 @@ class DiskFolder extends DiskNode implements FolderNode {
     kind: Stat["kind"],
     mode: number,
     owner: FileOwner,
-    run: (at: string) => void,
+    createOnHost: (hostPath: string) => void,
   ): DiskPath {
-    const place = this.place(name);
-    callHost(() => run(place.at));
-    this.disk.names.added(place.at);
+    const entry = this.entryForCreate(name);
+    callHost(() => createOnHost(entry.hostPath));
+    this.disk.names.markAdded(entry.hostPath);
     // drops the stale record of a file that was removed on the host
-    this.disk.owners.forget(place.path);
-    this.disk.recordOwner(place, kind, owner, mode);
-    this.disk.touch(place);
+    this.disk.owners.forget(entry.path);
+    this.disk.recordOwner(entry, kind, owner, mode);
+    this.disk.touch(entry);
     this.disk.touch(this);
-    return place;
+    return entry;
   }
 
   private markRemoved(path: string, stats: Stats | undefined): void {
@@ -475,19 +480,19 @@ class DiskFolder extends DiskNode implements FolderNode {
 }
 
 /** Works around Windows, which cannot replace a folder or an open file, or move a folder that has open files. */
-function renameOnWindows(source: string, { at, stats }: HostEntry): void {
-  if (stats?.isDirectory()) rmdirSync(at);
+function renameOnWindows(source: string, { hostPath, stats }: HostEntry): void {
+  if (stats?.isDirectory()) rmdirSync(hostPath);
   try {
-    renameSync(source, at);
+    renameSync(source, hostPath);
   } catch (error) {
-    if (stats?.isDirectory()) mkdirSync(at);
+    if (stats?.isDirectory()) mkdirSync(hostPath);
     if (!["EPERM", "EBUSY"].includes((error as NodeJS.ErrnoException).code ?? "")) throw error;
     throw new SystemError("EBUSY", "Windows cannot replace an open file, or move a folder that contains one");
   }
 }
 
 /** The name of the ownership journal next to a disk's folder. It cannot collide with a volume, node or pod name. */
-const journalOf = (disk: string): string => `.${disk}.owners`;
+const journalFileName = (disk: string): string => `.${disk}.owners`;
 const JOURNAL = /^\.(.+)\.owners$/;
 
 /**
@@ -495,11 +500,11 @@ const JOURNAL = /^\.(.+)\.owners$/;
  * `nodes/worker`. All users of a disk share one object.
  */
 export class Disks {
-  private readonly groups = new Set<string>();
+  private readonly cleanedGroups = new Set<string>();
   private readonly names = new Map<string, HostNames>();
-  private readonly known = new Map<string, WeakRef<DiskRoot>>();
+  private readonly cachedDisks = new Map<string, WeakRef<DiskRoot>>();
   private readonly finalizer = new FinalizationRegistry<string>((name) => {
-    if (!this.known.get(name)?.deref()) this.known.delete(name);
+    if (!this.cachedDisks.get(name)?.deref()) this.cachedDisks.delete(name);
   });
 
   constructor(
@@ -519,28 +524,29 @@ export class Disks {
    * Returns the disk that contains a folder, creating it if needed, and the folder's path on it. Throws EACCES for a
    * folder outside the state folder.
    */
-  of(folder: string): { readonly disk: DiskRoot; readonly path: string } {
+  locate(folder: string): { readonly disk: DiskRoot; readonly path: string } {
     const [group, name, ...rest] = relative(this.root, folder).split(sep);
     if (!group || group === ".." || !name || folder.includes("\0")) throw new SystemError("EACCES");
     this.assertAvailable();
     // pods cannot write to the top level of the state folder, so a symlink there was created by the user
-    if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory()) this.folder(group);
-    if (!this.groups.has(group)) this.removeStaleJournals(group);
-    return { disk: this.disk(group, name), path: rest.map(unescapeName).join("/") };
+    if (!callHost(() => statSync(join(this.root, group), { throwIfNoEntry: false }))?.isDirectory())
+      this.ensureFolder(group);
+    if (!this.cleanedGroups.has(group)) this.removeStaleJournals(group);
+    return { disk: this.openDisk(group, name), path: rest.map(unescapeName).join("/") };
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. Creates nothing, and does not follow links. */
   hostPath(folder: string, path: string): string {
-    return this.namesIn(relative(this.root, folder).split(sep)[0]).path(folder, path);
+    return this.hostNamesForGroup(relative(this.root, folder).split(sep)[0]).path(folder, path);
   }
 
   /** Returns the total size of a folder in bytes. */
   used(folder: string): number {
-    const { disk, path } = this.of(folder);
+    const { disk, path } = this.locate(folder);
     return disk.anchor(path).value.space().used;
   }
 
-  private namesIn(group: string): HostNames {
+  private hostNamesForGroup(group: string): HostNames {
     const names = this.names.get(group) ?? new HostNames(this.host, join(this.root, group));
     this.names.set(group, names);
     return names;
@@ -548,7 +554,7 @@ export class Disks {
 
   /** Removes the journals of deleted disks, when their parent folder is first used. */
   private removeStaleJournals(group: string): void {
-    this.groups.add(group);
+    this.cleanedGroups.add(group);
     const names = new Set(callHost(() => readdirSync(join(this.root, group))));
     for (const name of names) {
       const [, disk] = JOURNAL.exec(name) ?? [];
@@ -556,17 +562,17 @@ export class Disks {
     }
   }
 
-  private disk(group: string, name: string): DiskRoot {
+  private openDisk(group: string, name: string): DiskRoot {
     const key = join(group, name);
-    const { stats, isNew } = this.folder(key);
-    const known = this.known.get(key)?.deref();
-    if (known && this.isSameFolder(known.identity, stats)) return known;
-    const names = this.namesIn(group);
+    const { stats, isNew } = this.ensureFolder(key);
+    const cachedDisk = this.cachedDisks.get(key)?.deref();
+    if (cachedDisk && this.isSameFolder(cachedDisk.identity, stats)) return cachedDisk;
+    const names = this.hostNamesForGroup(group);
     names.clearListings();
-    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalOf(name)), this, names);
+    const disk = new DiskRoot(join(this.root, key), stats, join(this.root, group, journalFileName(name)), this, names);
     // Ownership records are stale if the folder is new or was recreated.
-    if (isNew || known) disk.owners.clear();
-    this.known.set(key, new WeakRef(disk));
+    if (isNew || cachedDisk) disk.owners.clear();
+    this.cachedDisks.set(key, new WeakRef(disk));
     this.finalizer.register(disk, key);
     return disk;
   }
@@ -580,13 +586,13 @@ export class Disks {
     return root?.birthtimeMs === root?.ctimeMs;
   }
 
-  private folder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
-    const at = join(this.root, path);
-    const found = lstatIfExists(at);
+  private ensureFolder(path: string): { readonly stats: Stats; readonly isNew: boolean } {
+    const hostPath = join(this.root, path);
+    const existingStats = lstatIfExists(hostPath);
     // Recursive, because the state folder of a fork does not exist until it is first used.
-    if (!found) callHost(() => mkdirSync(at, { recursive: true, mode: 0o755 }));
-    const stats = found ?? lstatIfExists(at);
+    if (!existingStats) callHost(() => mkdirSync(hostPath, { recursive: true, mode: 0o755 }));
+    const stats = existingStats ?? lstatIfExists(hostPath);
     if (!stats?.isDirectory()) throw new SystemError("ENOTDIR");
-    return { stats, isNew: !found };
+    return { stats, isNew: !existingStats };
   }
 }

@@ -87,8 +87,8 @@ export function generatedFolder(entries: () => FolderContents, uid = 0): FolderN
     makeFile: throwNotFound,
     makeFolder: throwNotFound,
     makeLink: throwNotFound,
-    join: throwNotFound,
-    drop: throwNotPermitted,
+    addHardLink: throwNotFound,
+    removeChild: throwNotPermitted,
     move: throwNotPermitted,
   };
 }

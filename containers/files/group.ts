@@ -16,8 +16,8 @@ export function fsGroupMode(mode: number, isFolder: boolean, isReadOnly: boolean
  * root already matches, so a restart does not change modes again.
  */
 export function applyFsGroup(root: FileTreeNode, gid: number): void {
-  const { mode, gid: old } = root.stat();
-  if (old === gid && fsGroupMode(mode, true, false) === mode) return;
+  const { mode, gid: currentGid } = root.stat();
+  if (currentGid === gid && fsGroupMode(mode, true, false) === mode) return;
   setGroupRecursively(root, gid);
 }
 

@@ -19,14 +19,14 @@ export class OpenFile implements Handle {
   }
 
   read(length: number): Uint8Array {
-    this.check(this.flags.read);
+    this.assertAllowed(this.flags.read);
     const bytes = this.node.read(this.position, length);
     this.position += bytes.length;
     return bytes;
   }
 
   write(bytes: Uint8Array): void {
-    this.check(this.flags.write);
+    this.assertAllowed(this.flags.write);
     this.position = this.node.write(this.flags.append ? "end" : this.position, bytes);
   }
 
@@ -36,7 +36,7 @@ export class OpenFile implements Handle {
   }
 
   truncate(size: number): void {
-    this.check(this.flags.write);
+    this.assertAllowed(this.flags.write);
     if (!Number.isSafeInteger(size) || size < 0) throw new SystemError("EINVAL");
     this.node.truncate(size);
   }
@@ -52,7 +52,7 @@ export class OpenFile implements Handle {
     this.node.close();
   }
 
-  private check(isAllowed = false): void {
+  private assertAllowed(isAllowed = false): void {
     if (this.isClosed || !isAllowed) throw new SystemError("EBADF");
   }
 }

@@ -9,22 +9,22 @@ import { escapeName, isPortableName, isWindowsName, unescapeName } from "./store
 
 /** The path on the host where a file is, or where it would be created. */
 export interface HostEntry {
-  readonly at: string;
+  readonly hostPath: string;
   readonly stats?: Stats;
 }
 
-const STRICTEST: HostNameRules = { hasAliases: true, changesNames: true };
+const STRICTEST_RULES: HostNameRules = { hasAliases: true, changesNames: true };
 const MAX_NAME_BYTES = 255;
 /** How long a directory listing is cached. It must expire, because users may rename files on the host. */
-const LISTING_MS = 1000;
+const LISTING_TTL_MS = 1000;
 
-export const fitsHost = ({ at }: HostEntry): boolean => Buffer.byteLength(basename(at)) <= MAX_NAME_BYTES;
+export const fitsHost = ({ hostPath }: HostEntry): boolean => Buffer.byteLength(basename(hostPath)) <= MAX_NAME_BYTES;
 
 export class HostNames {
   private cachedRules: HostNameRules | undefined;
   /** Cached directory listings. Only a listing distinguishes a file's real name from an alias. */
   private readonly listings = new Map<string, Set<string>>();
-  private expires = 0;
+  private listingsExpireAt = 0;
 
   /** `root` is the folder that contains all the files. */
   constructor(
@@ -33,26 +33,28 @@ export class HostNames {
   ) {}
 
   /** Looks up a file name in a host folder by exact match, ignoring aliases such as another case. */
-  entry(folder: string, name: string): HostEntry {
-    const at = join(folder, name);
+  lookUp(folder: string, name: string): HostEntry {
+    const hostPath = join(folder, name);
     const isAllowed = this.isAllowed(name) && unescapeName(name) === name;
-    const stats = isAllowed ? this.host.lstat(at) : undefined;
-    if (stats && this.isListed(at)) return { at, stats };
+    const stats = isAllowed ? this.host.lstat(hostPath) : undefined;
+    if (stats && this.isListed(hostPath)) return { hostPath, stats };
     const escaped = this.escapedEntry(folder, name);
     if (escaped.stats) return escaped;
-    if (stats) return this.isListedNow(at) ? { at, stats } : escaped;
-    return isAllowed && (isPortableName(name) || !this.rules.changesNames) ? { at } : escaped;
+    if (stats) return this.isInFreshListing(hostPath) ? { hostPath, stats } : escaped;
+    return isAllowed && (isPortableName(name) || !this.rules.changesNames) ? { hostPath } : escaped;
   }
 
   /** Maps a pod's path, relative to `folder`, to a host path. The file need not exist, and links are not followed. */
-  path(folder: string, path: string): string {
-    let [at, isFolder] = [folder, true];
-    for (const name of path.split("/").filter((word) => word !== "")) {
-      const found: HostEntry | undefined = isFolder ? this.tryEntry(at, name) : undefined;
-      at = found?.at ?? join(at, this.isAllowed(name) && unescapeName(name) === name ? name : escapeName(name));
-      isFolder = found?.stats?.isDirectory() === true;
+  path(folder: string, toHostPath: string): string {
+    let [hostPath, isFolder] = [folder, true];
+    for (const name of toHostPath.split("/").filter((word) => word !== "")) {
+      const child: HostEntry | undefined = isFolder ? this.tryEntry(hostPath, name) : undefined;
+      hostPath =
+        child?.hostPath ??
+        join(hostPath, this.isAllowed(name) && unescapeName(name) === name ? name : escapeName(name));
+      isFolder = child?.stats?.isDirectory() === true;
     }
-    return at;
+    return hostPath;
   }
 
   /** Lists a host folder, using the unescaped names that pods see. */
@@ -65,12 +67,12 @@ export class HostNames {
     return [...new Set(names)];
   }
 
-  added(at: string): void {
-    this.listings.get(dirname(at))?.add(basename(at));
+  markAdded(hostPath: string): void {
+    this.listings.get(dirname(hostPath))?.add(basename(hostPath));
   }
 
-  removed(at: string): void {
-    this.listings.get(dirname(at))?.delete(basename(at));
+  markRemoved(hostPath: string): void {
+    this.listings.get(dirname(hostPath))?.delete(basename(hostPath));
   }
 
   /** Clears the cached listings. Call it after a folder was moved or replaced. */
@@ -80,7 +82,7 @@ export class HostNames {
 
   private get rules(): HostNameRules {
     this.cachedRules ??= this.host.nameRules(this.root);
-    return this.cachedRules ?? STRICTEST;
+    return this.cachedRules ?? STRICTEST_RULES;
   }
 
   private isAllowed(name: string): boolean {
@@ -89,7 +91,7 @@ export class HostNames {
 
   private tryEntry(folder: string, name: string): HostEntry | undefined {
     try {
-      return this.entry(folder, name);
+      return this.lookUp(folder, name);
     } catch {
       // the error is reported when the file is used
       return undefined;
@@ -97,29 +99,29 @@ export class HostNames {
   }
 
   private escapedEntry(folder: string, name: string): HostEntry {
-    const at = join(folder, escapeName(name));
+    const hostPath = join(folder, escapeName(name));
     try {
-      const stats = fitsHost({ at }) ? this.host.lstat(at) : undefined;
-      return stats && (this.isListed(at) || this.isListedNow(at)) ? { at, stats } : { at };
+      const stats = fitsHost({ hostPath }) ? this.host.lstat(hostPath) : undefined;
+      return stats && (this.isListed(hostPath) || this.isInFreshListing(hostPath)) ? { hostPath, stats } : { hostPath };
     } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === "ENAMETOOLONG") return { at };
+      if ((error as NodeJS.ErrnoException).code === "ENAMETOOLONG") return { hostPath };
       throw error;
     }
   }
 
-  private isListed(at: string): boolean {
+  private isListed(hostPath: string): boolean {
     if (!this.rules.hasAliases) return true;
-    if (performance.now() > this.expires) {
+    if (performance.now() > this.listingsExpireAt) {
       this.clearListings();
-      this.expires = performance.now() + LISTING_MS;
+      this.listingsExpireAt = performance.now() + LISTING_TTL_MS;
     }
-    return this.listings.get(dirname(at))?.has(basename(at)) ?? this.isListedNow(at);
+    return this.listings.get(dirname(hostPath))?.has(basename(hostPath)) ?? this.isInFreshListing(hostPath);
   }
 
-  private isListedNow(at: string): boolean {
-    const names = new Set(readdirSync(dirname(at)));
-    this.listings.set(dirname(at), names);
+  private isInFreshListing(hostPath: string): boolean {
+    const names = new Set(readdirSync(dirname(hostPath)));
+    this.listings.set(dirname(hostPath), names);
     // The round trip through Buffer turns an unpaired surrogate into U+FFFD, as Node's file system calls do.
-    return names.has(Buffer.from(basename(at)).toString());
+    return names.has(Buffer.from(basename(hostPath)).toString());
   }
 }

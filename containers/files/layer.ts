@@ -33,13 +33,16 @@ export interface DeviceEntry {
 
 export type LayerEntry = FileEntry | LinkEntry | FolderEntry | DeviceEntry;
 
-interface Owned {
+interface EntryPermissions {
   readonly mode?: number;
   readonly uid?: number;
   readonly gid?: number;
 }
 
-export const file = (content: string | Uint8Array, { mode = 0o644, uid = 0, gid = 0 }: Owned = {}): FileEntry => ({
+export const file = (
+  content: string | Uint8Array,
+  { mode = 0o644, uid = 0, gid = 0 }: EntryPermissions = {},
+): FileEntry => ({
   kind: "file",
   mode,
   uid,
@@ -57,7 +60,7 @@ export const executable = (program: Program): FileEntry => ({
 export const link = (target: string): LinkEntry => ({ kind: "link", target });
 export const folder = (
   entries: Readonly<Record<string, LayerEntry>>,
-  { mode = 0o755, uid = 0, gid = 0 }: Owned = {},
+  { mode = 0o755, uid = 0, gid = 0 }: EntryPermissions = {},
 ): FolderEntry => ({
   kind: "directory",
   mode,
@@ -71,11 +74,14 @@ export const nested = (path: string, inner = folder({})): FolderEntry =>
   path.split("/").reduceRight((below, name) => folder({ [name]: below }), inner);
 
 /** Merges two folders. Entries of `above` take precedence. */
-export function merged(below: FolderEntry, above: FolderEntry): FolderEntry {
+export function mergeFolders(below: FolderEntry, above: FolderEntry): FolderEntry {
   const entries = new Map(Object.entries(below.entries));
   for (const [name, entry] of Object.entries(above.entries)) {
-    const old = entries.get(name);
-    entries.set(name, old?.kind === "directory" && entry.kind === "directory" ? merged(old, entry) : entry);
+    const existing = entries.get(name);
+    entries.set(
+      name,
+      existing?.kind === "directory" && entry.kind === "directory" ? mergeFolders(existing, entry) : entry,
+    );
   }
   // Use Object.fromEntries, because assigning a file named `__proto__` would set the prototype.
   return { ...above, entries: Object.fromEntries(entries) };

@@ -4,11 +4,11 @@ import type { ContainerVolume, FileNode, FileOwner, FolderNode, LinkNode, OpenNo
 import { FileQuota } from "./quota.js";
 
 /** One counter for all in-memory file systems, so that inode numbers are unique. */
-let inodes = 0;
-export const newInode = (): number => ++inodes;
+let lastInode = 0;
+export const newInode = (): number => ++lastInode;
 
 /** State shared by the nodes of one file system. */
-interface Space {
+interface MemoryFsState {
   readonly quota: FileQuota;
   now(): number;
 }
@@ -19,7 +19,7 @@ abstract class MemoryNode {
   links = 1;
 
   constructor(
-    readonly space: Space,
+    readonly space: MemoryFsState,
     protected mode: number,
     protected uid: number,
     protected gid: number,
@@ -59,7 +59,7 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   private openCount = 0;
 
   constructor(
-    space: Space,
+    space: MemoryFsState,
     mode: number,
     owner: FileOwner,
     private readonly entry?: FileEntry,
@@ -101,11 +101,11 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
 
   close(): void {
     this.openCount--;
-    this.free();
+    this.freeIfUnused();
   }
 
   /** Releases the file's space once it is unlinked and no process has it open. */
-  free(): void {
+  freeIfUnused(): void {
     if (!this.isCopiedUp || this.links > 0 || this.openCount > 0) return;
     this.space.quota.reserve(-this.size);
     this.size = 0;
@@ -114,13 +114,13 @@ class MemoryFile extends MemoryNode implements FileNode, OpenNode {
   /** Resizes the file to `size`. The first call copies the contents, so that the image is not modified. */
   private ensureWritable(size: number): void {
     this.space.quota.reserve(size - (this.isCopiedUp ? this.size : 0));
-    const isMuchLess = size < this.bytes.length / 4;
-    if (!this.isCopiedUp || size > this.bytes.length || isMuchLess) {
-      const grown = new Uint8Array(
+    const shouldShrink = size < this.bytes.length / 4;
+    if (!this.isCopiedUp || size > this.bytes.length || shouldShrink) {
+      const resized = new Uint8Array(
         size > this.size ? Math.max(size, Math.min(2 * this.size, this.size + 0x100_0000)) : size,
       );
-      grown.set(this.bytes.subarray(0, Math.min(this.size, size)));
-      this.bytes = grown;
+      resized.set(this.bytes.subarray(0, Math.min(this.size, size)));
+      this.bytes = resized;
       this.isCopiedUp = true;
     } else if (size < this.size) this.bytes.fill(0, size, this.size);
     this.size = size;
@@ -131,7 +131,7 @@ class MemoryDevice extends MemoryNode implements FileNode {
   readonly kind = "file";
 
   constructor(
-    space: Space,
+    space: MemoryFsState,
     private readonly entry: DeviceEntry,
   ) {
     super(space, 0o666, 0, 0);
@@ -174,7 +174,7 @@ class MemoryLink extends MemoryNode implements LinkNode {
   readonly kind = "link";
 
   constructor(
-    space: Space,
+    space: MemoryFsState,
     readonly target: string,
     owner: FileOwner,
   ) {
@@ -195,7 +195,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   private readonly upperLayer = new Map<string, MemoryEntry | undefined>();
 
   constructor(
-    space: Space,
+    space: MemoryFsState,
     mode: number,
     owner: FileOwner,
     private readonly lowerLayer: Readonly<Record<string, LayerEntry>> = {},
@@ -225,52 +225,52 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   }
 
   makeFile(name: string, mode: number, owner: FileOwner): FileNode {
-    return this.put(name, new MemoryFile(this.space, mode, owner));
+    return this.addEntry(name, new MemoryFile(this.space, mode, owner));
   }
 
   makeFolder(name: string, mode: number, owner: FileOwner): FolderNode {
-    return this.put(name, new MemoryFolder(this.space, mode, owner));
+    return this.addEntry(name, new MemoryFolder(this.space, mode, owner));
   }
 
   makeLink(name: string, target: string, owner: FileOwner): void {
-    this.put(name, new MemoryLink(this.space, target, owner));
+    this.addEntry(name, new MemoryLink(this.space, target, owner));
   }
 
   makePipe(name: string, mode: number, { uid, gid }: FileOwner): void {
-    this.put(name, new MemoryPipe(this.space, mode, uid, gid));
+    this.addEntry(name, new MemoryPipe(this.space, mode, uid, gid));
   }
 
-  join(name: string, file: FileNode): void {
+  addHardLink(name: string, file: FileNode): void {
     const node = file as MemoryFile;
-    this.put(name, node).links++;
+    this.addEntry(name, node).links++;
   }
 
-  drop(name: string): void {
+  removeChild(name: string): void {
     const node = this.child(name);
-    if (node && --node.links === 0 && node instanceof MemoryFile) node.free();
-    this.remove(name);
+    if (node && --node.links === 0 && node instanceof MemoryFile) node.freeIfUnused();
+    this.removeEntry(name);
   }
 
   move(name: string, to: FolderNode, newName: string): void {
     const node = this.child(name);
     const target = to as MemoryFolder;
     if (!node || node === target.child(newName)) return;
-    if (target.child(newName)) target.drop(newName);
-    target.put(newName, node);
-    this.remove(name);
+    if (target.child(newName)) target.removeChild(newName);
+    target.addEntry(newName, node);
+    this.removeEntry(name);
   }
 
   private isInLayer(name: string): boolean {
     return Object.hasOwn(this.lowerLayer, name);
   }
 
-  private remove(name: string): void {
+  private removeEntry(name: string): void {
     if (this.isInLayer(name)) this.upperLayer.set(name, undefined);
     else if (this.upperLayer.delete(name)) this.space.quota.reserve(0, -1);
     this.touch();
   }
 
-  private put<T extends MemoryEntry>(name: string, node: T): T {
+  private addEntry<T extends MemoryEntry>(name: string, node: T): T {
     if (!this.isInLayer(name) && !this.upperLayer.has(name)) this.space.quota.reserve(0, 1);
     this.upperLayer.set(name, node);
     this.touch();
@@ -278,7 +278,7 @@ class MemoryFolder extends MemoryNode implements FolderNode {
   }
 }
 
-function nodeFromLayer(entry: LayerEntry, space: Space): MemoryEntry {
+function nodeFromLayer(entry: LayerEntry, space: MemoryFsState): MemoryEntry {
   if (entry.kind === "link") return new MemoryLink(space, entry.target, ROOT);
   if (entry.kind === "device") return new MemoryDevice(space, entry);
   if (entry.kind === "file") return new MemoryFile(space, entry.mode, entry, entry);

@@ -7,7 +7,7 @@ import type { ProcessUser } from "./files.js";
 import { applyFsGroup } from "./group.js";
 import { type FolderEntry, file, folder } from "./layer.js";
 import { memoryVolume } from "./memory.js";
-import { type ContainerVolume, DISK, partOf } from "./node.js";
+import { type ContainerVolume, createSubVolume, DISK } from "./node.js";
 import { projectedVolume } from "./projected.js";
 import { FileTree, type MountedNode, mountedBelow, type TreeMount } from "./tree.js";
 
@@ -33,16 +33,16 @@ interface MountOptions {
  * - ENOTDIR if a folder would be mounted on a file, or a file on a folder.
  * - EACCES if a subPath leads out of its volume.
  */
-export function mountsOf(
+export function createMounts(
   mounts: readonly Mount[],
   { root, disks, now, system = [], layerOf = () => folder({}) }: MountOptions,
 ): readonly TreeMount[] {
   const paths = mounts.map(({ path }) => posix.resolve("/", path));
-  const wanted = mounts.map(({ source, subPath, readOnly, propagation }, i): TreeMount => {
-    const within = paths.flatMap((otherPath) =>
+  const volumeMounts = mounts.map(({ source, subPath, readOnly, propagation }, i): TreeMount => {
+    const nestedMountPaths = paths.flatMap((otherPath) =>
       otherPath.startsWith(`${paths[i]}/`) ? otherPath.slice(paths[i].length + 1) : [],
     );
-    const volume = (): ContainerVolume => volumeOf(source, disks, now, layerOf, within);
+    const volume = (): ContainerVolume => createVolume(source, disks, now, layerOf, nestedMountPaths);
     return {
       path: paths[i],
       volume: withMountError(paths[i], () => (subPath ? resolveSubPath(volume(), subPath) : volume())),
@@ -51,21 +51,21 @@ export function mountsOf(
       config: mounts[i],
     };
   });
-  const done: TreeMount[] = [];
+  const mountTable: TreeMount[] = [];
   // outer mounts come first
-  for (const mount of [...system, ...wanted].sort((a, b) => depth(a.path) - depth(b.path))) {
+  for (const mount of [...system, ...volumeMounts].sort((a, b) => depth(a.path) - depth(b.path))) {
     const path = withMountError(mount.path, () => {
       const { kind } = mount.volume.root;
-      const place = ensurePath(new FileTree(root, done), mount.path, 0o755, kind);
-      if (place.path === "/") throw new SystemError("EINVAL");
-      if (place.node.kind !== kind) throw new SystemError("ENOTDIR");
-      return place.path;
+      const mountPoint = ensurePath(new FileTree(root, mountTable), mount.path, 0o755, kind);
+      if (mountPoint.path === "/") throw new SystemError("EINVAL");
+      if (mountPoint.node.kind !== kind) throw new SystemError("ENOTDIR");
+      return mountPoint.path;
     });
-    done.push({ ...mount, path });
+    mountTable.push({ ...mount, path });
     // without propagation, a container sees the node's mounts as of its start
-    if (!mount.propagation) done.push(...mountedBelow({ ...mount, path }));
+    if (!mount.propagation) mountTable.push(...mountedBelow({ ...mount, path }));
   }
-  return done;
+  return mountTable;
 }
 
 function withMountError<T>(path: string, run: () => T): T {
@@ -78,16 +78,16 @@ function withMountError<T>(path: string, run: () => T): T {
 
 const depth = (path: string): number => path.split("/").length;
 
-/** Creates the volume for a mount source. `within` lists the mount points nested inside the volume. */
-function volumeOf(
+/** Creates the volume for a mount source. `nestedMountPaths` lists the mount points nested inside the volume. */
+function createVolume(
   source: VolumeSource,
   disks: Disks,
   now: () => number,
   layerOf: (image: string) => FolderEntry,
-  within: readonly string[],
+  nestedMountPaths: readonly string[],
 ): ContainerVolume {
   if (source.kind === "folder") return folderVolume(source, disks);
-  if (source.kind === "files") return projectedVolume(source, within, now);
+  if (source.kind === "files") return projectedVolume(source, nestedMountPaths, now);
   if (source.kind === "image")
     return memoryVolume({ layer: layerOf(source.image), size: 0, device: "overlay", type: "overlay", now });
   const { root, ...volume } = memoryVolume({
@@ -103,18 +103,18 @@ export function folderVolume(
   { folder: path, isFile, device = DISK.device, type = DISK.type, size, group, mode = 0o777, first }: FolderSource,
   disks: Disks,
 ): ContainerVolume {
-  const { disk, path: below } = disks.of(path);
-  const facts = { device, type };
-  if (first && disk.isNew) writeInitialFiles(disk.volume("", facts), first());
+  const { disk, path: pathOnDisk } = disks.locate(path);
+  const deviceInfo = { device, type };
+  if (first && disk.isNew) writeInitialFiles(disk.volume("", deviceInfo), first());
   // a pod can create symlinks on its node's disk, so they are resolved within that disk
-  const { path: at } = ensurePath(
-    new FileTree(disk.volume("", facts)),
-    `/${below}`,
+  const { path: resolvedPath } = ensurePath(
+    new FileTree(disk.volume("", deviceInfo)),
+    `/${pathOnDisk}`,
     0o755,
     isFile ? "file" : "directory",
   );
-  if (!isFile && !first) disk.setInitialMode(at.slice(1), mode);
-  const volume = disk.volume(at.slice(1), facts, size);
+  if (!isFile && !first) disk.setInitialMode(resolvedPath.slice(1), mode);
+  const volume = disk.volume(resolvedPath.slice(1), deviceInfo, size);
   if (group !== undefined) applyFsGroup(volume.root, group);
   return volume;
 }
@@ -139,9 +139,9 @@ function writeInitialFiles(disk: ContainerVolume, files: readonly InitialFile[])
 function resolveSubPath(volume: ContainerVolume, subPath: string): ContainerVolume {
   const node = memoryVolume({ size: 0, now: () => 0 });
   const tree = new FileTree(node, [{ path: "/volume", volume }]);
-  const part = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
-  if (part.mount.volume !== volume) throw new SystemError("EACCES");
-  return partOf(volume, part.node);
+  const resolved = ensurePath(tree, `/volume/${subPath}`, volume.root.stat().mode, "directory");
+  if (resolved.mount.volume !== volume) throw new SystemError("EACCES");
+  return createSubVolume(volume, resolved.node);
 }
 
 function exists(tree: FileTree, path: string): boolean {
@@ -158,24 +158,26 @@ function exists(tree: FileTree, path: string): boolean {
  * component, because each check walks the whole path above it.
  */
 function ensurePath(tree: FileTree, path: string, mode: number, kind: "file" | "directory"): MountedNode {
-  const words = path.split("/").filter((word) => word !== "");
-  const at = (count: number): string => `/${words.slice(0, count).join("/")}`;
-  let [found, missing] = exists(tree, path) ? [words.length, words.length + 1] : [0, words.length];
-  while (missing - found > 1) {
-    const middle = (found + missing) >> 1;
-    if (exists(tree, at(middle))) found = middle;
-    else missing = middle;
+  const components = path.split("/").filter((word) => word !== "");
+  const pathAtDepth = (count: number): string => `/${components.slice(0, count).join("/")}`;
+  let [existingDepth, missingDepth] = exists(tree, path)
+    ? [components.length, components.length + 1]
+    : [0, components.length];
+  while (missingDepth - existingDepth > 1) {
+    const middle = (existingDepth + missingDepth) >> 1;
+    if (exists(tree, pathAtDepth(middle))) existingDepth = middle;
+    else missingDepth = middle;
   }
-  if (found === words.length) return tree.find(ROOT, "/", path);
-  const { folder: parent, name } = tree.walk(ROOT, "/", at(missing), true);
+  if (existingDepth === components.length) return tree.find(ROOT, "/", path);
+  const { folder: parent, name } = tree.walk(ROOT, "/", pathAtDepth(missingDepth), true);
   if (parent?.mount.readOnly) throw new SystemError("EROFS");
   let folder = parent?.node;
-  for (let i = found; folder && i < words.length; i++) {
+  for (let i = existingDepth; folder && i < components.length; i++) {
     const { mode: parentMode, gid } = folder.stat();
     const owner = { uid: 0, gid: (parentMode & SETGID) !== 0 ? gid : 0 };
-    const next = i === found ? name : words[i];
-    if (i < words.length - 1 || kind === "directory") folder = folder.makeFolder(next, mode, owner);
-    else folder.makeFile(next, mode & 0o666, owner);
+    const childName = i === existingDepth ? name : components[i];
+    if (i < components.length - 1 || kind === "directory") folder = folder.makeFolder(childName, mode, owner);
+    else folder.makeFile(childName, mode & 0o666, owner);
   }
   return tree.find(ROOT, "/", path);
 }

@@ -42,9 +42,9 @@ export interface FolderNode extends BaseFileNode {
   /** Absent when the file system has no named pipes. */
   makePipe?(name: string, mode: number, owner: FileOwner): void;
   /** Makes a hard link to a file of the same file system. */
-  join(name: string, file: FileNode): void;
+  addHardLink(name: string, file: FileNode): void;
   /** Removes an entry. If the entry is a folder, it must be empty. */
-  drop(name: string): void;
+  removeChild(name: string): void;
   /** Moves an entry to a folder of the same file system, replacing any entry named `newName`. */
   move(name: string, to: FolderNode, newName: string): void;
 }
@@ -57,7 +57,7 @@ export type Device = Pick<ContainerVolume, "device" | "type">;
 export const DISK: Device = { device: "/dev/sda1", type: "ext4" };
 export const MEMORY: Device = { device: "tmpfs", type: "tmpfs" };
 
-export interface DiskPlace {
+export interface DiskLocation {
   /** Mounts that containers have propagated to the node, by their path on the disk, such as `/var/lib/data`. */
   readonly mounts: Map<string, ContainerVolume>;
   /** The path on the disk, such as `/var/lib`. */
@@ -72,10 +72,10 @@ export interface ContainerVolume {
   readonly type: string;
   space(): { readonly size: number; readonly used: number };
   /** The volume's location on a disk, for mount propagation. */
-  readonly onDisk?: DiskPlace | undefined;
+  readonly onDisk?: DiskLocation | undefined;
   /** Exposes a file or folder of this volume as a separate volume. By default, the node is used unchanged. */
   part?(node: FileTreeNode): ContainerVolume;
 }
 
-export const partOf = (volume: ContainerVolume, node: FileTreeNode): ContainerVolume =>
+export const createSubVolume = (volume: ContainerVolume, node: FileTreeNode): ContainerVolume =>
   volume.part?.(node) ?? { ...volume, root: node as ContainerVolume["root"], space: () => volume.space() };

@@ -12,11 +12,11 @@ export interface FileAccess {
 
 /** Observes the file accesses of one process. */
 export interface FileObserver {
-  missed(access: FileAccess): void;
-  opened(access: FileAccess, isWrite: boolean): void;
-  removed(path: string): void;
+  onFileMissing(access: FileAccess): void;
+  onFileOpened(access: FileAccess, isWrite: boolean): void;
+  onFileRemoved(path: string): void;
   /** Called when a file cannot be created because the file system is read-only. */
-  refusedWrite(): void;
+  onReadOnlyWrite(): void;
   /** Whether a real container may have a program that was not found. */
   mayHaveProgram(name: string): boolean;
   /** Whether a skipped program might have made this file executable. */

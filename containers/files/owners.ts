@@ -19,15 +19,15 @@ interface LineJournal {
 
 /** Hard links to one file share a record. */
 interface OwnerRecord {
-  rights: Ownership;
+  ownership: Ownership;
   isShared?: boolean;
 }
 type OwnerRecords = Map<string, OwnerRecord>;
 
 const isNumber = (value: unknown): value is number => Number.isSafeInteger(value);
-const line = (...parts: readonly (string | number)[]): string => `${JSON.stringify(parts)}\n`;
-const set = (path: string, { uid, gid, mode }: Ownership): string => line(path, uid, gid, mode);
-const join = (path: string, other: string): string => line(path, other, "join");
+const formatLine = (...parts: readonly (string | number)[]): string => `${JSON.stringify(parts)}\n`;
+const formatSetLine = (path: string, { uid, gid, mode }: Ownership): string => formatLine(path, uid, gid, mode);
+const formatLinkLine = (path: string, otherPath: string): string => formatLine(path, otherPath, "join");
 
 /**
  * Stores file ownership in a journal, with one JSON line per change:
@@ -38,113 +38,115 @@ const join = (path: string, other: string): string => line(path, other, "join");
  */
 export class Owners {
   private cachedRecords: OwnerRecords | undefined;
-  private length = 0;
+  private journalLength = 0;
   /** The journal is compacted when it reaches this length. */
   private compactAt = 65_536;
 
   constructor(private readonly journal: LineJournal) {}
 
-  of(path: string): Ownership | undefined {
-    return this.all().get(path)?.rights;
+  get(path: string): Ownership | undefined {
+    return this.loadRecords().get(path)?.ownership;
   }
 
   /** Whether the file may have other hard links. */
   isShared(path: string): boolean {
-    return this.all().get(path)?.isShared === true;
+    return this.loadRecords().get(path)?.isShared === true;
   }
 
-  set(path: string, rights: Ownership): void {
-    const old = this.of(path);
-    if (old?.uid === rights.uid && old.gid === rights.gid && old.mode === rights.mode) return;
-    this.append(set(path, rights), (all) => setRecord(all, path, rights));
+  set(path: string, ownership: Ownership): void {
+    const old = this.get(path);
+    if (old?.uid === ownership.uid && old.gid === ownership.gid && old.mode === ownership.mode) return;
+    this.append(formatSetLine(path, ownership), (records) => setRecord(records, path, ownership));
   }
 
   /** Records a hard link, so that later ownership changes apply to both paths. */
-  addHardLink(path: string, other: string, rights: Ownership): void {
-    this.set(path, rights);
-    this.append(join(path, other), (all) => linkRecord(all, path, other));
+  addHardLink(path: string, otherPath: string, ownership: Ownership): void {
+    this.set(path, ownership);
+    this.append(formatLinkLine(path, otherPath), (records) => linkRecord(records, path, otherPath));
   }
 
   forget(path: string): void {
-    if (!this.all().has(path)) return;
-    this.append(line(path), (all) => all.delete(path));
+    if (!this.loadRecords().has(path)) return;
+    this.append(formatLine(path), (records) => records.delete(path));
   }
 
   /** Moves a path's records to a new path, replacing any record there. */
   move(from: string, to: string): void {
-    const isKnown = [...this.all().keys()].some((path) => path === from || path === to || path.startsWith(`${from}/`));
-    if (isKnown) this.append(line(from, to), (all) => rename(all, from, to));
+    const hasRecords = [...this.loadRecords().keys()].some(
+      (path) => path === from || path === to || path.startsWith(`${from}/`),
+    );
+    if (hasRecords) this.append(formatLine(from, to), (records) => renameRecords(records, from, to));
   }
 
   clear(): void {
-    if (this.all().size > 0) this.journal.replace("");
+    if (this.loadRecords().size > 0) this.journal.replace("");
     this.cachedRecords = new Map();
   }
 
-  private append(text: string, change: (all: OwnerRecords) => unknown): void {
+  private append(text: string, change: (records: OwnerRecords) => unknown): void {
     this.journal.append(text);
-    change(this.all());
-    this.length += text.length;
-    if (this.length < this.compactAt) return;
-    const left = serializeRecords(this.all());
-    this.journal.replace(left);
-    this.length = left.length;
-    this.compactAt = 2 * left.length + 65_536;
+    change(this.loadRecords());
+    this.journalLength += text.length;
+    if (this.journalLength < this.compactAt) return;
+    const compacted = serializeRecords(this.loadRecords());
+    this.journal.replace(compacted);
+    this.journalLength = compacted.length;
+    this.compactAt = 2 * compacted.length + 65_536;
   }
 
-  private all(): OwnerRecords {
+  private loadRecords(): OwnerRecords {
     if (this.cachedRecords) return this.cachedRecords;
     const text = this.journal.read();
-    this.length = text.length;
+    this.journalLength = text.length;
     this.cachedRecords = replay(text);
     return this.cachedRecords;
   }
 }
 
-function serializeRecords(all: OwnerRecords): string {
-  const first = new Map<OwnerRecord, string>();
-  return [...all]
+function serializeRecords(records: OwnerRecords): string {
+  const firstPaths = new Map<OwnerRecord, string>();
+  return [...records]
     .map(([path, entry]) => {
-      const other = first.get(entry);
-      if (other !== undefined) return join(other, path);
-      first.set(entry, path);
-      return set(path, entry.rights);
+      const otherPath = firstPaths.get(entry);
+      if (otherPath !== undefined) return formatLinkLine(otherPath, path);
+      firstPaths.set(entry, path);
+      return formatSetLine(path, entry.ownership);
     })
     .join("");
 }
 
-function setRecord(all: OwnerRecords, path: string, rights: Ownership): void {
-  const entry = all.get(path);
-  if (entry) entry.rights = rights;
-  else all.set(path, { rights });
+function setRecord(records: OwnerRecords, path: string, ownership: Ownership): void {
+  const entry = records.get(path);
+  if (entry) entry.ownership = ownership;
+  else records.set(path, { ownership });
 }
 
-function linkRecord(all: OwnerRecords, path: string, other: string): void {
-  const entry = all.get(path);
+function linkRecord(records: OwnerRecords, path: string, otherPath: string): void {
+  const entry = records.get(path);
   if (!entry) return;
   entry.isShared = true;
-  all.set(other, entry);
+  records.set(otherPath, entry);
 }
 
-function rename(all: OwnerRecords, from: string, to: string): void {
-  all.delete(to);
-  for (const [path, entry] of [...all]) {
+function renameRecords(records: OwnerRecords, from: string, to: string): void {
+  records.delete(to);
+  for (const [path, entry] of [...records]) {
     if (path !== from && !path.startsWith(`${from}/`)) continue;
-    all.delete(path);
-    all.set(to + path.slice(from.length), entry);
+    records.delete(path);
+    records.set(to + path.slice(from.length), entry);
   }
 }
 
 function replay(text: string): OwnerRecords {
-  const all: OwnerRecords = new Map();
+  const records: OwnerRecords = new Map();
   for (const entry of text.split("\n")) {
     const [path, second, gid, mode] = parseLine(entry);
     if (typeof path !== "string") continue;
-    if (typeof second === "string") (gid === "join" ? linkRecord : rename)(all, path, second);
-    else if (isNumber(second) && isNumber(gid) && isNumber(mode)) setRecord(all, path, { uid: second, gid, mode });
-    else if (second === undefined) all.delete(path);
+    if (typeof second === "string") (gid === "join" ? linkRecord : renameRecords)(records, path, second);
+    else if (isNumber(second) && isNumber(gid) && isNumber(mode)) setRecord(records, path, { uid: second, gid, mode });
+    else if (second === undefined) records.delete(path);
   }
-  return all;
+  return records;
 }
 
 /** Parses a journal line. Returns no fields for a line truncated by a crash. */

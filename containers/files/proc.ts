@@ -29,28 +29,28 @@ export interface ProcContext {
   readonly settings?: Map<string, string>;
 }
 
-const lines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
-const table = (all: Readonly<Record<string, string | number>>): string =>
-  lines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
-const nameOf = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
+const joinLines = (all: readonly string[]): string => all.map((line) => `${line}\n`).join("");
+const formatFields = (all: Readonly<Record<string, string | number>>): string =>
+  joinLines(Object.entries(all).map(([name, value]) => `${name}:\t${value}`));
+const commandName = ({ args }: ProcessInfo): string => (args[0] ?? "").replace(/.*\//, "").slice(0, 15);
 const nulTerminated = (words: Iterable<string>): string => [...words].map((word) => `${word}\0`).join("");
 
 const mountLines = (mounts: readonly MountInfo[]): string =>
-  lines(
+  joinLines(
     mounts.map(
       ({ path, device, type, readOnly }) =>
-        `${device} ${path.replace(/[ \t\n\\]/g, octal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`,
+        `${device} ${path.replace(/[ \t\n\\]/g, escapeOctal)} ${type} ${readOnly ? "ro" : "rw"},relatime 0 0`,
     ),
   );
-const octal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
+const escapeOctal = (char: string): string => `\\${char.charCodeAt(0).toString(8).padStart(3, "0")}`;
 
-function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcContext): string {
+function formatStatus(info: ProcessInfo, { machine, isFiltered, isBound }: ProcContext): string {
   const { pid, parent, user } = info;
   const idColumns = (id: number): string => Array(4).fill(id).join("\t");
-  const max = machine.capabilities.toString(16).padStart(16, "0");
-  const capabilities = user.uid === 0 ? max : "0000000000000000";
-  return table({
-    Name: nameOf(info),
+  const boundingSet = machine.capabilities.toString(16).padStart(16, "0");
+  const capabilities = user.uid === 0 ? boundingSet : "0000000000000000";
+  return formatFields({
+    Name: commandName(info),
     Umask: "0022",
     State: "S (sleeping)",
     Tgid: pid,
@@ -67,7 +67,7 @@ function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcConte
     Threads: 1,
     CapPrm: capabilities,
     CapEff: capabilities,
-    CapBnd: max,
+    CapBnd: boundingSet,
     NoNewPrivs: isBound ? 1 : 0,
     Cpus_allowed: ((1 << CPUS) - 1).toString(16),
     Cpus_allowed_list: `0-${CPUS - 1}`,
@@ -75,14 +75,14 @@ function statusOf(info: ProcessInfo, { machine, isFiltered, isBound }: ProcConte
   });
 }
 
-function statOf(info: ProcessInfo, bootedAt: number): string {
+function formatStat(info: ProcessInfo, bootedAt: number): string {
   const { pid, parent, group, startedAt } = info;
   const start = Math.max(0, Math.floor(((startedAt - bootedAt) / 1000) * TICKS_PER_SECOND));
   const rest = [4_509_696, 256, ...Array(28).fill(0)];
-  return `${pid} (${nameOf(info)}) S ${[parent, group, group, 0, -1, 4_194_560, ...Array(8).fill(0), 20, 0, 1, 0, start, ...rest].join(" ")}\n`;
+  return `${pid} (${commandName(info)}) S ${[parent, group, group, 0, -1, 4_194_560, ...Array(8).fill(0), 20, 0, 1, 0, start, ...rest].join(" ")}\n`;
 }
 
-function streamsOf({ machine }: ProcContext, pid: number): FolderContents {
+function descriptorLinks({ machine }: ProcContext, pid: number): FolderContents {
   const links: [string, ReturnType<typeof generatedLink>][] = [];
   for (let number = 0; number < 256; number++) {
     const stream = machine.descriptor(pid, number);
@@ -96,30 +96,30 @@ function processFolder(context: ProcContext, info: ProcessInfo): FolderNode {
   const { args, env, folder, pid, user } = info;
   const { uid } = user;
   const mounts = generatedFile(() => mountLines(context.mounts()));
-  const [first = ""] = args;
+  const [command = ""] = args;
   return generatedFolder(
     () => ({
       cgroup: generatedFile(() => "0::/\n"),
       cmdline: generatedFile(() => info.title ?? nulTerminated(args)),
-      comm: generatedFile(() => `${nameOf(info)}\n`),
+      comm: generatedFile(() => `${commandName(info)}\n`),
       cwd: generatedLink(folder),
       environ: generatedFile(() => nulTerminated([...env].map(([name, value]) => `${name}=${value}`)), {
         mode: 0o400,
         uid,
       }),
-      exe: generatedLink(first.startsWith("/") ? first : `/bin/${nameOf(info)}`),
-      fd: generatedFolder(() => streamsOf(context, pid), uid),
+      exe: generatedLink(command.startsWith("/") ? command : `/bin/${commandName(info)}`),
+      fd: generatedFolder(() => descriptorLinks(context, pid), uid),
       mounts,
       oom_score_adj: generatedFile(() => `${context.limits?.().oomScoreAdj ?? 0}\n`, { mode: 0o644 }),
       root: context.machine.rootOf(pid) ?? generatedLink("/"),
-      stat: generatedFile(() => statOf(info, context.startedAt)),
-      status: generatedFile(() => statusOf(info, context)),
+      stat: generatedFile(() => formatStat(info, context.startedAt)),
+      status: generatedFile(() => formatStatus(info, context)),
     }),
     uid,
   );
 }
 
-function memoryText(memory: number): string {
+function formatMeminfo(memory: number): string {
   const total = Math.floor(memory / KIB);
   const parts = {
     MemTotal: total,
@@ -131,16 +131,18 @@ function memoryText(memory: number): string {
     SwapTotal: 0,
     SwapFree: 0,
   };
-  return lines(Object.entries(parts).map(([name, value]) => `${`${name}:`.padEnd(16)}${String(value).padStart(8)} kB`));
+  return joinLines(
+    Object.entries(parts).map(([name, value]) => `${`${name}:`.padEnd(16)}${String(value).padStart(8)} kB`),
+  );
 }
 
-const cpuText = (cpus: number): string =>
+const formatCpuinfo = (cpus: number): string =>
   Array.from(
     { length: cpus },
     (_, i) => `processor\t: ${i}\nvendor_id\t: mockube\nmodel name\t: simulated\ncpu cores\t: ${cpus}\n\n`,
   ).join("");
 
-const text = (value: string | number): ReturnType<typeof generatedFile> =>
+const constantFile = (value: string | number): ReturnType<typeof generatedFile> =>
   generatedFile(() => `${value}\n`, { mode: 0o644 });
 const fixedFolder = (entries: FolderContents): FolderNode => generatedFolder(() => entries);
 
@@ -150,9 +152,9 @@ function procEntries(context: ProcContext): FolderContents {
   const seconds = (): string => Math.max(0, (context.now() - context.startedAt) / 1000).toFixed(2);
   return {
     ...Object.fromEntries(processes.map((info) => [`${info.pid}`, processFolder(context, info)])),
-    cpuinfo: generatedFile(() => cpuText(cpus)),
+    cpuinfo: generatedFile(() => formatCpuinfo(cpus)),
     loadavg: generatedFile(() => `0.00 0.00 0.00 1/${processes.length} ${processes.at(-1)?.pid ?? 0}\n`),
-    meminfo: generatedFile(() => memoryText(memory)),
+    meminfo: generatedFile(() => formatMeminfo(memory)),
     mounts: generatedLink("self/mounts"),
     self: generatedLink("", (pid) => `${pid}`),
     sys: settingsFolder({ hostname: machine.hostname, settings: context.settings, isPrivileged: context.isPrivileged }),
@@ -162,12 +164,12 @@ function procEntries(context: ProcContext): FolderContents {
 }
 
 function sysEntries({ machine, cpus = CPUS }: ProcContext): FolderContents {
-  const online = text(cpus === 1 ? "0" : `0-${cpus - 1}`);
+  const online = constantFile(cpus === 1 ? "0" : `0-${cpus - 1}`);
   // Derive the MAC address from the IP address, as Docker does.
   const hex = machine.network.address.split(".").map((part) => Number(part).toString(16).padStart(2, "0"));
   const mac = hex.length === 4 ? ["02", "42", ...hex].join(":") : "02:42:00:00:00:01";
   const interfaceFolder = (address: string, mtu: number): FolderNode =>
-    fixedFolder({ address: text(address), mtu: text(mtu), operstate: text("up") });
+    fixedFolder({ address: constantFile(address), mtu: constantFile(mtu), operstate: constantFile("up") });
   return {
     class: fixedFolder({
       net: fixedFolder({ eth0: interfaceFolder(mac, 1500), lo: interfaceFolder("00:00:00:00:00:00", 65_536) }),

@@ -4,18 +4,18 @@
  */
 import type { FilesSource, VolumeFile } from "../container.js";
 import { fsGroupMode } from "./group.js";
-import { type FolderEntry, file, folder, type LayerEntry, link, merged, nested } from "./layer.js";
+import { type FolderEntry, file, folder, type LayerEntry, link, mergeFolders, nested } from "./layer.js";
 import { memoryVolume } from "./memory.js";
 import { type ContainerVolume, DISK, MEMORY } from "./node.js";
 
-const TMPFS = 0o1777;
+const DEFAULT_TMPFS_MODE = 0o1777;
 /** The volume's capacity, chosen to be larger than any API object. */
-const SIZE = 64 * 1024 * 1024;
+const CAPACITY_BYTES = 64 * 1024 * 1024;
 
-const bytesOf = (content: string | Uint8Array): Uint8Array =>
+const toBytes = (content: string | Uint8Array): Uint8Array =>
   typeof content === "string" ? Buffer.from(content) : content;
-const isSame = (a: VolumeFile, b: VolumeFile): boolean =>
-  a.content === b.content || Buffer.compare(bytesOf(a.content), bytesOf(b.content)) === 0;
+const hasSameContent = (a: VolumeFile, b: VolumeFile): boolean =>
+  a.content === b.content || Buffer.compare(toBytes(a.content), toBytes(b.content)) === 0;
 
 /** Whether the volume must be rewritten. As upstream, a change of mode alone does not count. */
 function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): boolean {
@@ -24,7 +24,8 @@ function isChanged(old: readonly VolumeFile[], now: readonly VolumeFile[]): bool
   return (
     before.size !== now.length ||
     now.some(
-      (volumeFile) => !before.has(volumeFile.path) || !isSame(volumeFile, before.get(volumeFile.path) as VolumeFile),
+      (volumeFile) =>
+        !before.has(volumeFile.path) || !hasSameContent(volumeFile, before.get(volumeFile.path) as VolumeFile),
     )
   );
 }
@@ -37,45 +38,49 @@ function folderName(now: number, version: number): string {
 
 interface VolumeOwnership {
   readonly gid: number;
-  readonly isShared: boolean;
+  readonly hasFsGroup: boolean;
 }
 
 /** Converts a flat list of files into nested folders. */
-function treeOf(files: readonly VolumeFile[], shared: VolumeOwnership): FolderEntry {
-  const { gid, isShared } = shared;
+function buildFolderTree(files: readonly VolumeFile[], ownership: VolumeOwnership): FolderEntry {
+  const { gid, hasFsGroup } = ownership;
   const entries = new Map<string, LayerEntry>();
-  const deeper = new Map<string, VolumeFile[]>();
+  const filesBySubfolder = new Map<string, VolumeFile[]>();
   for (const volumeFile of files) {
     const [name, ...rest] = volumeFile.path.split("/").filter((word) => word !== "" && word !== ".");
-    if (rest.length > 0) deeper.set(name, [...(deeper.get(name) ?? []), { ...volumeFile, path: rest.join("/") }]);
+    if (rest.length > 0)
+      filesBySubfolder.set(name, [...(filesBySubfolder.get(name) ?? []), { ...volumeFile, path: rest.join("/") }]);
     else
       entries.set(
         name,
         file(volumeFile.content, {
-          mode: isShared ? fsGroupMode(volumeFile.mode, false, true) : volumeFile.mode,
+          mode: hasFsGroup ? fsGroupMode(volumeFile.mode, false, true) : volumeFile.mode,
           uid: volumeFile.uid,
           gid,
         }),
       );
   }
-  for (const [name, below] of deeper) entries.set(name, treeOf(below, shared));
-  return folder(Object.fromEntries(entries), { mode: isShared ? fsGroupMode(0o755, true, true) : 0o755, gid });
+  for (const [name, children] of filesBySubfolder) entries.set(name, buildFolderTree(children, ownership));
+  return folder(Object.fromEntries(entries), { mode: hasFsGroup ? fsGroupMode(0o755, true, true) : 0o755, gid });
 }
 
-function layerOf(
+function buildLayer(
   files: readonly VolumeFile[],
   name: string,
   { group, isInMemory }: FilesSource,
-  within: readonly string[],
+  nestedMountPaths: readonly string[],
 ): FolderEntry {
-  const shared = { gid: group ?? 0, isShared: group !== undefined };
-  const data = treeOf(files, shared);
+  const ownership = { gid: group ?? 0, isShared: group !== undefined };
+  const data = buildFolderTree(files, ownership);
   const links = Object.keys(data.entries).map((top): [string, LayerEntry] => [top, link(`..data/${top}`)]);
   const entries = Object.fromEntries([...links, [name, data], ["..data", link(name)]]);
-  const places = within.reduce((all, path) => merged(all, nested(path)), folder({}));
-  return merged(
-    places,
-    folder(entries, { mode: (isInMemory ? TMPFS : 0o777) | (shared.isShared ? 0o2000 : 0), gid: shared.gid }),
+  const mountPoints = nestedMountPaths.reduce((all, path) => mergeFolders(all, nested(path)), folder({}));
+  return mergeFolders(
+    mountPoints,
+    folder(entries, {
+      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.isShared ? 0o2000 : 0),
+      gid: ownership.gid,
+    }),
   );
 }
 
@@ -84,22 +89,33 @@ function layerOf(
  * `nestedMountPaths` are created in advance, because the volume is read-only. Source:
  * pkg/volume/util/nested_volumes.go.
  */
-export function projectedVolume(source: FilesSource, within: readonly string[], now: () => number): ContainerVolume {
+export function projectedVolume(
+  source: FilesSource,
+  nestedMountPaths: readonly string[],
+  now: () => number,
+): ContainerVolume {
   let files: readonly VolumeFile[] | undefined;
   let version = 0;
-  let written: ContainerVolume;
-  const current = (): ContainerVolume => {
+  let volume: ContainerVolume;
+  const refresh = (): ContainerVolume => {
     const next = source.files();
     if (!files || isChanged(files, next))
-      written = memoryVolume({ layer: layerOf(next, folderName(now(), ++version), source, within), size: SIZE, now });
+      volume = memoryVolume({
+        layer: buildLayer(next, folderName(now(), ++version), source, nestedMountPaths),
+        size: CAPACITY_BYTES,
+        now,
+      });
     files = next;
-    return written;
+    return volume;
   };
   return {
     get root() {
-      return current().root;
+      return refresh().root;
     },
     ...(source.isInMemory ? MEMORY : DISK),
-    space: () => ({ size: SIZE, used: (files ?? []).reduce((sum, volumeFile) => sum + volumeFile.content.length, 0) }),
+    space: () => ({
+      size: CAPACITY_BYTES,
+      used: (files ?? []).reduce((sum, volumeFile) => sum + volumeFile.content.length, 0),
+    }),
   };
 }

@@ -49,7 +49,7 @@ interface KernelSettings {
 }
 
 /** Creates the folder of the sysctls whose names start with `prefix`. */
-export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode {
+export function settingsFolder(kernel: KernelSettings, prefix = ""): FolderNode {
   const { hostname, settings = new Map<string, string>(), isPrivileged } = kernel;
   const readSetting = (name: string): string => {
     if (name === "kernel.random.uuid") return crypto.randomUUID();
@@ -58,14 +58,14 @@ export function settingsFolder(kernel: KernelSettings, before = ""): FolderNode 
   return generatedFolder(() => {
     const entries: FolderContents = Object.fromEntries(
       [...new Set([...NAMES, ...settings.keys()])]
-        .filter((name) => name.startsWith(before))
+        .filter((name) => name.startsWith(prefix))
         .map((name) => {
-          const [first, ...more] = name.slice(before.length).split(".");
-          if (more.length > 0) return [first, settingsFolder(kernel, `${before}${first}.`)];
+          const [childName, ...descendants] = name.slice(prefix.length).split(".");
+          if (descendants.length > 0) return [childName, settingsFolder(kernel, `${prefix}${childName}.`)];
           const change = isPrivileged
             ? (text: string) => void settings.set(name, text.trim().replace(/\s+/g, "\t"))
             : undefined;
-          return [first, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
+          return [childName, generatedFile(() => `${readSetting(name)}\n`, { mode: 0o644, change })];
         }),
     );
     return entries;

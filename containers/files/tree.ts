@@ -4,11 +4,11 @@ import { type Errno, SystemError } from "../errors.js";
 import type { MountInfo, ProcessUser } from "./files.js";
 import {
   type ContainerVolume,
-  type DiskPlace,
+  createSubVolume,
+  type DiskLocation,
   type FileTreeNode,
   type FolderNode,
   type LinkNode,
-  partOf,
 } from "./node.js";
 
 export interface TreeMount {
@@ -30,18 +30,18 @@ export interface MountedNode {
   readonly mount: TreeMount;
 }
 
-export type FolderPlace = MountedNode & { readonly node: FolderNode };
+export type MountedFolder = MountedNode & { readonly node: FolderNode };
 
 /** A name in a folder. The file need not exist. */
 export interface DirectoryEntry {
-  readonly folder: FolderPlace;
+  readonly folder: MountedFolder;
   readonly name: string;
   readonly place: MountedNode | undefined;
 }
 
 /** The last component of a resolved path. `folder` is absent for `.`, `..` and the root. */
 interface PathEnd {
-  readonly folder?: FolderPlace;
+  readonly folder?: MountedFolder;
   readonly name: string;
   readonly place: MountedNode | undefined;
 }
@@ -55,36 +55,41 @@ const PATH_MAX = 4095;
 export interface LookupCredentials extends ProcessUser {
   readonly pid?: number;
   /** Called when `name` is missing in `folder`. `rest` holds the remaining path components, in reverse order. */
-  onMiss?(folder: FolderPlace, name: string, rest: readonly string[]): void;
+  onMiss?(folder: MountedFolder, name: string, rest: readonly string[]): void;
 }
 
-const BITS = { read: 4, write: 2, execute: 1 } as const;
+const PERMISSION_BITS = { read: 4, write: 2, execute: 1 } as const;
 
 /** Whether the mode of a node allows an access. Source: Linux, acl_permission_check and generic_permission. */
 export function hasPermission(
   user: ProcessUser,
   { node }: Pick<MountedNode, "node">,
-  what: keyof typeof BITS,
+  access: keyof typeof PERMISSION_BITS,
 ): boolean {
-  if (user.uid === 0 && (what !== "execute" || node.kind === "directory")) return true;
+  if (user.uid === 0 && (access !== "execute" || node.kind === "directory")) return true;
   const { mode, uid, gid } = node.stat();
   if (user.uid === 0) return (mode & 0o111) !== 0;
   const shift = user.uid === uid ? 6 : user.gid === gid || user.groups.includes(gid) ? 3 : 0;
-  return (mode & (BITS[what] << shift)) !== 0;
+  return (mode & (PERMISSION_BITS[access] << shift)) !== 0;
 }
 
 /** Maps a path within a mount to its location on the disk. */
-function onDisk({ path, volume }: TreeMount, at: string): DiskPlace | undefined {
-  const place = volume.onDisk;
-  return place && { mounts: place.mounts, path: posix.join(place.path, path === "/" ? at : at.slice(path.length)) };
+function locateOnDisk({ path, volume }: TreeMount, absolutePath: string): DiskLocation | undefined {
+  const location = volume.onDisk;
+  return (
+    location && {
+      mounts: location.mounts,
+      path: posix.join(location.path, path === "/" ? absolutePath : absolutePath.slice(path.length)),
+    }
+  );
 }
 
 /** Lists the node's propagated mounts that lie inside a mount. */
 export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
-  const place = onDisk(mount, mount.path);
-  if (!place || place.mounts.size === 0) return [];
-  return [...place.mounts].flatMap(([path, volume]) => {
-    const rest = posix.relative(place.path, path);
+  const location = locateOnDisk(mount, mount.path);
+  if (!location || location.mounts.size === 0) return [];
+  return [...location.mounts].flatMap(([path, volume]) => {
+    const rest = posix.relative(location.path, path);
     return rest === "" || rest.startsWith("..")
       ? []
       : [{ path: posix.join(mount.path, rest), volume, isNodes: true as const }];
@@ -92,15 +97,16 @@ export function mountedBelow(mount: TreeMount): readonly TreeMount[] {
 }
 
 const joinPath = (folder: string, name: string): string => (folder === "/" ? `/${name}` : `${folder}/${name}`);
-export const targetOf = (link: LinkNode, { pid = 0 }: LookupCredentials): string => link.pointed?.(pid) ?? link.target;
+export const readLinkTarget = (link: LinkNode, { pid = 0 }: LookupCredentials): string =>
+  link.pointed?.(pid) ?? link.target;
 const mountRootOf = (mount: TreeMount): MountedNode => ({ path: mount.path, node: mount.volume.root, mount });
-const isFolder = (place: MountedNode): place is FolderPlace => place.node.kind === "directory";
+const isFolder = (location: MountedNode): location is MountedFolder => location.node.kind === "directory";
 
 /** Splits a path into components, in reverse order. A trailing slash becomes `.`, so that only a folder matches. */
 function splitPath(path: string): string[] {
-  const words = path.split("/").filter((word) => word !== "");
-  if (path.endsWith("/")) words.push(".");
-  return words.reverse();
+  const components = path.split("/").filter((word) => word !== "");
+  if (path.endsWith("/")) components.push(".");
+  return components.reverse();
 }
 
 /**
@@ -135,22 +141,22 @@ export class FileTree {
 
   /**
    * Resolves a path to its parent folder and last component, which need not exist. Throws like `find`, or with the code
-   * `none` if the path ends in `.` or `..` or is the root.
+   * `noParentError` if the path ends in `.` or `..` or is the root.
    */
-  name(
+  resolveEntry(
     user: LookupCredentials,
     from: string,
     path: string,
     follow: boolean,
-    none: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
+    noParentError: "EBUSY" | "EEXIST" | "EINVAL" | "EISDIR",
   ): DirectoryEntry {
     const { folder, name, place } = this.walk(user, from, path, follow);
-    if (!folder) throw new SystemError(none);
+    if (!folder) throw new SystemError(noParentError);
     return { folder, name, place };
   }
 
   listMounts(): readonly MountInfo[] {
-    return this.all().map(({ path, volume, readOnly = false }) => ({
+    return this.allMounts().map(({ path, volume, readOnly = false }) => ({
       path,
       device: volume.device,
       type: volume.type,
@@ -163,7 +169,7 @@ export class FileTree {
    * Returns the tree after a chroot to a folder. Set `isNode` if the folder is the node's root, so that the new tree
    * shares the node's mounts.
    */
-  chroot({ path, node, mount: { volume, readOnly } }: FolderPlace, isNode = false): FileTree {
+  chroot({ path, node, mount: { volume, readOnly } }: MountedFolder, isNode = false): FileTree {
     if (path === "/") return this;
     const mounts = [...this.mounted.values()].flatMap((mount) =>
       // Drop the node mounts that were copied at container start, because the new tree sees the node's live mounts.
@@ -171,17 +177,25 @@ export class FileTree {
         ? [{ ...mount, path: mount.path.slice(path.length) }]
         : [],
     );
-    return new FileTree(partOf(volume, node), mounts, readOnly && !isNode, isNode ? "Bidirectional" : undefined);
+    return new FileTree(
+      createSubVolume(volume, node),
+      mounts,
+      readOnly && !isNode,
+      isNode ? "Bidirectional" : undefined,
+    );
   }
 
   containsMount(path: string): boolean {
-    return path === "/" || this.all().some(({ path: at }) => at === path || at.startsWith(`${path}/`));
+    return (
+      path === "/" ||
+      this.allMounts().some(({ path: absolutePath }) => absolutePath === path || absolutePath.startsWith(`${path}/`))
+    );
   }
 
   /** Mounts a volume on a folder. Under a Bidirectional mount, it propagates to the node. */
-  mount({ path, mount }: FolderPlace, volume: ContainerVolume): void {
-    const place = mount.propagation === "Bidirectional" ? onDisk(mount, path) : undefined;
-    if (place) place.mounts.set(place.path, volume);
+  mount({ path, mount }: MountedFolder, volume: ContainerVolume): void {
+    const location = mount.propagation === "Bidirectional" ? locateOnDisk(mount, path) : undefined;
+    if (location) location.mounts.set(location.path, volume);
     else this.mounted.set(path, { path, volume });
   }
 
@@ -189,15 +203,15 @@ export class FileTree {
   unmount(path: string): void {
     if (this.mounted.delete(path)) return;
     const parent = this.ancestorsOf(posix.dirname(path))?.at(-1)?.mount;
-    const place = parent?.propagation === "Bidirectional" ? onDisk(parent, path) : undefined;
-    if (!place?.mounts.delete(place.path)) throw new SystemError("EINVAL");
+    const location = parent?.propagation === "Bidirectional" ? locateOnDisk(parent, path) : undefined;
+    if (!location?.mounts.delete(location.path)) throw new SystemError("EINVAL");
   }
 
-  private all(): readonly TreeMount[] {
-    const own = [this.rootMount, ...this.mounted.values()];
+  private allMounts(): readonly TreeMount[] {
+    const containerMounts = [this.rootMount, ...this.mounted.values()];
     return [
-      ...own,
-      ...own.flatMap((mount) =>
+      ...containerMounts,
+      ...containerMounts.flatMap((mount) =>
         mount.propagation ? mountedBelow(mount).filter(({ path }) => !this.mounted.has(path)) : [],
       ),
     ];
@@ -205,9 +219,9 @@ export class FileTree {
 
   /** Resolves a path whose last component may be missing. Throws the same errors as `find`. */
   walk(user: LookupCredentials, from: string, path: string, follow: boolean): PathEnd {
-    const end = this.tryWalk(user, from, path, follow);
-    if (typeof end === "string") throw new SystemError(end);
-    return end;
+    const result = this.tryWalk(user, from, path, follow);
+    if (typeof result === "string") throw new SystemError(result);
+    return result;
   }
 
   /**
@@ -220,36 +234,37 @@ export class FileTree {
     if (Buffer.byteLength(path) > PATH_MAX) return "ENAMETOOLONG";
     const ancestors = path.startsWith("/") ? [mountRootOf(this.rootMount)] : this.ancestorsOf(from);
     if (!ancestors) return "ENOENT";
-    const left = splitPath(path);
-    let end: PathEnd = { name: "", place: ancestors[ancestors.length - 1] };
+    const remaining = splitPath(path);
+    let result: PathEnd = { name: "", place: ancestors[ancestors.length - 1] };
     let links = 0;
-    for (let name = left.pop(); name !== undefined; name = left.pop()) {
-      const here = ancestors[ancestors.length - 1];
-      if (!isFolder(here)) return "ENOTDIR";
-      if (!hasPermission(user, here, "execute")) return "EACCES";
+    for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
+      const current = ancestors[ancestors.length - 1];
+      if (!isFolder(current)) return "ENOTDIR";
+      if (!hasPermission(user, current, "execute")) return "EACCES";
       if (name === "." || name === "..") {
         if (name === ".." && ancestors.length > 1) ancestors.pop();
-        end = { name, place: ancestors[ancestors.length - 1] };
+        result = { name, place: ancestors[ancestors.length - 1] };
         continue;
       }
       if (Buffer.byteLength(name) > NAME_MAX) return "ENAMETOOLONG";
-      const place = this.lookUpChild(here, name);
-      end = { folder: here, name, place };
-      if (!place) {
-        user.onMiss?.(here, name, left);
+      const location = this.lookUpChild(current, name);
+      result = { folder: current, name, place: location };
+      if (!location) {
+        user.onMiss?.(current, name, remaining);
         // the path of a new folder may end with a slash
-        if (left.length === 0 || (left.length === 1 && left[0] === "." && path.endsWith("/"))) return end;
+        if (remaining.length === 0 || (remaining.length === 1 && remaining[0] === "." && path.endsWith("/")))
+          return result;
         return "ENOENT";
       }
-      if (place.node.kind !== "link") ancestors.push(place);
-      else if (left.length > 0 || follow) {
+      if (location.node.kind !== "link") ancestors.push(location);
+      else if (remaining.length > 0 || follow) {
         if (++links > MAX_LINKS) return "ELOOP";
-        const target = targetOf(place.node, user);
+        const target = readLinkTarget(location.node, user);
         if (target.startsWith("/")) ancestors.length = 1;
-        left.push(...splitPath(target));
+        remaining.push(...splitPath(target));
       }
     }
-    return end;
+    return result;
   }
 
   /**
@@ -259,31 +274,31 @@ export class FileTree {
   private ancestorsOf(folder: string): MountedNode[] | undefined {
     const ancestors = [mountRootOf(this.rootMount)];
     for (const name of folder.split("/").filter((word) => word !== "")) {
-      const here = ancestors[ancestors.length - 1];
-      const next = isFolder(here) ? this.lookUpChild(here, name) : undefined;
+      const current = ancestors[ancestors.length - 1];
+      const next = isFolder(current) ? this.lookUpChild(current, name) : undefined;
       if (!next) return undefined;
       ancestors.push(next);
     }
     return ancestors;
   }
 
-  private lookUpChild({ path, node, mount }: FolderPlace, name: string): MountedNode | undefined {
-    const at = joinPath(path, name);
-    const mounted = this.mounted.get(at);
+  private lookUpChild({ path, node, mount }: MountedFolder, name: string): MountedNode | undefined {
+    const absolutePath = joinPath(path, name);
+    const mounted = this.mounted.get(absolutePath);
     if (mounted) return mountRootOf(mounted);
-    const received = mount.propagation && this.propagatedAt(mount, at);
-    if (received) return mountRootOf(received);
+    const propagatedMount = mount.propagation && this.propagatedAt(mount, absolutePath);
+    if (propagatedMount) return mountRootOf(propagatedMount);
     const child = node.child(name);
-    return child && { path: at, node: child, mount };
+    return child && { path: absolutePath, node: child, mount };
   }
 
-  private propagatedAt(mount: TreeMount, at: string): TreeMount | undefined {
-    const place = onDisk(mount, at);
-    const volume = place?.mounts.get(place.path);
-    const known = this.propagated.get(at);
-    if (!volume || known?.volume === volume) return volume && known;
-    const received = { path: at, volume };
-    this.propagated.set(at, received);
-    return received;
+  private propagatedAt(mount: TreeMount, absolutePath: string): TreeMount | undefined {
+    const location = locateOnDisk(mount, absolutePath);
+    const volume = location?.mounts.get(location.path);
+    const cached = this.propagated.get(absolutePath);
+    if (!volume || cached?.volume === volume) return volume && cached;
+    const propagatedMount = { path: absolutePath, volume };
+    this.propagated.set(absolutePath, propagatedMount);
+    return propagatedMount;
   }
 }

@@ -2,16 +2,16 @@ import { posix } from "node:path";
 import { SystemError } from "../errors.js";
 import type { Handle, MountInfo, Opening, ProcessFiles, ProcessUser, Stat } from "./files.js";
 import { OpenFile } from "./handle.js";
-import { type ContainerVolume, type FileOwner, type FileTreeNode, partOf } from "./node.js";
+import { type ContainerVolume, createSubVolume, type FileOwner, type FileTreeNode } from "./node.js";
 import type { FileAccess, FileObserver } from "./observer.js";
 import {
   type DirectoryEntry,
   type FileTree,
-  type FolderPlace,
   hasPermission,
   type LookupCredentials,
+  type MountedFolder,
   type MountedNode,
-  targetOf,
+  readLinkTarget,
 } from "./tree.js";
 
 /** The maximum number of bytes read into memory at once. */
@@ -25,9 +25,9 @@ const STICKY = 0o1000;
 const stripTrailingSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, "");
 const hasDirectorySuffix = (path: string): boolean => path.endsWith("/");
 
-const accessOf = (path: string, { path: at, config }: MountedNode["mount"]): FileAccess => ({
+const describeAccess = (path: string, { path: mountPath, config }: MountedNode["mount"]): FileAccess => ({
   path,
-  isInImage: at === "/",
+  isInImage: mountPath === "/",
   mount: config,
 });
 
@@ -37,7 +37,7 @@ export class FileTreeView implements ProcessFiles {
   pid = 0;
   observer: FileObserver | undefined;
   /** Cached, because every path lookup needs it. */
-  private cachedViewer: LookupCredentials | undefined;
+  private cachedCredentials: LookupCredentials | undefined;
   private readonly openFiles = new Set<OpenFile>();
 
   constructor(
@@ -47,7 +47,7 @@ export class FileTreeView implements ProcessFiles {
   ) {}
 
   enter(path: string): void {
-    const place = this.folderAt(path);
+    const place = this.resolveFolder(path);
     if (!hasPermission(this.user, place, "execute")) throw new SystemError("EACCES");
     this.folder = place.path;
   }
@@ -70,38 +70,38 @@ export class FileTreeView implements ProcessFiles {
   }
 
   names(path: string): readonly string[] {
-    const place = this.folderAt(path);
+    const place = this.resolveFolder(path);
     if (!hasPermission(this.user, place, "read")) throw new SystemError("EACCES");
-    this.observer?.opened(accessOf(place.path, place.mount), false);
+    this.observer?.onFileOpened(describeAccess(place.path, place.mount), false);
     return [...place.node.names()].sort();
   }
 
   readLink(path: string): string {
     const { node } = this.find(path, false);
     if (node.kind !== "link") throw new SystemError("EINVAL");
-    return targetOf(node, this.viewer);
+    return readLinkTarget(node, this.credentials);
   }
 
   real(path: string): string {
     return this.find(path).path;
   }
 
-  open(path: string, how: Opening): Handle {
+  open(path: string, flags: Opening): Handle {
     if (this.openFiles.size >= MAX_OPEN_FILES) throw new SystemError("EMFILE");
-    const { node, mount, isNew } = how.create ? this.findOrMake(path, how) : { ...this.find(path), isNew: false };
+    const { node, mount, isNew } = flags.create ? this.findOrCreate(path, flags) : { ...this.find(path), isNew: false };
     if (node.kind !== "file") throw new SystemError("EISDIR");
     if (!isNew) {
       if (
-        (how.read && !hasPermission(this.user, { node }, "read")) ||
-        (how.write && !hasPermission(this.user, { node }, "write"))
+        (flags.read && !hasPermission(this.user, { node }, "read")) ||
+        (flags.write && !hasPermission(this.user, { node }, "write"))
       )
         throw new SystemError("EACCES");
-      if (how.write && mount.readOnly) throw new SystemError("EROFS");
+      if (flags.write && mount.readOnly) throw new SystemError("EROFS");
     }
-    const file = new OpenFile(node.open(how.write === true), how, (closed) => this.openFiles.delete(closed));
+    const file = new OpenFile(node.open(flags.write === true), flags, (closed) => this.openFiles.delete(closed));
     this.openFiles.add(file);
-    this.observer?.opened(accessOf(posix.resolve(this.folder, path), mount), how.write === true);
-    if (how.truncate && how.write && !isNew) file.truncate(0);
+    this.observer?.onFileOpened(describeAccess(posix.resolve(this.folder, path), mount), flags.write === true);
+    if (flags.truncate && flags.write && !isNew) file.truncate(0);
     return file;
   }
 
@@ -130,21 +130,21 @@ export class FileTreeView implements ProcessFiles {
 
   makeFolder(path: string, mode = 0o777): void {
     const { folder, name } = this.resolveForCreate(path);
-    const isShared = (folder.node.stat().mode & SETGID) !== 0;
-    folder.node.makeFolder(name, (mode & ~this.umask) | (isShared ? SETGID : 0), this.ownerIn(folder));
+    const inheritsGroup = (folder.node.stat().mode & SETGID) !== 0;
+    folder.node.makeFolder(name, (mode & ~this.umask) | (inheritsGroup ? SETGID : 0), this.ownerForNewEntry(folder));
   }
 
   makeLink(path: string, target: string): void {
     if (target === "" || hasDirectorySuffix(path)) throw new SystemError("ENOENT");
     if (target.includes("\0")) throw new SystemError("EINVAL");
     const { folder, name } = this.resolveForCreate(path);
-    folder.node.makeLink(name, target, this.ownerIn(folder));
+    folder.node.makeLink(name, target, this.ownerForNewEntry(folder));
   }
 
   makePipe(path: string, mode = 0o666): void {
     const { folder, name } = this.resolveForCreate(path);
     if (!folder.node.makePipe) throw new SystemError("EPERM");
-    folder.node.makePipe(name, mode & ~this.umask, this.ownerIn(folder));
+    folder.node.makePipe(name, mode & ~this.umask, this.ownerForNewEntry(folder));
   }
 
   join(path: string, existing: string): void {
@@ -157,15 +157,15 @@ export class FileTreeView implements ProcessFiles {
     const { folder, name } = this.resolveForCreate(path);
     if (folder.mount !== mount) throw new SystemError("EXDEV");
     if (node.kind !== "file") throw new SystemError("EPERM");
-    folder.node.join(name, node);
+    folder.node.addHardLink(name, node);
   }
 
   remove(path: string): void {
     const { folder, name, place } = this.resolveForRemove(path, "EISDIR");
     if (place.node.kind === "directory") throw new SystemError("EISDIR");
     if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
-    folder.node.drop(name);
-    this.observer?.removed(place.path);
+    folder.node.removeChild(name);
+    this.observer?.onFileRemoved(place.path);
   }
 
   removeFolder(path: string): void {
@@ -173,22 +173,22 @@ export class FileTreeView implements ProcessFiles {
     if (place.node.kind !== "directory") throw new SystemError("ENOTDIR");
     if (this.tree.containsMount(place.path)) throw new SystemError("EBUSY");
     if (place.node.names().length > 0) throw new SystemError("ENOTEMPTY");
-    folder.node.drop(name);
+    folder.node.removeChild(name);
   }
 
   rename(from: string, to: string): void {
     const old = this.resolveForRemove(from, "EBUSY");
-    const target = this.tree.name(this.viewer, this.folder, stripTrailingSlash(to), false, "EBUSY");
+    const target = this.tree.resolveEntry(this.credentials, this.folder, stripTrailingSlash(to), false, "EBUSY");
     if (old.folder.mount !== target.folder.mount) throw new SystemError("EXDEV");
     this.checkFolderWritable(target.folder, target.place);
     const isFolder = old.place.node.kind === "directory";
     if (!isFolder && hasDirectorySuffix(to)) throw new SystemError("ENOTDIR");
     if (isFolder && `${target.folder.path}/`.startsWith(`${old.place.path}/`)) throw new SystemError("EINVAL");
     if (target.place?.path === old.place.path) return;
-    if (target.place) this.checkReplaces(isFolder, target.place);
+    if (target.place) this.checkReplaceable(isFolder, target.place);
     if (this.tree.containsMount(old.place.path)) throw new SystemError("EBUSY");
     old.folder.node.move(old.name, target.folder.node, target.name);
-    this.observer?.removed(old.place.path);
+    this.observer?.onFileRemoved(old.place.path);
   }
 
   setMode(path: string, mode: number): void {
@@ -220,9 +220,9 @@ export class FileTreeView implements ProcessFiles {
   }
 
   mount(path: string, what: ContainerVolume | { readonly from: string }): void {
-    const place = this.folderAt(path);
-    const from = "from" in what ? this.folderAt(what.from) : undefined;
-    this.tree.mount(place, from ? partOf(from.mount.volume, from.node) : (what as ContainerVolume));
+    const place = this.resolveFolder(path);
+    const from = "from" in what ? this.resolveFolder(what.from) : undefined;
+    this.tree.mount(place, from ? createSubVolume(from.mount.volume, from.node) : (what as ContainerVolume));
   }
 
   unmount(path: string): void {
@@ -241,7 +241,7 @@ export class FileTreeView implements ProcessFiles {
   }
 
   below(path: string, isNode = false): ProcessFiles {
-    const place = this.folderAt(path);
+    const place = this.resolveFolder(path);
     if (this.user.uid !== 0) throw new SystemError("EPERM");
     const child = new FileTreeView(this.tree.chroot(place, isNode), this.user);
     child.umask = this.umask;
@@ -252,52 +252,61 @@ export class FileTreeView implements ProcessFiles {
     for (const file of [...this.openFiles]) file.close();
   }
 
-  private get viewer(): LookupCredentials {
-    if (this.cachedViewer?.pid !== this.pid)
-      this.cachedViewer = {
+  private get credentials(): LookupCredentials {
+    if (this.cachedCredentials?.pid !== this.pid)
+      this.cachedCredentials = {
         ...this.user,
         pid: this.pid,
         onMiss: ({ path, mount }, name, rest) =>
-          this.observer?.missed(accessOf(posix.resolve(path, name, ...rest.toReversed()), mount)),
+          this.observer?.onFileMissing(describeAccess(posix.resolve(path, name, ...rest.toReversed()), mount)),
       };
-    return this.cachedViewer as LookupCredentials;
+    return this.cachedCredentials as LookupCredentials;
   }
 
   private find(path: string, follow = true): MountedNode {
-    return this.tree.find(this.viewer, this.folder, path, follow);
+    return this.tree.find(this.credentials, this.folder, path, follow);
   }
 
   private tryFind(path: string): MountedNode | undefined {
     try {
-      const end = this.tree.tryWalk(this.viewer, this.folder, path, true);
-      return typeof end === "string" ? undefined : end.place;
+      const result = this.tree.tryWalk(this.credentials, this.folder, path, true);
+      return typeof result === "string" ? undefined : result.place;
     } catch (error) {
       if (error instanceof SystemError) return undefined;
       throw error;
     }
   }
 
-  private folderAt(path: string): FolderPlace {
+  private resolveFolder(path: string): MountedFolder {
     const place = this.find(path);
     if (place.node.kind !== "directory") throw new SystemError("ENOTDIR");
-    return place as FolderPlace;
+    return place as MountedFolder;
   }
 
-  private findOrMake(path: string, how: Opening): Pick<MountedNode, "node" | "mount"> & { readonly isNew: boolean } {
-    const { folder, name, place } = this.tree.name(this.viewer, this.folder, path, !how.exclusive, "EISDIR");
-    if (place && how.exclusive) throw new SystemError("EEXIST");
+  private findOrCreate(
+    path: string,
+    flags: Opening,
+  ): Pick<MountedNode, "node" | "mount"> & { readonly isNew: boolean } {
+    const { folder, name, place } = this.tree.resolveEntry(
+      this.credentials,
+      this.folder,
+      path,
+      !flags.exclusive,
+      "EISDIR",
+    );
+    if (place && flags.exclusive) throw new SystemError("EEXIST");
     if (place) return { ...place, isNew: false };
     if (hasDirectorySuffix(path)) throw new SystemError("EISDIR");
     // a relative path depends on the image's WORKDIR, which may be in a volume
-    if (folder.mount.readOnly && path.startsWith("/")) this.observer?.refusedWrite();
+    if (folder.mount.readOnly && path.startsWith("/")) this.observer?.onReadOnlyWrite();
     this.checkFolderWritable(folder);
-    const node = folder.node.makeFile(name, (how.mode ?? 0o666) & ~this.umask, this.ownerIn(folder));
+    const node = folder.node.makeFile(name, (flags.mode ?? 0o666) & ~this.umask, this.ownerForNewEntry(folder));
     return { node, mount: folder.mount, isNew: true };
   }
 
   /** Resolves a path to create. It must not exist, and its folder must be writable. */
   private resolveForCreate(path: string): DirectoryEntry {
-    const name = this.tree.name(this.viewer, this.folder, path, false, "EEXIST");
+    const name = this.tree.resolveEntry(this.credentials, this.folder, path, false, "EEXIST");
     if (name.place) throw new SystemError("EEXIST");
     this.checkFolderWritable(name.folder);
     return name;
@@ -306,9 +315,15 @@ export class FileTreeView implements ProcessFiles {
   /** Resolves a path that the user must be allowed to remove. */
   private resolveForRemove(
     path: string,
-    none: "EBUSY" | "EINVAL" | "EISDIR",
+    noParentError: "EBUSY" | "EINVAL" | "EISDIR",
   ): DirectoryEntry & { readonly place: MountedNode } {
-    const { folder, name, place } = this.tree.name(this.viewer, this.folder, stripTrailingSlash(path), false, none);
+    const { folder, name, place } = this.tree.resolveEntry(
+      this.credentials,
+      this.folder,
+      stripTrailingSlash(path),
+      false,
+      noParentError,
+    );
     if (!place) throw new SystemError("ENOENT");
     if (hasDirectorySuffix(path) && place.node.kind !== "directory") throw new SystemError("ENOTDIR");
     this.checkFolderWritable(folder, place);
@@ -318,23 +333,29 @@ export class FileTreeView implements ProcessFiles {
   /**
    * Checks that the user may add or remove entries in a folder. In a sticky folder, users may remove only their own.
    */
-  private checkFolderWritable(folder: FolderPlace, taken?: MountedNode): void {
+  private checkFolderWritable(folder: MountedFolder, removedEntry?: MountedNode): void {
     if (folder.mount.readOnly) throw new SystemError("EROFS");
     if (!hasPermission(this.user, folder, "write")) throw new SystemError("EACCES");
     const { mode, uid } = folder.node.stat();
-    const { uid: own } = this.user;
-    if (taken && (mode & STICKY) !== 0 && own !== 0 && own !== uid && own !== taken.node.stat().uid)
+    const { uid: userId } = this.user;
+    if (
+      removedEntry &&
+      (mode & STICKY) !== 0 &&
+      userId !== 0 &&
+      userId !== uid &&
+      userId !== removedEntry.node.stat().uid
+    )
       throw new SystemError("EPERM");
   }
 
-  private checkReplaces(isFolder: boolean, { node, path }: MountedNode): void {
+  private checkReplaceable(isFolder: boolean, { node, path }: MountedNode): void {
     if (isFolder && node.kind !== "directory") throw new SystemError("ENOTDIR");
     if (!isFolder && node.kind === "directory") throw new SystemError("EISDIR");
     if (this.tree.containsMount(path)) throw new SystemError("EBUSY");
     if (node.kind === "directory" && node.names().length > 0) throw new SystemError("ENOTEMPTY");
   }
 
-  private ownerIn(folder: FolderPlace): FileOwner {
+  private ownerForNewEntry(folder: MountedFolder): FileOwner {
     const { mode, gid } = folder.node.stat();
     return { uid: this.user.uid, gid: (mode & SETGID) !== 0 ? gid : this.user.gid };
   }

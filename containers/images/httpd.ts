@@ -1,6 +1,6 @@
 import { SystemError } from "../errors.js";
 import { file, folder } from "../files/layer.js";
-import { unsimulated, warnOfIgnored } from "../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { withErrorReporting } from "../shell/complain.js";
 import { CommandError, readOptions } from "../shell/options.js";
@@ -110,7 +110,7 @@ const httpd =
     const { has, value } = readOptions(process.args, "C:c:D:d:e:f:k:tvVX");
     if (has("v") || has("V")) return finish(process.stdout, `Server version: ${server}\n`);
     const action = value("k") ?? value("D")?.match(/^DUMP_.*/)?.[0] ?? "start";
-    if (action !== "start") throw new CommandError(unsimulated(action));
+    if (action !== "start") throw new CommandError(notSimulatedMessage(action));
     const flags = [..."Ccdf"].filter(has).map((letter) => `-${letter}`);
     await warnOfIgnored(process, [...flags, ...ignoredDirectives(process.files)]);
     let listeners: readonly Listener[];

@@ -1,5 +1,5 @@
 import { SystemError } from "../errors.js";
-import { executable, file, folder, link, merged } from "../files/layer.js";
+import { executable, file, folder, link, mergeFolders } from "../files/layer.js";
 import { KERNEL_RELEASE } from "../files/sysctl.js";
 import type { TlsIdentity } from "../kernel/secure.js";
 import { warnOfIgnored } from "../kernel/unsimulated.js";
@@ -356,7 +356,7 @@ function image(tag: string, { isUnprivileged, ownSite, isPlain = isOlder(tag, 19
     ports: [isUnprivileged ? 8080 : 80],
     writes: isUnprivileged ? ["/tmp"] : ["/var/cache/nginx", "/run"],
     settings: "/etc/nginx",
-    layer: merged(
+    layer: mergeFolders(
       tag.includes("alpine")
         ? alpineSystem("", USER, undefined, tag.includes("slim") ? [] : ["curl"])
         : debianSystem(tag, USER, ["curl"]),

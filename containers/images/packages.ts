@@ -4,7 +4,7 @@
  */
 import { SystemError } from "../errors.js";
 import { executable, type FolderEntry, folder } from "../files/layer.js";
-import { INCOMPLETE, PACKAGE_FOLDER } from "../kernel/find.js";
+import { INCOMPLETE_MARKER, PACKAGE_FOLDER } from "../kernel/find.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
 import type { Process, Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
@@ -70,7 +70,7 @@ function install({ files }: Process, name: string): boolean {
   const wanted = name.replace(/[=~<>/].*$/s, "");
   if (NOT_NEEDED.test(wanted)) return true;
   if (!Object.hasOwn(PACKAGES, wanted)) {
-    files.write(INCOMPLETE, "");
+    files.write(INCOMPLETE_MARKER, "");
     return false;
   }
   // Alpine's own commands are in /bin, which comes later in PATH. Scripts expect bash there

@@ -1,7 +1,7 @@
 /**
  * Programs that real images have, but mockube does not simulate. Running one reports that; any other name is not found.
  */
-import { executable, type FolderEntry, file, folder, merged, nested } from "../files/layer.js";
+import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { PACKAGE_FOLDER } from "../kernel/find.js";
 import { unsimulatedStub } from "../kernel/unsimulated.js";
 import { COMMANDS } from "../shell/commands.js";
@@ -95,7 +95,9 @@ const INCOMPLETE_LAYER = nested(PACKAGE_FOLDER.slice(1), folder({ incomplete: fi
 
 /** Marks an image whose programs are not all known, so that any name may be one (`mayExist` in kernel/find.ts). */
 export const incomplete = (image: Image): Image =>
-  image.isComplete || !image.layer.entries.usr ? image : { ...image, layer: merged(image.layer, INCOMPLETE_LAYER) };
+  image.isComplete || !image.layer.entries.usr
+    ? image
+    : { ...image, layer: mergeFolders(image.layer, INCOMPLETE_LAYER) };
 
 const LACKING = executable(unsimulatedStub);
 
@@ -112,7 +114,10 @@ export function withUnsimulatedPrograms(image: Image, name: string): Image {
     ]);
   return {
     ...image,
-    layer: merged(nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(others))), image.layer),
+    layer: mergeFolders(
+      nested(isAlpine(image.layer) ? "bin" : "usr/bin", folder(Object.fromEntries(others))),
+      image.layer,
+    ),
     hasUnsimulated: (program) => own.has(program) || system.has(program),
   };
 }

@@ -2,7 +2,7 @@ import type { Duplex } from "node:stream";
 import { SystemError } from "../errors.js";
 import { NULL } from "../kernel/descriptor.js";
 import { markPlaceholder } from "../kernel/network.js";
-import { skipSupervised, UNSIMULATED_CODE, unsimulated } from "../kernel/unsimulated.js";
+import { notSimulatedMessage, skipSupervised, UNSIMULATED_CODE } from "../kernel/unsimulated.js";
 import type { NetworkStack, Process, Program } from "../program.js";
 import { finish } from "./write.js";
 
@@ -18,8 +18,8 @@ const greetingOf = (args: readonly string[]): string => `mockube simulates this 
 /** Replaces an unsimulated command. It succeeds at once, unless `Process.skip` forbids that. */
 export const skipped = (process: Process, what = lineOf(process)): Promise<number> =>
   process.skip(process.args[0])
-    ? finish(process.stderr, `${unsimulated(what)}, and was skipped\n`)
-    : finish(process.stderr, `${unsimulated(what)}\n`, UNSIMULATED_CODE);
+    ? finish(process.stderr, `${notSimulatedMessage(what)}, and was skipped\n`)
+    : finish(process.stderr, `${notSimulatedMessage(what)}\n`, UNSIMULATED_CODE);
 
 /** Answers an HTTP request, and closes other connections. */
 function answer(connection: Duplex, text: string): void {
@@ -76,10 +76,11 @@ interface PlaceholderOptions {
 export const createPlaceholder =
   ({ isStrict, ends, hasNote, isSilent }: PlaceholderOptions = {}): Program =>
   async (process) => {
-    if (isStrict) return finish(process.stderr, `${unsimulated(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
+    if (isStrict)
+      return finish(process.stderr, `${notSimulatedMessage(lineOf(process))} (strict mode)\n`, UNSIMULATED_CODE);
     if (!ends) answerOtherPorts(process.machine.network, process.args);
     if (!isSilent) await process.stdout.write(greetingOf(process.args));
-    if (hasNote) await process.stderr.write(`${unsimulated("the command")}, and was skipped\n`);
+    if (hasNote) await process.stderr.write(`${notSimulatedMessage("the command")}, and was skipped\n`);
     if (ends) return 0;
     const stopped = process.until(new Promise<number>((resolve) => process.on("TERM", () => resolve(0))));
     return process.descriptors.get(0) === NULL ? stopped : Promise.race([stopped, waitForDetach(process)]);

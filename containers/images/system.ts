@@ -1,5 +1,14 @@
 /** The common parts of all systems: folders, accounts, devices and commands. */
-import { executable, type FolderEntry, file, folder, type LayerEntry, link, merged, nested } from "../files/layer.js";
+import {
+  executable,
+  type FolderEntry,
+  file,
+  folder,
+  type LayerEntry,
+  link,
+  mergeFolders,
+  nested,
+} from "../files/layer.js";
 import type { Program } from "../program.js";
 import { COMMANDS } from "../shell/commands.js";
 
@@ -40,7 +49,7 @@ export const release = (values: Readonly<Record<string, string>>): LayerEntry =>
 
 /** Merges layers, the lowest first. */
 export const layers = (first: FolderEntry, ...above: readonly FolderEntry[]): FolderEntry =>
-  above.reduce(merged, first);
+  above.reduce(mergeFolders, first);
 
 /** Puts programs into a folder below `/usr`. */
 export const installed = (

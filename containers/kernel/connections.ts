@@ -4,19 +4,19 @@ import type { Duplex } from "node:stream";
 export class ContainerConnections {
   private readonly open = new Set<Duplex>();
 
-  keep<T extends Duplex>(connection: T): T {
+  track<T extends Duplex>(connection: T): T {
     this.open.add(connection);
     connection.once("close", () => this.open.delete(connection));
     return connection;
   }
 
   /** Closes all connections. Peers still receive buffered data, and their later writes fail. */
-  end(): void {
+  closeAll(): void {
     for (const connection of this.open) {
       if (connection.destroyed) continue;
-      const cut = (): void => void connection.destroy();
-      connection.on("error", cut);
-      connection.on("data", cut);
+      const destroy = (): void => void connection.destroy();
+      connection.on("error", destroy);
+      connection.on("data", destroy);
       connection.resume();
       connection.end();
     }

@@ -1,7 +1,7 @@
 /** UDP between the cluster's pods. */
 import { SystemError } from "../errors.js";
 import type { Datagrams } from "../program.js";
-import { isLoopback, type NetworkAddress, type WiresOptions } from "./network.js";
+import { isLoopback, type NetworkAddress, type VirtualNetworkOptions } from "./network.js";
 
 type DatagramListener = (bytes: Uint8Array, from: NetworkAddress) => void;
 
@@ -20,24 +20,24 @@ const [FIRST_PORT, LAST_PORT] = [32_768, 60_999];
 /** The maximum number of conntrack entries per socket. */
 const MAX_TRACKED_ENDPOINTS = 1000;
 
-const keyOf = ({ address, port }: NetworkAddress): string => `${address} ${port}`;
+const socketKey = ({ address, port }: NetworkAddress): string => `${address} ${port}`;
 
-export class DatagramWires {
+export class UdpNetwork {
   private readonly sockets = new Map<string, UdpSocket>();
   private lastPort = LAST_PORT;
 
-  constructor(private readonly options: WiresOptions) {}
+  constructor(private readonly options: VirtualNetworkOptions) {}
 
   /** Binds a UDP port. Throws SystemError EADDRINUSE if the port is in use. */
-  bind(address: string, wanted: number, onMessage: DatagramListener): Datagrams {
-    const own = { address, port: wanted || this.freePort(address) };
-    const key = keyOf(own);
+  bind(address: string, requestedPort: number, onMessage: DatagramListener): Datagrams {
+    const local = { address, port: requestedPort || this.findFreePort(address) };
+    const key = socketKey(local);
     if (this.sockets.has(key)) throw new SystemError("EADDRINUSE");
     const socket: UdpSocket = { onMessage, conntrack: new Map() };
     this.sockets.set(key, socket);
     return {
-      port: own.port,
-      send: (bytes, to, port) => this.send(Uint8Array.from(bytes), own, socket, { address: to, port }),
+      port: local.port,
+      send: (bytes, to, port) => this.send(Uint8Array.from(bytes), local, socket, { address: to, port }),
       close: () => void (this.sockets.get(key) === socket && this.sockets.delete(key)),
     };
   }
@@ -45,50 +45,51 @@ export class DatagramWires {
   /** Whether datagrams to this address go to a pod, as opposed to a built-in server. */
   async reachesPod(from: string, to: NetworkAddress): Promise<boolean> {
     const route = this.options.route?.(to, from, "UDP");
-    const place = route === "lost" ? undefined : route ? route.places[0] : to;
-    if (!place || this.options.answers?.(place)) return false;
-    return this.sockets.has(keyOf(place)) || (await this.options.wake?.(place.address)) === true;
+    const destination = route === "lost" ? undefined : route ? route.places[0] : to;
+    if (!destination || this.options.answers?.(destination)) return false;
+    return this.sockets.has(socketKey(destination)) || (await this.options.wake?.(destination.address)) === true;
   }
 
-  portsOf(address: string): readonly number[] {
-    const own = [...this.sockets.keys()].filter((key) => key.startsWith(`${address} `));
-    return own.map((key) => Number(key.slice(address.length + 1))).sort((a, b) => a - b);
+  listPorts(address: string): readonly number[] {
+    const local = [...this.sockets.keys()].filter((key) => key.startsWith(`${address} `));
+    return local.map((key) => Number(key.slice(address.length + 1))).sort((a, b) => a - b);
   }
 
-  private freePort(address: string): number {
+  private findFreePort(address: string): number {
     for (let tries = FIRST_PORT; tries <= LAST_PORT; tries++) {
       this.lastPort = this.lastPort === LAST_PORT ? FIRST_PORT : this.lastPort + 1;
-      if (!this.sockets.has(keyOf({ address, port: this.lastPort }))) return this.lastPort;
+      if (!this.sockets.has(socketKey({ address, port: this.lastPort }))) return this.lastPort;
     }
     throw new SystemError("EADDRINUSE");
   }
 
   private async send(
     bytes: Uint8Array,
-    own: NetworkAddress,
+    local: NetworkAddress,
     { onMessage, conntrack }: UdpSocket,
     to: NetworkAddress,
   ): Promise<boolean> {
-    const led = this.endpointFor(own, conntrack, to);
-    if (led === "refused" || led === "lost") return led === "lost";
-    const isInner = isLoopback(led.address);
-    const place = isInner ? { address: own.address, port: to.port } : led;
-    const isAnswer = this.sockets.get(keyOf(place))?.conntrack.has(keyOf(own));
-    if (!isInner && !isAnswer && this.options.lets?.(own.address, place, "UDP") === false) return true;
+    const endpoint = this.selectEndpoint(local, conntrack, to);
+    if (endpoint === "refused" || endpoint === "lost") return endpoint === "lost";
+    const isLocal = isLoopback(endpoint.address);
+    const destination = isLocal ? { address: local.address, port: to.port } : endpoint;
+    const isReply = this.sockets.get(socketKey(destination))?.conntrack.has(socketKey(local));
+    if (!isLocal && !isReply && this.options.lets?.(local.address, destination, "UDP") === false) return true;
     if (conntrack.size === MAX_TRACKED_ENDPOINTS) conntrack.delete(conntrack.keys().next().value as string);
-    conntrack.set(keyOf(place), to);
-    const answerer = this.options.answers?.(place);
-    if (answerer) {
-      const answer = await answerer(bytes, own.address);
-      if (answer) onMessage(answer, to);
+    conntrack.set(socketKey(destination), to);
+    const builtInServer = this.options.answers?.(destination);
+    if (builtInServer) {
+      const reply = await builtInServer(bytes, local.address);
+      if (reply) onMessage(reply, to);
       return true;
     }
-    if (!this.sockets.has(keyOf(place)) && (await this.options.wake?.(place.address)) === false) return true;
-    const socket = this.sockets.get(keyOf(place));
+    if (!this.sockets.has(socketKey(destination)) && (await this.options.wake?.(destination.address)) === false)
+      return true;
+    const socket = this.sockets.get(socketKey(destination));
     // replies appear to come from the address that the program sent to, such as a Service's
     socket?.onMessage(
       bytes,
-      socket.conntrack.get(keyOf(own)) ?? { address: isInner ? LOOPBACK : own.address, port: own.port },
+      socket.conntrack.get(socketKey(local)) ?? { address: isLocal ? LOOPBACK : local.address, port: local.port },
     );
     return socket !== undefined;
   }
@@ -96,18 +97,18 @@ export class DatagramWires {
   /**
    * Selects the endpoint for a destination. A socket keeps using the same endpoint of a Service until it is removed.
    */
-  private endpointFor(
-    own: NetworkAddress,
+  private selectEndpoint(
+    local: NetworkAddress,
     conntrack: ReadonlyMap<string, NetworkAddress>,
     to: NetworkAddress,
   ): NetworkAddress | "lost" | "refused" {
-    const route = this.options.route?.(to, own.address, "UDP");
+    const route = this.options.route?.(to, local.address, "UDP");
     if (route === "lost") return "lost";
     if (!route) return to;
-    const before = route.places.find((place) => {
-      const last = conntrack.get(keyOf(place));
-      return last?.address === to.address && last.port === to.port;
+    const previousEndpoint = route.places.find((destination) => {
+      const originalDestination = conntrack.get(socketKey(destination));
+      return originalDestination?.address === to.address && originalDestination.port === to.port;
     });
-    return before ?? route.places[0] ?? "refused";
+    return previousEndpoint ?? route.places[0] ?? "refused";
   }
 }

@@ -62,7 +62,10 @@ export function refCounted(close: () => void): Pick<Descriptor, "hold" | "releas
   };
 }
 
-export const reading = (source: ByteSource, close: () => void = noop): Descriptor => ({ source, ...refCounted(close) });
+export const readableDescriptor = (source: ByteSource, close: () => void = noop): Descriptor => ({
+  source,
+  ...refCounted(close),
+});
 export const writing = (sink: ByteSink, close: () => void = noop): Descriptor => ({ sink, ...refCounted(close) });
 
 /** A descriptor that is always at EOF and discards writes. */

@@ -1,5 +1,5 @@
 import type { Opening } from "../files/files.js";
-import { type Descriptor, reading, writing } from "./descriptor.js";
+import { type Descriptor, readableDescriptor, writing } from "./descriptor.js";
 import { Pipe } from "./pipe.js";
 
 /**
@@ -25,7 +25,7 @@ class Fifo {
       });
     }
     this.readers++;
-    return reading(this.pipe, () => {
+    return readableDescriptor(this.pipe, () => {
       if (--this.readers === 0 && this.writers > 0) this.pipe.closeReading();
     });
   }

@@ -17,7 +17,7 @@ const SETUID = 0o4000;
 const MAX_INTERPRETERS = 4;
 
 /** Loads a program, or the interpreter in the first line of a script. */
-function load(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
+function loadExecutable(files: ProcessFiles, path: string, args: readonly string[], depth = 0): Executable {
   const { program, mode, uid } = files.stat(path);
   if (program) return { program, args, ...((mode & SETUID) === 0 ? {} : { owner: uid }) };
   const head = Buffer.from(files.read(path, 256)).toString("latin1");
@@ -26,7 +26,12 @@ function load(files: ProcessFiles, path: string, args: readonly string[], depth 
   const [, interpreter, argument] = /^#![ \t]*(\S+)(?:[ \t]+(.*?))?[ \t]*\n/.exec(head) ?? [];
   if (interpreter === undefined) throw new SystemError("ENOEXEC");
   if (depth === MAX_INTERPRETERS) throw new SystemError("ELOOP");
-  return load(files, interpreter, [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)], depth + 1);
+  return loadExecutable(
+    files,
+    interpreter,
+    [interpreter, ...(argument ? [argument] : []), path, ...args.slice(1)],
+    depth + 1,
+  );
 }
 
 /** Resolves a path, or looks a name up in PATH. Throws ENOENT, or EACCES if the file is not executable. */
@@ -44,28 +49,35 @@ export function locate(files: ProcessFiles, name: string, path = PATH): string {
 /** Holds the commands of packages that are not installed yet. */
 export const PACKAGE_FOLDER = "/usr/lib/mockube";
 /** This file exists if the real image may have programs that mockube does not know about. */
-export const INCOMPLETE = `${PACKAGE_FOLDER}/incomplete`;
+export const INCOMPLETE_MARKER = `${PACKAGE_FOLDER}/incomplete`;
 
 /** Whether the real image may have a program that the simulated container lacks. */
 export function mayExist(files: ProcessFiles, name: string): boolean {
   if (name === "" || files.kind(`${PACKAGE_FOLDER}/${name}`)) return false;
   // matches paths such as /usr/lib/postgresql/17/bin/pg_dump
-  const [, folder, last] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
+  const [, folder, baseName] = /^(\/.+\/s?bin)\/([^/]+)$/.exec(name) ?? [];
   const isElsewhere =
-    folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${last}`));
-  return Boolean(isElsewhere || files.kind(INCOMPLETE));
+    folder && !files.kind(folder) && PATH.split(":").some((directory) => files.kind(`${directory}/${baseName}`));
+  return Boolean(isElsewhere || files.kind(INCOMPLETE_MARKER));
 }
 
 /** Finds the program of a command line. Throws like `locate`, and ENOEXEC for a file that is not a program. */
-export const findFile = (files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable =>
-  load(files, locate(files, args[0] ?? "", env.get("PATH")), args);
+export const findExecutable = (
+  files: ProcessFiles,
+  env: ReadonlyMap<string, string>,
+  args: readonly string[],
+): Executable => loadExecutable(files, locate(files, args[0] ?? "", env.get("PATH")), args);
 
-/** Like `findFile`, but returns a "not simulated" stub for a program that the real image may have. */
-export function find(files: ProcessFiles, env: ReadonlyMap<string, string>, args: readonly string[]): Executable {
+/** Like `findExecutable`, but returns a "not simulated" stub for a program that the real image may have. */
+export function findExecutableOrStub(
+  files: ProcessFiles,
+  env: ReadonlyMap<string, string>,
+  args: readonly string[],
+): Executable {
   const { observer } = files;
   return unobserved(files, () => {
     try {
-      return findFile(files, env, args);
+      return findExecutable(files, env, args);
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
       const [name = ""] = args;

@@ -6,7 +6,7 @@ import type { ContainerMachine, NetworkStack, ProcessInfo, ProcessStart } from "
 import type { Supervisor } from "../supervision/supervisor.js";
 import { ContainerConnections } from "./connections.js";
 import type { Descriptor } from "./descriptor.js";
-import { type Executable, find } from "./find.js";
+import { type Executable, findExecutableOrStub } from "./find.js";
 import { guardNetwork } from "./guard.js";
 import type { MemoryPool } from "./memory.js";
 import { PidAllocator } from "./pids.js";
@@ -45,7 +45,7 @@ export interface KernelOptions {
 }
 
 /** The initial state of a process that has no parent. */
-export interface Boot {
+export interface RootProcessState {
   readonly env: ReadonlyMap<string, string>;
   readonly files: ProcessFiles;
   readonly descriptors: ReadonlyMap<number, Descriptor>;
@@ -79,32 +79,32 @@ export class Kernel implements ContainerMachine {
   private idleWaiters: (() => void)[] = [];
   readonly network: NetworkStack;
   /** Functions that close the ports on which programs listen. */
-  private readonly ports = new Set<() => void>();
+  private readonly portClosers = new Set<() => void>();
   private readonly connections = new ContainerConnections();
 
   constructor(private readonly options: KernelOptions) {
     const network = guardNetwork(options.network, (error) => this.fail(error));
     const listen: NetworkStack["listen"] = (port, accept) => {
-      const stop = network.listen(port, (connection) => accept(this.connections.keep(connection)));
-      this.ports.add(stop);
+      const stop = network.listen(port, (connection) => accept(this.connections.track(connection)));
+      this.portClosers.add(stop);
       if (port !== "others") this.tasks.get(this.first)?.trace?.supervisor.serverStarted();
       return () => {
-        this.ports.delete(stop);
+        this.portClosers.delete(stop);
         stop();
       };
     };
     const bind: NetworkStack["bind"] = (port, onMessage) => {
-      const open = network.bind(port, onMessage);
-      this.ports.add(open.close);
+      const socket = network.bind(port, onMessage);
+      this.portClosers.add(socket.close);
       const close = (): void => {
-        this.ports.delete(open.close);
-        open.close();
+        this.portClosers.delete(socket.close);
+        socket.close();
       };
-      return { ...open, close };
+      return { ...socket, close };
     };
     const connect: NetworkStack["connect"] = async (address, port) => {
       const wasRunning = this.tasks.size > 0;
-      const connection = this.connections.keep(await network.connect(address, port));
+      const connection = this.connections.track(await network.connect(address, port));
       if (wasRunning && this.tasks.size === 0) connection.destroy();
       return connection;
     };
@@ -144,7 +144,7 @@ export class Kernel implements ContainerMachine {
     return this.options.time.now();
   }
 
-  later(run: () => void, ms: number): () => void {
+  schedule(run: () => void, ms: number): () => void {
     const { time } = this.options;
     const timer = time.setTimeout(run, ms);
     return () => time.clearTimeout(timer);
@@ -154,13 +154,13 @@ export class Kernel implements ContainerMachine {
    * Starts a process, as a child if `from` is a task. Throws EAGAIN at the process limit, and otherwise the same errors
    * as `Process.run`.
    */
-  start(start: ProcessStart, from: Task | Boot): Task {
+  start(start: ProcessStart, from: Task | RootProcessState): Task {
     if (this.tasks.size >= MAX_PROCESSES) throw new SystemError("EAGAIN");
     return this.spawn(start, from);
   }
 
   /** Starts another program in place of the container's first process, without ending the container. */
-  replaceFirst(start: ProcessStart, boot: Boot): Task {
+  replaceMainProcess(start: ProcessStart, boot: RootProcessState): Task {
     const old = this.tasks.get(this.first);
     const task = this.spawn(start, boot, this.first);
     old?.end(0);
@@ -172,25 +172,28 @@ export class Kernel implements ContainerMachine {
     for (const task of [...this.tasks.values()]) if (task.trace?.supervisor === supervisor) task.end(0);
   }
 
-  private spawn(start: ProcessStart, from: Task | Boot, reusedPid?: number): Task {
+  private spawn(start: ProcessStart, from: Task | RootProcessState, reusedPid?: number): Task {
     const parent = from instanceof Task ? from : undefined;
     const env = start.env ?? from.env;
-    const own = start.files ?? from.files.fork();
+    const inheritedFiles = start.files ?? from.files.fork();
     const { program, args, owner }: Executable = start.program
       ? { program: start.program, args: start.args }
-      : find(own, env, start.args);
-    const files = owner === undefined || this.options.isBound ? own : own.fork({ ...own.user, uid: owner });
+      : findExecutableOrStub(inheritedFiles, env, start.args);
+    const files =
+      owner === undefined || this.options.isBound
+        ? inheritedFiles
+        : inheritedFiles.fork({ ...inheritedFiles.user, uid: owner });
     const pid = reusedPid ?? this.pids.next();
     this.firstPid ??= pid;
     this.pids.kernels.add(this);
     files.pid = pid;
     const descriptors = start.descriptors ?? from.descriptors;
-    const inherited = from instanceof Task ? from.trace?.supervisor : from.supervisor;
+    const inheritedSupervisor = from instanceof Task ? from.trace?.supervisor : from.supervisor;
     const task = new Task(this, pid, parent?.pid ?? 0, start.leads || !parent ? pid : parent.group, {
       ...{ program, args, env, files, descriptors },
       ignored: parent?.ignored(),
       skip: from.skip ?? (() => false),
-      supervisor: start.supervisor === null ? undefined : (start.supervisor ?? inherited),
+      supervisor: start.supervisor === null ? undefined : (start.supervisor ?? inheritedSupervisor),
     });
     if (parent?.trace) task.trace?.inheritFrom(parent.trace);
     this.tasks.set(pid, task);
@@ -200,11 +203,11 @@ export class Kernel implements ContainerMachine {
 
   /** Adds to the container's memory, and enforces the limits. */
   allocate(bytes: number): void {
-    const used = this.account(bytes);
+    const used = this.recordMemoryUsage(bytes);
     if (bytes >= 0 && used > NEGLIGIBLE_BYTES && used > (this.options.memoryLimit?.() ?? used)) this.oomKill();
   }
 
-  private account(bytes: number): number {
+  private recordMemoryUsage(bytes: number): number {
     this.allocated += bytes;
     const used = this.allocated + Math.max(0, this.tasks.size - FREE_PROCESSES) * PROCESS_BYTES;
     this.options.memory?.update(this, used);
@@ -231,7 +234,7 @@ export class Kernel implements ContainerMachine {
   }
 
   /** This container's processes, excluding those of other containers in its PID namespace. */
-  ownProcesses(): readonly ProcessInfo[] {
+  containerProcesses(): readonly ProcessInfo[] {
     return [...this.tasks.values()].map(({ pid, parent, group, args, title, env, files, startedAt }) => ({
       pid,
       parent,
@@ -248,9 +251,9 @@ export class Kernel implements ContainerMachine {
 
   signal(pid: number, signal: Signal): boolean {
     const all = [...this.pids.kernels].flatMap(({ tasks }) => [...tasks.values()]);
-    const reached = all.filter((task) => (pid < 0 ? task.group === -pid : task.pid === pid));
-    for (const task of reached) task.signal(signal);
-    return reached.length > 0;
+    const targets = all.filter((task) => (pid < 0 ? task.group === -pid : task.pid === pid));
+    for (const task of targets) task.signal(signal);
+    return targets.length > 0;
   }
 
   rootOf(pid: number): FolderNode | undefined {
@@ -271,9 +274,9 @@ export class Kernel implements ContainerMachine {
    */
   kill(): void {
     for (const task of [...this.tasks.values()]) task.end(137);
-    for (const stop of this.ports) stop();
-    this.ports.clear();
-    this.connections.end();
+    for (const stop of this.portClosers) stop();
+    this.portClosers.clear();
+    this.connections.closeAll();
   }
 
   /** Resolves once every process is blocked or has exited. */
@@ -298,10 +301,10 @@ export class Kernel implements ContainerMachine {
    * Removes a process that has exited. Its children are reparented to the main process, or killed if it was the main
    * process.
    */
-  forget(task: Task): void {
+  removeTask(task: Task): void {
     const isReplaced = this.tasks.get(task.pid) !== task;
     if (!isReplaced) this.tasks.delete(task.pid);
-    this.account(-task.memory);
+    this.recordMemoryUsage(-task.memory);
     if (isReplaced) return;
     if (task.pid === this.first) this.kill();
     else for (const other of this.tasks.values()) if (other.parent === task.pid) other.parent = this.first;

@@ -2,7 +2,7 @@
 import { Duplex, type DuplexOptions } from "node:stream";
 import { SystemError } from "../errors.js";
 import type { Datagrams, NetworkStack } from "../program.js";
-import { DatagramWires } from "./datagrams.js";
+import { UdpNetwork } from "./datagrams.js";
 
 /** The net.Socket properties that servers read from a connection. */
 export interface SocketPeer {
@@ -14,8 +14,8 @@ export interface SocketPeer {
 const CAPTURE_REJECTIONS: DuplexOptions & { captureRejections: true } = { captureRejections: true };
 
 class ConnectionEnd extends Duplex {
-  other!: ConnectionEnd;
-  private blocked: (() => void) | undefined;
+  peer!: ConnectionEnd;
+  private resumeWrite: (() => void) | undefined;
 
   constructor() {
     super(CAPTURE_REJECTIONS);
@@ -27,36 +27,36 @@ class ConnectionEnd extends Duplex {
   }
 
   override _read(): void {
-    const go = this.other.blocked;
-    this.other.blocked = undefined;
-    go?.();
+    const resume = this.peer.resumeWrite;
+    this.peer.resumeWrite = undefined;
+    resume?.();
   }
 
   override _write(chunk: Uint8Array, _: BufferEncoding, done: () => void): void {
-    if (this.other.destroyed) done();
-    else if (this.other.push(chunk)) done();
-    else this.blocked = done;
+    if (this.peer.destroyed) done();
+    else if (this.peer.push(chunk)) done();
+    else this.resumeWrite = done;
   }
 
   override _final(done: () => void): void {
-    this.other.push(null);
+    this.peer.push(null);
     done();
   }
 
   override _destroy(error: Error | null, done: (error: Error | null) => void): void {
-    if (!this.other.readableEnded && !this.other.destroyed) process.nextTick(() => this.other.destroy());
+    if (!this.peer.readableEnded && !this.peer.destroyed) process.nextTick(() => this.peer.destroy());
     done(error);
   }
 }
 
 function createConnectionPair(caller: SocketPeer): [near: Duplex, far: Duplex & SocketPeer] {
-  const [near, far] = [new ConnectionEnd(), new ConnectionEnd()];
-  near.other = far;
-  far.other = near;
-  return [near, Object.assign(far, caller)];
+  const [clientEnd, serverEnd] = [new ConnectionEnd(), new ConnectionEnd()];
+  clientEnd.peer = serverEnd;
+  serverEnd.peer = clientEnd;
+  return [clientEnd, Object.assign(serverEnd, caller)];
 }
 
-type Accept = (createConnectionPair: Duplex & SocketPeer) => void;
+type Accept = (connection: Duplex & SocketPeer) => void;
 
 type Relay = Parameters<NetworkStack["relay"]>[0];
 
@@ -73,7 +73,7 @@ export type Connected = Duplex & { readonly isSimulated?: boolean; readonly isPl
 
 /** Sets `isPlaceholder` on the client's end of an accepted connection. */
 export function markPlaceholder(accepted: Duplex): void {
-  if (accepted instanceof ConnectionEnd) Object.assign(accepted.other, { isPlaceholder: true });
+  if (accepted instanceof ConnectionEnd) Object.assign(accepted.peer, { isPlaceholder: true });
 }
 
 export interface NetworkAddress {
@@ -90,14 +90,14 @@ export interface ServiceRoute {
   readonly as?: string | undefined;
 }
 
-export interface WiresOptions {
+export interface VirtualNetworkOptions {
   /**
    * Starts a lazily started container at the address, so that the connection is not refused. Resolves to false if there
    * is none.
    */
   wake?(address: string): Promise<boolean>;
   /** Finds a built-in TCP server, such as the API server, for a client at the address `from`. */
-  host?(address: string, port: number, from: string): ((createConnectionPair: Duplex & SocketPeer) => void) | undefined;
+  host?(address: string, port: number, from: string): ((connection: Duplex & SocketPeer) => void) | undefined;
   /**
    * Connects to a program outside this Node process, when no simulated program listens on the port. Resolves to
    * undefined if no external program listens either.
@@ -121,13 +121,13 @@ export const isLoopback = (address: string): boolean =>
   address === "localhost" || address === "::1" || address.startsWith("127.");
 
 export class VirtualNetwork {
-  private readonly hosts = new Map<string, Map<ListenPort, Accept>>();
+  private readonly listenersByAddress = new Map<string, Map<ListenPort, Accept>>();
   private readonly relays = new Map<string, readonly Relay[]>();
   private lastPort = LAST_PORT;
-  private readonly datagrams: DatagramWires;
+  private readonly datagrams: UdpNetwork;
 
-  constructor(private readonly options: WiresOptions = {}) {
-    this.datagrams = new DatagramWires(options);
+  constructor(private readonly options: VirtualNetworkOptions = {}) {
+    this.datagrams = new UdpNetwork(options);
   }
 
   /**
@@ -165,8 +165,8 @@ export class VirtualNetwork {
       connect: (to, port) => this.dial(to, port, address),
       ports: async () => {
         await this.options.wake?.(address);
-        const tcp = [...(this.hosts.get(address)?.keys() ?? [])].filter((port) => port !== "others");
-        return { tcp: tcp.sort((a, b) => a - b), udp: this.datagrams.portsOf(address) };
+        const tcp = [...(this.listenersByAddress.get(address)?.keys() ?? [])].filter((port) => port !== "others");
+        return { tcp: tcp.sort((a, b) => a - b), udp: this.datagrams.listPorts(address) };
       },
       bind: (port, onMessage) => this.datagrams.bind(address, port, onMessage),
     };
@@ -181,10 +181,10 @@ export class VirtualNetwork {
    * Connects from the address `from` to a pod or Service. Throws SystemError ECONNREFUSED, EHOSTUNREACH or ETIMEDOUT.
    */
   async dial(to: string, port: number, from: string): Promise<Connected> {
-    const place = { address: to, port };
-    const led = this.options.route?.(place, from, "TCP");
-    if (!led && isLoopback(to)) return this.connect(from, port);
-    const route = led ?? { places: [place] };
+    const destination = { address: to, port };
+    const serviceRoute = this.options.route?.(destination, from, "TCP");
+    if (!serviceRoute && isLoopback(to)) return this.connect(from, port);
+    const route = serviceRoute ?? { places: [destination] };
     if (route === "lost") throw new SystemError("ETIMEDOUT");
     return this.connectToEndpoints(
       route,
@@ -194,13 +194,13 @@ export class VirtualNetwork {
   }
 
   private listen(address: string, port: ListenPort, accept: Accept): () => void {
-    const ports = this.hosts.get(address) ?? new Map<ListenPort, Accept>();
+    const ports = this.listenersByAddress.get(address) ?? new Map<ListenPort, Accept>();
     if (ports.has(port)) throw new SystemError("EADDRINUSE");
-    this.hosts.set(address, ports.set(port, accept));
+    this.listenersByAddress.set(address, ports.set(port, accept));
     return () => {
       if (ports.get(port) !== accept) return;
       ports.delete(port);
-      if (ports.size === 0) this.hosts.delete(address);
+      if (ports.size === 0) this.listenersByAddress.delete(address);
     };
   }
 
@@ -215,27 +215,31 @@ export class VirtualNetwork {
   private async connectToEndpoints(
     { places, as }: ServiceRoute,
     from: string,
-    lets = (_: NetworkAddress): boolean => true,
+    isAllowed = (_: NetworkAddress): boolean => true,
   ): Promise<Connected> {
-    let isThere = true;
+    let hostExists = true;
     // if a Service's pod has no listener, try the next endpoint: a simulated program may open fewer ports than the real
     // one
-    for (const place of places) {
-      if (!lets(place)) throw new SystemError("ETIMEDOUT");
-      const listens = (): Accept | undefined =>
-        this.hosts.get(place.address)?.get(place.port) ?? this.options.host?.(place.address, place.port, from);
-      isThere = listens() !== undefined || ((await this.options.wake?.(place.address)) ?? true);
-      const own =
-        listens() ?? (this.relays.has(place.address) ? await this.findRelay(place, from === LOOPBACK) : undefined);
-      const accept = own ?? this.hosts.get(place.address)?.get("others");
-      const beyond = accept ? undefined : await this.options.beyond?.(place.address, place.port);
-      if (beyond) return beyond;
+    for (const destination of places) {
+      if (!isAllowed(destination)) throw new SystemError("ETIMEDOUT");
+      const findListener = (): Accept | undefined =>
+        this.listenersByAddress.get(destination.address)?.get(destination.port) ??
+        this.options.host?.(destination.address, destination.port, from);
+      hostExists = findListener() !== undefined || ((await this.options.wake?.(destination.address)) ?? true);
+      const exactListener =
+        findListener() ??
+        (this.relays.has(destination.address) ? await this.findRelay(destination, from === LOOPBACK) : undefined);
+      const accept = exactListener ?? this.listenersByAddress.get(destination.address)?.get("others");
+      const externalConnection = accept
+        ? undefined
+        : await this.options.beyond?.(destination.address, destination.port);
+      if (externalConnection) return externalConnection;
       if (!accept) continue;
-      const [near, far] = createConnectionPair({ remoteAddress: as ?? from, remotePort: this.nextPort() });
-      accept(far);
-      return own ? near : Object.assign(near, { isSimulated: true });
+      const [clientEnd, serverEnd] = createConnectionPair({ remoteAddress: as ?? from, remotePort: this.nextPort() });
+      accept(serverEnd);
+      return exactListener ? clientEnd : Object.assign(clientEnd, { isSimulated: true });
     }
-    throw new SystemError(isThere ? "ECONNREFUSED" : "EHOSTUNREACH");
+    throw new SystemError(hostExists ? "ECONNREFUSED" : "EHOSTUNREACH");
   }
 
   private async findRelay({ address, port }: NetworkAddress, isLocal: boolean): Promise<Accept | undefined> {
@@ -252,6 +256,6 @@ export class VirtualNetwork {
   }
 
   listens(address: string): boolean {
-    return this.hosts.has(address) || this.relays.has(address);
+    return this.listenersByAddress.has(address) || this.relays.has(address);
   }
 }

@@ -5,23 +5,23 @@ import type { ByteSink, ByteSource } from "./descriptor.js";
 const EVENTS = ["readable", "end", "close", "error"];
 const noop = (): void => {};
 
-export function sourceOf(stream: Readable): ByteSource {
+export function toByteSource(stream: Readable): ByteSource {
   let pushedBack: Uint8Array | undefined;
   return {
     take(done) {
-      const next = (): Uint8Array | null => {
+      const readChunk = (): Uint8Array | null => {
         const bytes = pushedBack ?? (stream.read() as Uint8Array | null);
         pushedBack = undefined;
         return bytes;
       };
       const hasEnded = (): boolean => stream.readableEnded || stream.destroyed;
-      const ready = next();
-      if (ready || hasEnded()) {
-        done(ready ?? undefined);
+      const buffered = readChunk();
+      if (buffered || hasEnded()) {
+        done(buffered ?? undefined);
         return noop;
       }
       const tryRead = (): void => {
-        const bytes = next();
+        const bytes = readChunk();
         if (!bytes && !hasEnded()) return;
         stop();
         done(bytes ?? undefined);

@@ -6,7 +6,7 @@ import { type ByteSink, type ByteSource, type Descriptor, NULL, refCounted } fro
 import { isFifoIdle, openFifo } from "./fifo.js";
 import type { OpenedFile } from "./locks.js";
 
-const CHUNK = 65_536;
+const CHUNK_BYTES = 65_536;
 const noop = (): void => {};
 
 /** Wraps an open file in a descriptor. */
@@ -14,7 +14,7 @@ function fileStream(handle: Handle): Descriptor {
   let pushedBack: Uint8Array | undefined;
   const source: ByteSource = {
     take(done) {
-      const bytes = pushedBack ?? handle.read(CHUNK);
+      const bytes = pushedBack ?? handle.read(CHUNK_BYTES);
       pushedBack = undefined;
       done(bytes.length > 0 ? bytes : undefined);
       return noop;
@@ -53,7 +53,7 @@ const endlessStream = (fill: (bytes: Uint8Array) => Uint8Array): Descriptor => (
   ...NULL,
   source: {
     take(done) {
-      done(fill(new Uint8Array(CHUNK)));
+      done(fill(new Uint8Array(CHUNK_BYTES)));
       return noop;
     },
     untake: noop,
@@ -74,50 +74,48 @@ const MAX_LINKS = 40;
 function descriptorAt(process: Process, path: string): Descriptor | undefined {
   if (Object.hasOwn(DEVICES, path)) return DEVICES[path]();
   const [, pid, number] = /^\/(?:dev|proc\/(self|\d+))\/fd\/(\d+)$/.exec(path) ?? [];
-  const wanted = number === undefined ? STREAMS.indexOf(path) : Number(number);
+  const fd = number === undefined ? STREAMS.indexOf(path) : Number(number);
   if (path === "/dev/tty") {
     const terminal = [...process.descriptors.values()].find((descriptor) => descriptor.terminal);
     if (!terminal) throw new SystemError("ENOENT");
     return terminal;
   }
-  if (wanted < 0) return undefined;
-  const found =
-    pid === undefined || pid === "self"
-      ? process.descriptors.get(wanted)
-      : process.machine.descriptor(Number(pid), wanted);
-  if (!found) throw new SystemError("ENOENT");
-  return found;
+  if (fd < 0) return undefined;
+  const stream =
+    pid === undefined || pid === "self" ? process.descriptors.get(fd) : process.machine.descriptor(Number(pid), fd);
+  if (!stream) throw new SystemError("ENOENT");
+  return stream;
 }
 
 /** Follows symlinks until a path names a device or an open descriptor. Returns undefined for other files. */
-function streamBehind(process: Process, path: string): Descriptor | undefined {
+function resolveStream(process: Process, path: string): Descriptor | undefined {
   const { files } = process;
-  let at = path.startsWith("/") ? path : `${files.folder}/${path}`;
+  let currentPath = path.startsWith("/") ? path : `${files.folder}/${path}`;
   for (let links = 0; links < MAX_LINKS; links++) {
-    const stream = descriptorAt(process, at.replace(/\/+/g, "/"));
+    const stream = descriptorAt(process, currentPath.replace(/\/+/g, "/"));
     if (stream) return stream;
     try {
-      if (files.lstat(at).kind !== "link") return undefined;
+      if (files.lstat(currentPath).kind !== "link") return undefined;
     } catch {
       return undefined;
     }
-    const target = files.readLink(at);
-    at = target.startsWith("/") ? target : `${at.slice(0, at.lastIndexOf("/"))}/${target}`;
+    const target = files.readLink(currentPath);
+    currentPath = target.startsWith("/") ? target : `${currentPath.slice(0, currentPath.lastIndexOf("/"))}/${target}`;
   }
   return undefined;
 }
 
 /** Opens a path for a process. Throws SystemError. */
-export function open(process: Process, path: string, how: Opening): Descriptor {
-  const stream = streamBehind(process, path);
+export function open(process: Process, path: string, flags: Opening): Descriptor {
+  const stream = resolveStream(process, path);
   if (stream) return stream;
   const kind = process.files.kind(path);
-  if (how.read && !how.write && kind === "directory") throw new SystemError("EISDIR");
+  if (flags.read && !flags.write && kind === "directory") throw new SystemError("EISDIR");
   const pipe = kind === "file" ? process.files.stat(path).pipe : undefined;
   if (pipe) {
-    if (!process.files.may(path, how.write ? "write" : "read")) throw new SystemError("EACCES");
-    if (!how.write && isFifoIdle(pipe)) process.trace?.openedIdlePipe(path);
-    return openFifo(pipe, how);
+    if (!process.files.may(path, flags.write ? "write" : "read")) throw new SystemError("EACCES");
+    if (!flags.write && isFifoIdle(pipe)) process.trace?.openedIdlePipe(path);
+    return openFifo(pipe, flags);
   }
-  return fileStream(process.files.open(path, how));
+  return fileStream(process.files.open(path, flags));
 }

@@ -1,4 +1,4 @@
-import { type ByteSink, type ByteSource, type Descriptor, reading, writing } from "./descriptor.js";
+import { type ByteSink, type ByteSource, type Descriptor, readableDescriptor, writing } from "./descriptor.js";
 
 /** How many bytes a pipe holds before its writer waits, as on Linux. */
 const PIPE_CAPACITY = 65_536;
@@ -15,7 +15,7 @@ export class Pipe implements ByteSource, ByteSink {
     const next = this.chunks.shift();
     if (next) {
       this.size -= next.length;
-      if (this.size < PIPE_CAPACITY) this.release(true);
+      if (this.size < PIPE_CAPACITY) this.wakeWriters(true);
       done(next);
     } else if (this.hasWriter) this.pendingReads.add(done);
     else done(undefined);
@@ -29,12 +29,12 @@ export class Pipe implements ByteSource, ByteSink {
   }
 
   put(bytes: Uint8Array, done: (isRead: boolean) => void): () => void {
-    const [taker] = this.pendingReads;
+    const [pendingRead] = this.pendingReads;
     if (!this.hasReader) done(false);
     else if (bytes.length === 0) done(true);
-    else if (taker) {
-      this.pendingReads.delete(taker);
-      taker(bytes);
+    else if (pendingRead) {
+      this.pendingReads.delete(pendingRead);
+      pendingRead(bytes);
       done(true);
     } else {
       this.chunks.push(bytes);
@@ -45,7 +45,7 @@ export class Pipe implements ByteSource, ByteSink {
     return () => this.pendingWrites.delete(done);
   }
 
-  private release(isRead: boolean): void {
+  private wakeWriters(isRead: boolean): void {
     const waiting = [...this.pendingWrites];
     this.pendingWrites.clear();
     for (const done of waiting) done(isRead);
@@ -71,12 +71,12 @@ export class Pipe implements ByteSource, ByteSink {
   closeReading = (): void => {
     this.hasReader = false;
     this.chunks.length = 0;
-    this.release(false);
+    this.wakeWriters(false);
   };
 }
 
 /** Creates an anonymous pipe. */
 export function pipe(): { readonly reader: Descriptor; readonly writer: Descriptor } {
-  const both = new Pipe();
-  return { reader: reading(both, both.closeReading), writer: writing(both, both.closeWriting) };
+  const buffer = new Pipe();
+  return { reader: readableDescriptor(buffer, buffer.closeReading), writer: writing(buffer, buffer.closeWriting) };
 }

@@ -30,7 +30,7 @@ export class TlsError extends Error {
 /** Node's codes for errors of certificates: OpenSSL's names without `X509_V_ERR_`. */
 const VERIFY_ERRORS = /^(UNABLE_TO_|SELF_SIGNED_|DEPTH_ZERO_|CERT_|INVALID_CA|INVALID_PURPOSE|PATH_LENGTH_)/;
 
-function errorOf(error: NodeJS.ErrnoException): TlsError {
+function toTlsError(error: NodeJS.ErrnoException): TlsError {
   const { code = "", message } = error;
   if (code === "ERR_TLS_CERT_ALTNAME_INVALID") return new TlsError(message, "name");
   if (VERIFY_ERRORS.test(code)) return new TlsError(message, "chain");
@@ -48,13 +48,13 @@ export function connectTls(
     const isName = !/^[\d.]+$|:/.test(host);
     const fail = (error: NodeJS.ErrnoException): void => {
       stream.destroy();
-      reject(errorOf(error));
+      reject(toTlsError(error));
     };
     try {
       // Default to an empty CA list, because Node would otherwise trust its built-in CAs.
-      const given = { ca: (ca as string | undefined) ?? [], cert: cert as string, key: key as string };
+      const credentials = { ca: (ca as string | undefined) ?? [], cert: cert as string, key: key as string };
       const socket = connect({
-        ...given,
+        ...credentials,
         socket: stream as Socket,
         host,
         ...(isName ? { servername: host } : {}),
@@ -84,16 +84,16 @@ export interface TlsIdentity {
 }
 
 /** Loads a certificate and key. Throws TlsError if either is invalid, or if they do not match. */
-export function contextOf({ cert, key }: Partial<TlsIdentity>): SecureContext {
+export function createTlsContext({ cert, key }: Partial<TlsIdentity>): SecureContext {
   try {
     return createSecureContext({ cert: cert as string, key: key as string });
   } catch (error) {
-    throw errorOf(error as Error);
+    throw toTlsError(error as Error);
   }
 }
 
 /** Source: net/http server.go. */
-const NOT_TLS = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
+const PLAINTEXT_ERROR_RESPONSE = "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
 /** The first byte of a TLS handshake. Source: RFC 8446, 5.1. */
 const HANDSHAKE = 22;
@@ -109,23 +109,23 @@ function peek(connection: Duplex, then: (byte: number) => void): void {
 
 /**
  * Returns a function that accepts TLS on a server's connections, and calls `ready` after each handshake. Plaintext
- * connections go to `plain`, or else get the same error as from a Go server. Throws TlsError, like `contextOf`.
+ * connections go to `plain`, or else get the same error as from a Go server. Throws TlsError, like `createTlsContext`.
  */
 export function createTlsAcceptor(
   identity: TlsIdentity,
   ready: (socket: Duplex) => void,
   plain?: (connection: Duplex) => void,
 ): (connection: Duplex) => void {
-  const secureContext = contextOf(identity);
-  const others = new Map<TlsIdentity, SecureContext>();
+  const secureContext = createTlsContext(identity);
+  const sniContexts = new Map<TlsIdentity, SecureContext>();
   const contextFor = (name: string): SecureContext | undefined => {
-    const other = identity.named?.(name);
-    if (!other || other === identity) return undefined;
-    const context = others.get(other) ?? contextOf(other);
-    others.set(other, context);
+    const sniIdentity = identity.named?.(name);
+    if (!sniIdentity || sniIdentity === identity) return undefined;
+    const context = sniContexts.get(sniIdentity) ?? createTlsContext(sniIdentity);
+    sniContexts.set(sniIdentity, context);
     return context;
   };
-  const begin = (connection: Duplex): void => {
+  const startHandshake = (connection: Duplex): void => {
     const socket = new TLSSocket(connection as Socket, {
       isServer: true,
       secureContext,
@@ -134,20 +134,20 @@ export function createTlsAcceptor(
     });
     const { remoteAddress, remotePort } = connection as Socket;
     Object.defineProperties(socket, { remoteAddress: { value: remoteAddress }, remotePort: { value: remotePort } });
-    const refuse = ({ code }: NodeJS.ErrnoException): void => {
-      if (code === "ERR_SSL_HTTP_REQUEST") connection.end(NOT_TLS);
+    const onHandshakeError = ({ code }: NodeJS.ErrnoException): void => {
+      if (code === "ERR_SSL_HTTP_REQUEST") connection.end(PLAINTEXT_ERROR_RESPONSE);
       else connection.destroy();
     };
-    socket.once("error", refuse);
+    socket.once("error", onHandshakeError);
     socket.once("secure", () => {
-      socket.off("error", refuse);
+      socket.off("error", onHandshakeError);
       ready(socket);
     });
   };
-  if (!plain) return begin;
+  if (!plain) return startHandshake;
   return (connection) =>
     peek(connection, (byte) => {
-      if (byte === HANDSHAKE) return begin(connection);
+      if (byte === HANDSHAKE) return startHandshake(connection);
       plain(connection);
       connection.resume();
     });

@@ -28,7 +28,7 @@ export const SIGNALS = {
 export type Signal = keyof typeof SIGNALS;
 
 /** The messages of strsignal for fatal signals. */
-const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
+const SIGNAL_MESSAGES: Partial<Readonly<Record<Signal, string>>> = {
   HUP: "Hangup",
   QUIT: "Quit",
   ILL: "Illegal instruction",
@@ -44,13 +44,22 @@ const TEXTS: Partial<Readonly<Record<Signal, string>>> = {
   TERM: "Terminated",
 };
 /** Returns the message for a fatal signal, or undefined if shells do not report the signal. */
-export const describeSignal = (signal: Signal): string | undefined => TEXTS[signal];
+export const describeSignal = (signal: Signal): string | undefined => SIGNAL_MESSAGES[signal];
 
 /** Signals whose default action does not terminate the process. */
-export const HARMLESS: ReadonlySet<Signal> = new Set(["CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "WINCH"]);
+export const NON_FATAL_SIGNALS: ReadonlySet<Signal> = new Set([
+  "CHLD",
+  "CONT",
+  "STOP",
+  "TSTP",
+  "TTIN",
+  "TTOU",
+  "URG",
+  "WINCH",
+]);
 
 /** Parses a signal name or number, such as `TERM`, `SIGTERM` or `15`. */
-export function signalOf(text: string): Signal | undefined {
+export function parseSignal(text: string): Signal | undefined {
   const name = text.toUpperCase().replace(/^SIG/, "");
   if (Object.hasOwn(SIGNALS, name)) return name as Signal;
   return (Object.keys(SIGNALS) as Signal[]).find((signal) => String(SIGNALS[signal]) === text);

@@ -12,10 +12,10 @@ import type {
 import type { Supervisor } from "../supervision/supervisor.js";
 import { ProcessTrace } from "../supervision/trace.js";
 import type { Descriptor } from "./descriptor.js";
-import { find } from "./find.js";
+import { findExecutableOrStub } from "./find.js";
 import { callGuarded, markHandled } from "./guard.js";
 import type { Kernel } from "./kernel.js";
-import { HARMLESS, SIGNALS, type Signal } from "./signals.js";
+import { NON_FATAL_SIGNALS, SIGNALS, type Signal } from "./signals.js";
 
 interface TaskStart {
   readonly program: Program;
@@ -54,10 +54,10 @@ export class Task implements Process, Child {
   endedBy: Signal | undefined;
   /** The bytes that the program has reported with `allocate`. */
   memory = 0;
-  private exit!: (code: number) => void;
+  private resolveExited!: (code: number) => void;
   private hasExited = false;
   private isBusy = true;
-  private readonly waits = new Set<() => void>();
+  private readonly waitCancellers = new Set<() => void>();
   private readonly signalActions = new Map<Signal, (() => void) | "ignore">();
 
   constructor(
@@ -83,9 +83,9 @@ export class Task implements Process, Child {
     this.stdout = { write: (data) => markHandled(this.write(1, data)) };
     this.stderr = { write: (data) => markHandled(this.write(2, data)) };
     this.startedAt = kernel.now();
-    this.exited = new Promise((resolve) => (this.exit = resolve));
+    this.exited = new Promise((resolve) => (this.resolveExited = resolve));
     kernel.markBusy();
-    void this.main(program);
+    void this.runProgram(program);
   }
 
   get machine(): ContainerMachine {
@@ -97,20 +97,20 @@ export class Task implements Process, Child {
   }
 
   sleep(ms: number): Promise<void> {
-    return this.wait((done) => this.kernel.later(done, ms));
+    return this.wait((done) => this.kernel.schedule(done, ms));
   }
 
   after(ms: number, run: () => void): () => void {
     if (this.hasExited) return () => {};
     const cancel = (): void => {
-      this.waits.delete(cancel);
+      this.waitCancellers.delete(cancel);
       stop();
     };
-    const stop = this.kernel.later(() => {
-      this.waits.delete(cancel);
-      this.call(run);
+    const stop = this.kernel.schedule(() => {
+      this.waitCancellers.delete(cancel);
+      this.runCallback(run);
     }, ms);
-    this.waits.add(cancel);
+    this.waitCancellers.add(cancel);
     return cancel;
   }
 
@@ -135,7 +135,7 @@ export class Task implements Process, Child {
   }
 
   background(work: Promise<unknown>): void {
-    this.call(() => work);
+    this.runCallback(() => work);
   }
 
   on(signal: Signal, action: (() => void) | "ignore" | "default"): void {
@@ -150,15 +150,15 @@ export class Task implements Process, Child {
 
   async become(args: readonly string[], env: ReadonlyMap<string, string> = this.env): Promise<number> {
     this.assertRunning();
-    const found = find(this.files, env, args);
+    const executable = findExecutableOrStub(this.files, env, args);
     const variables = [...env];
     this.env.clear();
     for (const [name, value] of variables) this.env.set(name, value);
-    this.args = found.args;
+    this.args = executable.args;
     this.title = undefined;
     // ignored signals stay ignored, as POSIX requires
     for (const [signal, action] of this.signalActions) if (action !== "ignore") this.signalActions.delete(signal);
-    return found.program(this);
+    return executable.program(this);
   }
 
   assign(number: number, descriptor: Descriptor | undefined): void {
@@ -180,8 +180,8 @@ export class Task implements Process, Child {
   signal(signal: Signal): void {
     const action = signal === "KILL" || signal === "STOP" ? undefined : this.signalActions.get(signal);
     if (this.hasExited || action === "ignore") return;
-    if (action) this.call(action);
-    else if (!HARMLESS.has(signal) && this.pid !== 1) {
+    if (action) this.runCallback(action);
+    else if (!NON_FATAL_SIGNALS.has(signal) && this.pid !== 1) {
       this.endedBy = signal;
       this.end(128 + SIGNALS[signal]);
     }
@@ -190,16 +190,16 @@ export class Task implements Process, Child {
   end(code: number): void {
     if (this.hasExited) return;
     this.hasExited = true;
-    for (const stop of this.waits) stop();
-    this.waits.clear();
+    for (const stop of this.waitCancellers) stop();
+    this.waitCancellers.clear();
     this.files.close();
     for (const descriptor of this.descriptors.values()) descriptor.release();
     if (this.isBusy) this.kernel.markIdle();
-    this.kernel.forget(this);
-    this.exit(code);
+    this.kernel.removeTask(this);
+    this.resolveExited(code);
   }
 
-  private async main(program: Program): Promise<void> {
+  private async runProgram(program: Program): Promise<void> {
     // Yield once, so that the parent continues before the child starts.
     await undefined;
     try {
@@ -212,13 +212,13 @@ export class Task implements Process, Child {
   /** Handles a normal exit. The command's supervisor can still override the result. */
   private finish(code: number): void {
     if (this.hasExited) return;
-    this.trace?.settle(code);
+    this.trace?.onCommandEnd(code);
     if (this.parent === 0) this.trace?.supervisor.finish(code);
     this.end(code);
   }
 
   /** Runs one of the program's callbacks, and fails the process if it throws. */
-  private call(run: () => unknown): void {
+  private runCallback(run: () => unknown): void {
     callGuarded(run, (error) => void this.fail(error));
   }
 
@@ -252,7 +252,7 @@ export class Task implements Process, Child {
     await this.turn();
     const sink = this.descriptors.get(number)?.sink;
     if (!sink) throw new SystemError("EBADF");
-    if (typeof data === "string") this.trace?.printed(data);
+    if (typeof data === "string") this.trace?.onOutput(data);
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
     if (await this.wait<boolean>((done) => sink.put(bytes, done))) return;
     this.signal("PIPE");
@@ -261,16 +261,18 @@ export class Task implements Process, Child {
   }
 
   /**
-   * Blocks the process until `ask` calls back, which it may do synchronously. `ask` can return a function that cancels
+   * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function that cancels
    * the wait.
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
-  private wait<T>(ask: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void): Promise<T> {
+  private wait<T>(
+    startWait: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void,
+  ): Promise<T> {
     if (this.hasExited) return markHandled(Promise.reject(new ProcessEnded()));
     const waiting = new Promise<T>((resolve, reject) => {
-      let isAnswered = false;
+      let isSettled = false;
       const stop = (): void => {
-        isAnswered = true;
+        isSettled = true;
         cancel?.();
         void markHandled(waiting);
         reject(new ProcessEnded());
@@ -278,14 +280,14 @@ export class Task implements Process, Child {
       const once =
         <V>(settle: (value: V) => void) =>
         (value: V): void => {
-          if (isAnswered) return;
-          isAnswered = true;
-          if (this.waits.delete(stop)) this.setBusy(true);
+          if (isSettled) return;
+          isSettled = true;
+          if (this.waitCancellers.delete(stop)) this.setBusy(true);
           settle(value);
         };
-      const cancel = ask(once(resolve), once(reject));
-      if (isAnswered) return;
-      this.waits.add(stop);
+      const cancel = startWait(once(resolve), once(reject));
+      if (isSettled) return;
+      this.waitCancellers.add(stop);
       this.setBusy(false);
     });
     return waiting;

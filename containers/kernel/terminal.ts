@@ -27,7 +27,7 @@ export interface OpenTerminal {
 const INPUT_CAPACITY = 65_536;
 const noop = (): void => {};
 const SIGNALS: Readonly<Record<number, Signal>> = { 3: "INT", 28: "QUIT", 26: "TSTP" };
-const [END, BACKSPACE, NEWLINE, RETURN, KILL_LINE, KILL_WORD, DELETE] = [4, 8, 10, 13, 21, 23, 127];
+const [CTRL_D, BACKSPACE, NEWLINE, RETURN, KILL_LINE, KILL_WORD, DELETE] = [4, 8, 10, 13, 21, 23, 127];
 
 /** Converts LF to CRLF, like the ONLCR flag. */
 function toCrlf(bytes: Uint8Array): Uint8Array {
@@ -53,7 +53,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   redraw: (() => void) | undefined;
   private isRaw = false;
   /** Input that is ready to be read. An undefined entry is an EOF typed with ^D. */
-  private ready: (Uint8Array | undefined)[] = [];
+  private inputQueue: (Uint8Array | undefined)[] = [];
   private size = 0;
   /** The characters of the line being typed. */
   private line: string[] = [];
@@ -78,20 +78,20 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   /** Unread input is reprocessed in the new mode, without echo, because a program in raw mode echoes it itself. */
   set raw(raw: boolean) {
     if (raw === this.isRaw) return;
-    const ahead = this.ready;
-    this.ready = [];
+    const unreadInput = this.inputQueue;
+    this.inputQueue = [];
     this.size = 0;
-    if (raw && this.line.length > 0) ahead.push(Buffer.from(this.line.splice(0).join("")));
+    if (raw && this.line.length > 0) unreadInput.push(Buffer.from(this.line.splice(0).join("")));
     this.isRaw = raw;
     const { echo } = this;
     this.echo = false;
-    for (const bytes of ahead) this.receive(bytes ?? Uint8Array.of(END));
+    for (const bytes of unreadInput) this.receive(bytes ?? Uint8Array.of(CTRL_D));
     this.echo = echo;
   }
 
   take(done: (bytes: Uint8Array | undefined) => void): () => void {
-    if (this.ready.length > 0) {
-      const bytes = this.ready.shift();
+    if (this.inputQueue.length > 0) {
+      const bytes = this.inputQueue.shift();
       this.size -= bytes?.length ?? 0;
       this.pump();
       done(bytes);
@@ -102,7 +102,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
 
   untake(bytes: Uint8Array): void {
     if (bytes.length === 0) return;
-    this.ready.unshift(bytes);
+    this.inputQueue.unshift(bytes);
     this.size += bytes.length;
   }
 
@@ -150,12 +150,12 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private deliver(bytes: Uint8Array | undefined): void {
-    const [taker] = this.pendingReads;
-    if (taker) {
-      this.pendingReads.delete(taker);
-      taker(bytes);
+    const [pendingRead] = this.pendingReads;
+    if (pendingRead) {
+      this.pendingReads.delete(pendingRead);
+      pendingRead(bytes);
     } else {
-      this.ready.push(bytes);
+      this.inputQueue.push(bytes);
       this.size += bytes?.length ?? 0;
     }
   }
@@ -168,7 +168,7 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   private handleTypedByte(byte: number): void {
     if (byte in SIGNALS) {
       this.line = [];
-      this.ready = [];
+      this.inputQueue = [];
       this.size = 0;
       this.echoText(`^${String.fromCharCode(byte + 64)}`);
       if (SIGNALS[byte] === "TSTP" && this.stop) this.stop();
@@ -176,16 +176,16 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
     } else if (byte === NEWLINE || byte === RETURN) {
       this.echoText("\n");
       this.submitLine("\n");
-    } else if (byte === END) {
+    } else if (byte === CTRL_D) {
       if (this.line.length > 0) this.submitLine("");
       else this.deliver(undefined);
     } else if (byte === DELETE || byte === BACKSPACE) this.erase(1);
     else if (byte === KILL_LINE) this.erase(this.line.length);
     else if (byte === KILL_WORD) this.erase(/\S*\s*$/.exec(this.line.join(""))?.[0].length ?? 0);
-    else this.add(byte);
+    else this.appendToLine(byte);
   }
 
-  private add(byte: number): void {
+  private appendToLine(byte: number): void {
     this.partialChar.push(byte);
     const text = Buffer.from(this.partialChar).toString();
     if (byte >= 0x80 && text.includes("\ufffd") && this.partialChar.length < 4) return;
@@ -196,8 +196,8 @@ class TerminalLine implements Terminal, ByteSource, ByteSink {
   }
 
   private erase(count: number): void {
-    const gone = this.line.splice(this.line.length - Math.min(count, this.line.length));
-    this.echoText("\b \b".repeat(gone.length));
+    const erased = this.line.splice(this.line.length - Math.min(count, this.line.length));
+    this.echoText("\b \b".repeat(erased.length));
   }
 
   private submitLine(end: string): void {

@@ -26,9 +26,9 @@ export class ProgramTurns {
   next(): Promise<void> | undefined {
     if (this.pause) return this.pause;
     const now = performance.now();
-    const past = now - this.sliceStart;
-    if (past < SLICE_MS) return undefined;
-    this.consecutiveSlices = past < 3 * SLICE_MS ? this.consecutiveSlices + 1 : 0;
+    const elapsed = now - this.sliceStart;
+    if (elapsed < SLICE_MS) return undefined;
+    this.consecutiveSlices = elapsed < 3 * SLICE_MS ? this.consecutiveSlices + 1 : 0;
     this.pause = new Promise((resolve) => {
       const resume = (): void => {
         this.pause = undefined;

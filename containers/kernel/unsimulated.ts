@@ -1,15 +1,16 @@
 /** Reports features of real programs that are not simulated. */
 import type { Process, Program } from "../program.js";
 
-export const unsimulated = (what: string): string => `${what} is not simulated by mockube`;
+export const notSimulatedMessage = (what: string): string => `${what} is not simulated by mockube`;
 
 /** The message for a name that is either unsimulated or a typo, where mockube cannot tell which. */
-export const unsimulatedOrUnknown = (what: string): string => `${unsimulated(what)}, or does not exist`;
+export const unsimulatedOrUnknown = (what: string): string => `${notSimulatedMessage(what)}, or does not exist`;
 
-const REFUSAL = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
+const NOT_SIMULATED_ERROR = /not simulated by mockube(?!, and (?:is |was )?(?:ignored|skipped))/;
 
 /** Whether a message is a "not simulated" error, as opposed to a warning that something was ignored or skipped. */
-export const isRefusal = (text: string): boolean => REFUSAL.test(text) && !text.startsWith("mockube skipped");
+export const isNotSimulatedError = (text: string): boolean =>
+  NOT_SIMULATED_ERROR.test(text) && !text.startsWith("mockube skipped");
 
 /** The exit code of "command not found". */
 export const UNSIMULATED_CODE = 127;
@@ -25,7 +26,7 @@ export function skipSupervised(process: Process): Promise<number> | undefined {
   // Assume that a script that is expected to exit waits for its background jobs, and so needs their results.
   const isAwaited = process.trace?.isBackground === true && !supervisor.options.isServer;
   supervisor.addGap({ kind: "program", name }, supervisor.isCaptured(process) || process.parent === 0 || isAwaited);
-  return process.stderr.write(`${unsimulated(name)}, and was skipped\n`).then(() => 0);
+  return process.stderr.write(`${notSimulatedMessage(name)}, and was skipped\n`).then(() => 0);
 }
 
 const createFailingStub =
@@ -39,7 +40,7 @@ const createFailingStub =
   };
 
 /** A stub for a command that the real image has. */
-export const unsimulatedStub = createFailingStub(unsimulated);
+export const unsimulatedStub = createFailingStub(notSimulatedMessage);
 /** A stub for a command that the real image may have. */
 export const unknownCommandStub = createFailingStub(unsimulatedOrUnknown);
 

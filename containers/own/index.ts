@@ -9,7 +9,7 @@ import { wrapPodProgram, wrapWebProgram } from "./run.js";
 import type { PodProgram, Programs, WebProgram } from "./types.js";
 
 /** Builds the image for a user's program. A web program is idle until its first request, so it starts on demand. */
-function image(name: string, program: PodProgram | WebProgram): Image {
+function buildUserImage(name: string, program: PodProgram | WebProgram): Image {
   const [command = name] = /[^/:]+(?=(?::[^/]*)?$)/.exec(name) ?? [];
   const run = wrapPodProgram(typeof program === "function" ? program : wrapWebProgram(program));
   const main: Program = (process) => {
@@ -30,11 +30,13 @@ function image(name: string, program: PodProgram | WebProgram): Image {
  * Finds the image for a user's program: `docker.io/library/shop:1` matches `library/shop:1`, `shop:1`, `library/shop`
  * and `shop`.
  */
-export function ownImages(programs: Programs): (full: string) => Image | undefined {
-  const images = new Map(Object.entries(programs).map(([name, program]) => [name, image(name, program)]));
-  return (full) => {
-    const tagged = full.replace(/@.*$/, "");
-    const known = [tagged, tagged.replace(/:[^/:]*$/, "")].flatMap(nameSuffixes).find((end) => images.has(end));
-    return known === undefined ? undefined : images.get(known);
+export function createUserImageLookup(programs: Programs): (fullName: string) => Image | undefined {
+  const images = new Map(Object.entries(programs).map(([name, program]) => [name, buildUserImage(name, program)]));
+  return (fullName) => {
+    const tagged = fullName.replace(/@.*$/, "");
+    const matchedName = [tagged, tagged.replace(/:[^/:]*$/, "")]
+      .flatMap(nameSuffixes)
+      .find((suffix) => images.has(suffix));
+    return matchedName === undefined ? undefined : images.get(matchedName);
   };
 }

@@ -5,9 +5,9 @@ import { sendRequest } from "../shell/system/http.js";
 import type { ProgramContext } from "./types.js";
 
 /** For these statuses, `Response` allows no body. */
-const EMPTY = new Set([101, 204, 205, 304]);
+const NULL_BODY_STATUSES = new Set([101, 204, 205, 304]);
 
-export const podOf = (process: Process, signal: AbortSignal): ProgramContext => ({
+export const createProgramContext = (process: Process, signal: AbortSignal): ProgramContext => ({
   process,
   signal,
   connect: async (host, port) => (await dialHost(process, host, port)).stream,
@@ -15,17 +15,17 @@ export const podOf = (process: Process, signal: AbortSignal): ProgramContext => 
     const request = new Request(url, { ...init, ...(init?.body ? { duplex: "half" } : {}) } as RequestInit);
     const target = new URL(request.url);
     const body = new Uint8Array(await process.until(request.arrayBuffer()));
-    const own = [
+    const defaultHeaders = [
       ["Host", target.host],
       ["Connection", "close"],
       ...(body.length > 0 ? [["Content-Length", String(body.length)]] : []),
     ] as const;
-    const headers = [...own, ...request.headers] as readonly (readonly [string, string])[];
+    const headers = [...defaultHeaders, ...request.headers] as readonly (readonly [string, string])[];
     const reply = await sendRequest(process, { method: request.method, url: target, headers, body });
-    const given = reply.headers.map(([name, value]): [string, string] => [name, value]);
-    const content = EMPTY.has(reply.status)
+    const responseHeaders = reply.headers.map(([name, value]): [string, string] => [name, value]);
+    const content = NULL_BODY_STATUSES.has(reply.status)
       ? null
       : (Readable.toWeb(Readable.from(reply.body)) as unknown as ReadableStream);
-    return new Response(content, { status: reply.status, statusText: reply.reason, headers: given });
+    return new Response(content, { status: reply.status, statusText: reply.reason, headers: responseHeaders });
   },
 });

@@ -9,19 +9,19 @@ interface ProcessAccount {
 }
 
 /**
- * Resolves the container's user, groups and home directory from its account files. `own` is the image's default user.
+ * Resolves the container's user, groups and home directory from its account files. `imageUid` is the image's default user.
  * Source: containerd pkg/oci WithUser, WithAdditionalGIDs.
  */
-export function accountOf(
+export function resolveAccount(
   { uid, gid, groups = [] }: Pick<ContainerConfig, "uid" | "gid" | "groups">,
-  own: number,
+  imageUid: number,
   files: ProcessFiles,
 ): ProcessAccount {
-  const number = uid ?? own;
-  const [name = "", , , main = "0", , home = "/"] = usersOf(files).find(({ id }) => id === number)?.fields ?? [];
-  const first = gid ?? Number(main);
-  const further = name === "" ? [] : groupsWith(files, name);
+  const userId = uid ?? imageUid;
+  const [name = "", , , passwdGid = "0", , home = "/"] = usersOf(files).find(({ id }) => id === userId)?.fields ?? [];
+  const primaryGid = gid ?? Number(passwdGid);
+  const memberGroups = name === "" ? [] : groupsWith(files, name);
   // Linux sorts supplementary groups
-  const all = [...new Set([first, ...further, ...groups])].sort((a, b) => a - b);
-  return { user: { uid: number, gid: first, groups: all }, home };
+  const allGroups = [...new Set([primaryGid, ...memberGroups, ...groups])].sort((a, b) => a - b);
+  return { user: { uid: userId, gid: primaryGid, groups: allGroups }, home };
 }

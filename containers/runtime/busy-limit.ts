@@ -12,34 +12,34 @@ const MIN_IDLE_MS = 20;
  * the cluster to become idle.
  */
 export function limitBusyTime(work: KernelWork): KernelWork {
-  let since = 0;
+  let busySince = 0;
   let idleSince = Number.NEGATIVE_INFINITY;
-  let isAwaited = false;
+  let isReportedBusy = false;
   /** One timer serves many busy periods, because programs block and resume very often. */
   let timer: NodeJS.Timeout | undefined;
   const endBusyPeriod = (): void => {
-    if (!isAwaited) return;
-    isAwaited = false;
+    if (!isReportedBusy) return;
+    isReportedBusy = false;
     work.end();
   };
-  const startTimer = (left: number): void => {
+  const startTimer = (remainingMs: number): void => {
     timer = setTimeout(() => {
       timer = undefined;
-      const more = since + MAX_BUSY_MS - performance.now();
-      if (isAwaited && more > 0) startTimer(more);
+      const extraMs = busySince + MAX_BUSY_MS - performance.now();
+      if (isReportedBusy && extraMs > 0) startTimer(extraMs);
       else endBusyPeriod();
-    }, left);
+    }, remainingMs);
     timer.unref();
   };
   return {
     begin() {
       const now = performance.now();
-      if (now - idleSince > MIN_IDLE_MS) since = now;
-      const left = since + MAX_BUSY_MS - now;
-      if (left <= 0) return;
-      isAwaited = true;
+      if (now - idleSince > MIN_IDLE_MS) busySince = now;
+      const remainingMs = busySince + MAX_BUSY_MS - now;
+      if (remainingMs <= 0) return;
+      isReportedBusy = true;
       work.begin();
-      if (!timer) startTimer(left);
+      if (!timer) startTimer(remainingMs);
     },
     end() {
       idleSince = performance.now();

@@ -16,26 +16,26 @@ export class ContainerInput {
 
   /** Forwards a client's stream, and calls `onEnd` at EOF. Returns a function that detaches the client. */
   attach(stream: Readable, onEnd: () => void): () => void {
-    const take = (bytes: Uint8Array): void => {
+    const onData = (bytes: Uint8Array): void => {
       stream.pause();
       this.writer.sink?.put(bytes, (isRead) => {
         if (isRead) stream.resume();
       });
     };
-    const end = (): void => {
-      leave();
+    const onStreamEnd = (): void => {
+      detach();
       onEnd();
     };
-    const leave = (): void => {
-      stream.off("data", take);
-      stream.off("end", end);
-      stream.off("close", end);
+    const detach = (): void => {
+      stream.off("data", onData);
+      stream.off("end", onStreamEnd);
+      stream.off("close", onStreamEnd);
       if (this.isOnce) this.close();
     };
-    stream.on("data", take);
-    stream.on("end", end);
-    stream.on("close", end);
-    return leave;
+    stream.on("data", onData);
+    stream.on("end", onStreamEnd);
+    stream.on("close", onStreamEnd);
+    return detach;
   }
 
   close(): void {

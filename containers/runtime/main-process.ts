@@ -4,8 +4,8 @@ import { SystemError } from "../errors.js";
 import { type Image, resolveCommand } from "../images/image.js";
 import { answerOtherPorts, createPlaceholder, simulated } from "../images/simulated.js";
 import { finish } from "../images/write.js";
-import { findFile } from "../kernel/find.js";
-import type { Boot, Kernel } from "../kernel/kernel.js";
+import { findExecutable } from "../kernel/find.js";
+import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { Signal } from "../kernel/signals.js";
 import type { Task } from "../kernel/task.js";
 import type { Program } from "../program.js";
@@ -32,7 +32,7 @@ export class MainProcess {
     private readonly kernel: Kernel,
     private readonly config: ContainerConfig,
     private readonly image: Image,
-    private readonly boot: Boot,
+    private readonly boot: RootProcessState,
     readonly isStrict: boolean,
   ) {
     this.args = resolveCommand(image, config.command, config.args);
@@ -44,8 +44,8 @@ export class MainProcess {
       // the user's program replaces any program that the image lacks
       stopsAtProgram: isStrict || image.main !== undefined,
       isStrict,
-      onGap: (gap) => this.report(gap),
-      onAbandon: () => this.replace(),
+      onGap: (gap) => this.reportGap(gap),
+      onAbandon: () => this.replaceAbandonedCommand(),
       isUnknown: (code) => this.isUnknown(code),
     });
     const program =
@@ -64,11 +64,11 @@ export class MainProcess {
   /** Signals the main process. Supervision ends first, so that a stopping container cannot turn into a placeholder. */
   signal(signal: Signal): void {
     this.supervisor.release();
-    this.task.signal(this.translate(signal));
+    this.task.signal(this.mapStopSignal(signal));
   }
 
   /** Maps TERM to the image's STOPSIGNAL for the image's own program. */
-  translate(signal: Signal): Signal {
+  mapStopSignal(signal: Signal): Signal {
     return signal === "TERM" && !this.isPlaceholder ? (this.image.stopSignal ?? signal) : signal;
   }
 
@@ -78,7 +78,7 @@ export class MainProcess {
     const { files, env } = this.boot;
     const [name = ""] = args;
     try {
-      findFile(files, env, args);
+      findExecutable(files, env, args);
       return undefined;
     } catch (error) {
       if (!(error instanceof SystemError)) throw error;
@@ -92,7 +92,7 @@ export class MainProcess {
     }
   }
 
-  private report({ kind, name }: Gap): void {
+  private reportGap({ kind, name }: Gap): void {
     if (this.image.main && kind !== "result") return;
     // If the missing program is the container's command itself, `replaceAbandonedCommand` reports it.
     if (kind !== "program" || name !== this.args[0]) this.config.skipped?.(name);
@@ -103,24 +103,25 @@ export class MainProcess {
   private isUnknown(code: number): boolean {
     const { supervisor, config } = this;
     // The skipped program may be a server, in which case the real container would not have exited.
-    if (supervisor.has("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
-    if (code === 0) return config.isRoutine === true && supervisor.has("content");
+    if (supervisor.hasGap("program") && !config.mustEnd) return code === 0 || !supervisor.hasCertainError;
+    if (code === 0) return config.isRoutine === true && supervisor.hasGap("content");
     // Let an interactive container fail, because the attached user sees the error, as under `kubectl exec`.
     return supervisor.isFailureUncertain && (!config.stdin || config.mustEnd === true || config.isRoutine === true);
   }
 
-  private replace(): void {
+  private replaceAbandonedCommand(): void {
     const { kernel, supervisor, config, image, args, isStrict } = this;
     this.closePorts?.();
     this.isPlaceholder = true;
-    const isClient = !config.isRoutine && !supervisor.has("program") && !supervisor.has("content");
+    const isClient = !config.isRoutine && !supervisor.hasGap("program") && !supervisor.hasGap("content");
     const isEntrypoint = args[0] === image.entrypoint?.[0] && image.isUnknown === true;
-    const own = supervisor.has("program") || supervisor.has("content") ? image.main : undefined;
-    const program = own ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
-    this.task = kernel.replaceFirst({ args, program }, this.boot);
+    const userProgram = supervisor.hasGap("program") || supervisor.hasGap("content") ? image.main : undefined;
+    const program =
+      userProgram ?? createPlaceholder({ isStrict, ends: config.mustEnd || isClient, hasNote: !isEntrypoint });
+    this.task = kernel.replaceMainProcess({ args, program }, this.boot);
     kernel.endSupervised(supervisor);
-    if (own) supervisor.handOver();
+    if (userProgram) supervisor.handOver();
     else config.skipped?.(undefined);
-    if (!own && !isStrict) config.abandoned?.();
+    if (!userProgram && !isStrict) config.abandoned?.();
   }
 }

@@ -17,13 +17,13 @@ export class ContainerOutput implements ByteSink {
   private readonly readers = new Set<Writable>();
   private replay: Buffer | undefined;
 
-  /** With `isAwaited`, early output is kept for a client that is expected to attach. */
+  /** With `expectsClient`, early output is kept for a client that is expected to attach. */
   constructor(
     private readonly log: ByteSink,
     private readonly time: Time,
-    isAwaited: boolean,
+    expectsClient: boolean,
   ) {
-    if (isAwaited) this.replay = Buffer.alloc(0);
+    if (expectsClient) this.replay = Buffer.alloc(0);
   }
 
   /**
@@ -48,11 +48,11 @@ export class ContainerOutput implements ByteSink {
       this.replay =
         this.replay.length + bytes.length > MAX_REPLAY_BYTES ? undefined : Buffer.concat([this.replay, bytes]);
     const readers = [...this.readers];
-    let left = 1 + readers.length;
-    const next = (): void => {
-      if (--left === 0) done(true);
+    let pendingWrites = 1 + readers.length;
+    const onWritten = (): void => {
+      if (--pendingWrites === 0) done(true);
     };
-    const stops = [this.log.put(bytes, next), ...readers.map((reader) => this.writeTo(reader, bytes, next))];
+    const stops = [this.log.put(bytes, onWritten), ...readers.map((reader) => this.writeTo(reader, bytes, onWritten))];
     return () => {
       for (const stop of stops) stop();
     };
@@ -60,15 +60,15 @@ export class ContainerOutput implements ByteSink {
 
   private writeTo(reader: Writable, bytes: Uint8Array, done: () => void): () => void {
     let timer: unknown;
-    let isOver = false;
+    let isWritten = false;
     const stop = sinkOf(reader).put(bytes, (isRead) => {
-      isOver = true;
+      isWritten = true;
       this.time.clearTimeout(timer);
       if (!isRead) this.readers.delete(reader);
       done();
     });
     // Disconnect a slow client. Destroying its stream also completes the pending write.
-    if (!isOver) timer = this.time.setTimeout(() => reader.destroy(), SLOW_READER_TIMEOUT_MS, "periodic");
+    if (!isWritten) timer = this.time.setTimeout(() => reader.destroy(), SLOW_READER_TIMEOUT_MS, "periodic");
     return () => {
       this.time.clearTimeout(timer);
       stop();

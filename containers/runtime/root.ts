@@ -4,9 +4,9 @@ import { cgroupVolume } from "../files/cgroup.js";
 import { devVolume } from "../files/dev.js";
 import type { Disks } from "../files/disk.js";
 import type { ProcessFiles } from "../files/files.js";
-import { executable, type FolderEntry, file, folder, merged, nested } from "../files/layer.js";
+import { executable, type FolderEntry, file, folder, mergeFolders, nested } from "../files/layer.js";
 import { memoryVolume } from "../files/memory.js";
-import { mountsOf } from "../files/mounts.js";
+import { createMounts } from "../files/mounts.js";
 import { type ContainerVolume, DISK, type FolderNode } from "../files/node.js";
 import { procVolume, sysVolume } from "../files/proc.js";
 import type { FileQuota } from "../files/quota.js";
@@ -37,7 +37,9 @@ function terminationLogVolume(now: () => number): ContainerVolume {
 
 /** Adds `nvidia-smi` to the image of a container that has GPUs. */
 const withGpuTools = ({ gpus }: ContainerConfig, layer: FolderEntry): FolderEntry =>
-  gpus?.length ? merged(layer, nested("usr/bin", folder({ "nvidia-smi": executable(createNvidiaSmi(gpus)) }))) : layer;
+  gpus?.length
+    ? mergeFolders(layer, nested("usr/bin", folder({ "nvidia-smi": executable(createNvidiaSmi(gpus)) })))
+    : layer;
 
 export interface ContainerStorage {
   readonly disks: Disks;
@@ -46,7 +48,7 @@ export interface ContainerStorage {
 }
 
 /** Builds the container's file system, as seen by root. Throws like `createMounts`. */
-export function rootOf(
+export function createRootFileSystem(
   config: ContainerConfig,
   layerOf: (image: string) => FolderEntry,
   kernel: Kernel,
@@ -63,9 +65,9 @@ export function rootOf(
   });
   kernel.root = root.root as FolderNode;
   const { isPrivileged, isFiltered, isBound, limits, startedAt } = config;
-  const rights = { isPrivileged, isFiltered, isBound };
-  const facts = {
-    ...rights,
+  const security = { isPrivileged, isFiltered, isBound };
+  const procContext = {
+    ...security,
     machine: kernel,
     now,
     startedAt,
@@ -75,14 +77,14 @@ export function rootOf(
   };
   const system = [
     { path: "/dev", volume: devVolume(now, quota) },
-    { path: "/proc", volume: procVolume(facts) },
-    { path: "/sys", volume: sysVolume(facts), readOnly: true },
-    { path: "/sys/fs/cgroup", volume: cgroupVolume(facts), readOnly: true },
+    { path: "/proc", volume: procVolume(procContext) },
+    { path: "/sys", volume: sysVolume(procContext), readOnly: true },
+    { path: "/sys/fs/cgroup", volume: cgroupVolume(procContext), readOnly: true },
     ...(config.terminationMessagePath
       ? [{ path: config.terminationMessagePath, volume: terminationLogVolume(now) }]
       : []),
   ];
-  const mounts = mountsOf(config.mounts, { root, disks, now, system, layerOf });
+  const mounts = createMounts(config.mounts, { root, disks, now, system, layerOf });
   const tree: FileTree = new FileTree(root, mounts, config.isRootReadOnly);
   return { root: new FileTreeView(tree, ROOT), writableRoot: new FileTreeView(new FileTree(root, mounts), ROOT) };
 }

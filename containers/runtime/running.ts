@@ -9,7 +9,7 @@ import type {
 } from "../container.js";
 import { SystemError } from "../errors.js";
 import type { ProcessFiles } from "../files/files.js";
-import type { Boot, Kernel } from "../kernel/kernel.js";
+import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { OpenTerminal } from "../kernel/terminal.js";
 import type { ContainerInput } from "./input.js";
 import type { MainProcess } from "./main-process.js";
@@ -17,12 +17,12 @@ import type { ContainerOutput } from "./output.js";
 import { commandStdio, setForeground } from "./stdio.js";
 import { startSupervised } from "./supervised-exec.js";
 
-const KILLED = 137;
+const SIGKILL_EXIT_CODE = 137;
 
 interface ContainerParts {
   readonly kernel: Kernel;
   readonly main: MainProcess;
-  readonly boot: Boot;
+  readonly boot: RootProcessState;
   /** The container's file system, as seen by root. */
   readonly root: ProcessFiles;
   hasWritten(): boolean;
@@ -53,7 +53,7 @@ export class KernelContainer implements RunningContainer {
   }
 
   get hasSkippedProgram(): boolean {
-    return this.parts.main.supervisor.has("program");
+    return this.parts.main.supervisor.hasGap("program");
   }
 
   get hasWritten(): boolean {
@@ -65,7 +65,7 @@ export class KernelContainer implements RunningContainer {
   }
 
   handlesSignal(signal: Signal): boolean {
-    return this.parts.kernel.handlesSignal(this.parts.main.translate(signal));
+    return this.parts.kernel.handlesSignal(this.parts.main.mapStopSignal(signal));
   }
 
   signal(signal: Signal): void {
@@ -79,23 +79,25 @@ export class KernelContainer implements RunningContainer {
   exec(args: readonly string[], streams: ProcessStreams, size?: WindowSize, skipped?: OnSkipped): ContainerCommand {
     const { kernel, boot, main } = this.parts;
     if (this.hasExited) throw new SystemError("ESRCH");
-    const wiring = commandStdio(kernel, streams, size);
+    const stdio = commandStdio(kernel, streams, size);
     const env = size ? new Map([["TERM", "xterm"], ...boot.env]) : boot.env;
-    const own = { env, files: boot.files, descriptors: wiring.descriptors };
-    const task = skipped ? startSupervised(kernel, main, args, own, skipped) : kernel.start({ args }, own);
-    setForeground(wiring, task.pid);
+    const initialState = { env, files: boot.files, descriptors: stdio.descriptors };
+    const task = skipped
+      ? startSupervised(kernel, main, args, initialState, skipped)
+      : kernel.start({ args }, initialState);
+    setForeground(stdio, task.pid);
     return {
       exited: task.exited,
-      resize: (next) => wiring.terminal?.resize(next),
+      resize: (next) => stdio.terminal?.resize(next),
       end() {
         // without a terminal, the command's input ends and its output is dropped: it gets no signal. Source:
         // containerd, execInContainer
-        if (!wiring.terminal) return;
-        wiring.terminal.hangUp();
+        if (!stdio.terminal) return;
+        stdio.terminal.hangUp();
         kernel.signal(-task.pid, "HUP");
       },
       kill() {
-        task.trace?.supervisor.finish(KILLED);
+        task.trace?.supervisor.finish(SIGKILL_EXIT_CODE);
         kernel.signal(-task.pid, "KILL");
       },
     };

@@ -1,8 +1,15 @@
 /** Connects a process's standard streams to a client or terminal. */
 import type { ProcessStreams, WindowSize } from "../container.js";
-import { type ByteSink, type ByteSource, type Descriptor, NULL, reading, writing } from "../kernel/descriptor.js";
+import {
+  type ByteSink,
+  type ByteSource,
+  type Descriptor,
+  NULL,
+  readableDescriptor,
+  writing,
+} from "../kernel/descriptor.js";
 import type { Kernel } from "../kernel/kernel.js";
-import { sinkOf, sourceOf } from "../kernel/node-streams.js";
+import { sinkOf, toByteSource } from "../kernel/node-streams.js";
 import { createTerminal, type OpenTerminal } from "../kernel/terminal.js";
 
 interface Stdio {
@@ -14,7 +21,7 @@ interface Stdio {
 const IDLE_INPUT: ByteSource = { take: () => () => {}, untake: () => {} };
 const NULL_SINK = NULL.sink as ByteSink;
 
-export const joined = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Stdio => ({
+export const createStdio = (stdin: Descriptor, stdout: Descriptor, stderr: Descriptor): Stdio => ({
   descriptors: new Map([stdin, stdout, stderr].entries()),
 });
 
@@ -26,7 +33,7 @@ export function terminalStdio(
   output: ByteSink = NULL_SINK,
 ): Stdio {
   const terminal = createTerminal({ input, output, size, signal: (group, name) => void kernel.signal(-group, name) });
-  return { ...joined(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
+  return { ...createStdio(terminal.descriptor, terminal.descriptor, terminal.descriptor), terminal };
 }
 
 /** The streams of a command that a client runs in a container. */
@@ -35,9 +42,13 @@ export function commandStdio(
   { stdin, stdout, stderr }: ProcessStreams,
   size: WindowSize | undefined,
 ): Stdio {
-  const [source, sink] = [stdin && sourceOf(stdin), stdout && sinkOf(stdout)];
+  const [source, sink] = [stdin && toByteSource(stdin), stdout && sinkOf(stdout)];
   if (size) return terminalStdio(kernel, size, source, sink);
-  return joined(source ? reading(source) : NULL, sink ? writing(sink) : NULL, stderr ? writing(sinkOf(stderr)) : NULL);
+  return createStdio(
+    source ? readableDescriptor(source) : NULL,
+    sink ? writing(sink) : NULL,
+    stderr ? writing(sinkOf(stderr)) : NULL,
+  );
 }
 
 /** Sends the terminal's signals to this process and its group. */

@@ -1,7 +1,7 @@
 import type { OnSkipped } from "../container.js";
 import { SystemError } from "../errors.js";
-import { findFile } from "../kernel/find.js";
-import type { Boot, Kernel } from "../kernel/kernel.js";
+import { findExecutable } from "../kernel/find.js";
+import type { Kernel, RootProcessState } from "../kernel/kernel.js";
 import type { Task } from "../kernel/task.js";
 import { unknownCommandStub } from "../kernel/unsimulated.js";
 import { Supervisor } from "../supervision/supervisor.js";
@@ -12,7 +12,7 @@ export function startSupervised(
   kernel: Kernel,
   main: MainProcess,
   args: readonly string[],
-  boot: Boot,
+  boot: RootProcessState,
   skipped: OnSkipped,
 ): Task {
   const skip = (name?: string): boolean => {
@@ -33,10 +33,10 @@ export function startSupervised(
   });
   const supervised = { ...boot, skip, supervisor };
   try {
-    findFile(boot.files, boot.env, args);
+    findExecutable(boot.files, boot.env, args);
   } catch (error) {
     const isMissing = error instanceof SystemError && error.code === "ENOENT";
-    if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.has("program")))
+    if (!isMissing || !knowledge.mayHaveProgram(boot.files, boot.env, args[0] ?? "", supervisor.hasGap("program")))
       throw error;
     return kernel.start({ args, program: unknownCommandStub }, supervised);
   }

@@ -4,7 +4,7 @@ import { memoryVolume } from "../files/memory.js";
 import { FileTree } from "../files/tree.js";
 import { FileTreeView } from "../files/view.js";
 import type { Image } from "../images/image.js";
-import { accountOf } from "./account.js";
+import { resolveAccount } from "./account.js";
 
 const ROOT = { uid: 0, gid: 0, groups: [] };
 
@@ -14,14 +14,14 @@ function checkWriteAccess(
 ): boolean {
   const tree = new FileTree(memoryVolume({ layer, size: 0, now: () => 0 }));
   const root = new FileTreeView(tree, ROOT);
-  const real = (path: string): string => (root.kind(path) ? root.real(path) : path);
-  const files = new FileTreeView(tree, accountOf(uid === undefined ? {} : { uid }, imageUid, root).user);
-  const free = new Set(open.map(real));
-  return writes.every((path) => free.has(real(path)) || (!isRootReadOnly && files.may(path, "write")));
+  const resolveLinks = (path: string): string => (root.kind(path) ? root.real(path) : path);
+  const files = new FileTreeView(tree, resolveAccount(uid === undefined ? {} : { uid }, imageUid, root).user);
+  const writablePaths = new Set(open.map(resolveLinks));
+  return writes.every((path) => writablePaths.has(resolveLinks(path)) || (!isRootReadOnly && files.may(path, "write")));
 }
 
 /** Caches the last result for each image, as the pods of one workload have the same settings. */
-const last = new WeakMap<Image, { readonly key: string; readonly may: boolean }>();
+const lastResults = new WeakMap<Image, { readonly key: string; readonly canWrite: boolean }>();
 
 /**
  * Predicts whether the server can write the paths it needs. Returns false if only starting the server can tell, as when
@@ -29,9 +29,9 @@ const last = new WeakMap<Image, { readonly key: string; readonly may: boolean }>
  */
 export function mayWrite(image: Image, restriction: WriteRestriction): boolean {
   const key = `${restriction.uid} ${restriction.isRootReadOnly} ${restriction.open.join(" ")}`;
-  const known = last.get(image);
-  if (known?.key === key) return known.may;
-  const may = checkWriteAccess(image, restriction);
-  last.set(image, { key, may });
-  return may;
+  const cached = lastResults.get(image);
+  if (cached?.key === key) return cached.canWrite;
+  const canWrite = checkWriteAccess(image, restriction);
+  lastResults.set(image, { key, canWrite });
+  return canWrite;
 }

@@ -1,5 +1,5 @@
 /** Parses command lines as getopt does. */
-import { unsimulated, unsimulatedOrUnknown } from "../kernel/unsimulated.js";
+import { notSimulatedMessage, unsimulatedOrUnknown } from "../kernel/unsimulated.js";
 import { memoize } from "./memoize.js";
 
 /** Ends a command. Its message is printed after the command's name. */
@@ -11,7 +11,7 @@ export class UsageError extends CommandError {}
 /** Thrown for `--help`, with the options that the simulated command supports. */
 export class HelpWanted extends UsageError {
   constructor(readonly lines: readonly string[]) {
-    super(unsimulated("option --help"));
+    super(notSimulatedMessage("option --help"));
   }
 }
 

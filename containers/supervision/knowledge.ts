@@ -4,7 +4,7 @@ import type { ContainerConfig, Mount } from "../container.js";
 import type { ProcessFiles } from "../files/files.js";
 import type { FileAccess } from "../files/observer.js";
 import type { Image } from "../images/image.js";
-import { INCOMPLETE, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
+import { INCOMPLETE_MARKER, mayExist, PACKAGE_FOLDER, PATH } from "../kernel/find.js";
 
 /** Images ship nothing directly in these folders. */
 const RUNTIME_FILE = /^\/(?:tmp|run|var\/run|var\/tmp)(?:\/[^/]+)?$/;
@@ -17,7 +17,7 @@ const ENTRYPOINT_FILE = /^\/(?:docker-)?entrypoint\.(?:sh$|d\/)/;
 const KERNEL_FILE = /^\/(?:sys|proc)\/\D/;
 /** Programs of built-in images that can install any other program. */
 const INSTALLER = /^(?:cpan|dnf|dpkg|microdnf|python3?|rpm|yum)$/;
-const MAX_CHANGED = 1000;
+const MAX_CHANGED_PATHS = 1000;
 
 /**
  * Whether a name is on the public internet. Top-level domains such as `dev` and `app` are excluded, because they are
@@ -35,7 +35,7 @@ export class ContainerKnowledge {
    */
   hasInstalledPackages = false;
   private hasSkippedInstaller = false;
-  private readonly changed = new Set<string>();
+  private readonly changedPaths = new Set<string>();
 
   constructor(
     private readonly image: Image,
@@ -53,7 +53,7 @@ export class ContainerKnowledge {
 
   /** Records that the container wrote or removed a file, so the image's version no longer matters. */
   noteChange(path: string): void {
-    if (this.changed.size < MAX_CHANGED) this.changed.add(path);
+    if (this.changedPaths.size < MAX_CHANGED_PATHS) this.changedPaths.add(path);
   }
 
   noteSkippedProgram(name: string): void {
@@ -73,20 +73,20 @@ export class ContainerKnowledge {
 
   /** Whether the command is a file in a foreign volume (see `isForeign`), and so may be incomplete. */
   isForeignProgram(files: ProcessFiles, name: string): boolean {
-    return name.includes("/") && this.isForeign({ mount: this.mountOf(posix.resolve(files.folder, name)) });
+    return name.includes("/") && this.isForeign({ mount: this.findMount(posix.resolve(files.folder, name)) });
   }
 
   mayHaveFile(files: ProcessFiles, access: FileAccess): boolean {
     const { path, isInImage } = access;
-    if (this.hasOwnProgram || this.changed.has(path)) return false;
+    if (this.hasOwnProgram || this.changedPaths.has(path)) return false;
     if (!isInImage) return access.mount ? this.isForeign(access) : KERNEL_FILE.test(path);
     if (this.isUnknownImage) return !RUNTIME_FILE.test(path);
-    return this.isUndescribed(path) || (PACKAGE_FILE.test(path) && files.kind(INCOMPLETE) !== undefined);
+    return this.isOmittedFromImage(path) || (PACKAGE_FILE.test(path) && files.kind(INCOMPLETE_MARKER) !== undefined);
   }
 
   /** Whether the file comes from the generic file system that stands in for an unknown image. */
   isSubstitute({ path, isInImage }: FileAccess): boolean {
-    return isInImage && this.isUnknownImage && !this.changed.has(path) && !RUNTIME_FILE.test(path);
+    return isInImage && this.isUnknownImage && !this.changedPaths.has(path) && !RUNTIME_FILE.test(path);
   }
 
   /**
@@ -102,14 +102,14 @@ export class ContainerKnowledge {
       mayExist(files, name) ||
       this.mayHaveInstalled(files, name) ||
       !(isComplete || hasUnsimulated || layer.entries.usr);
-    if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.mountOf(folder)));
+    if (!name.includes("/")) return isInImage || folders.some((folder) => this.mayHoldPrograms(this.findMount(folder)));
     // The file exists, so it must be a script whose interpreter is missing.
     if (files.kind(name)) return isInImage;
-    const mount = this.mountOf(posix.resolve(files.folder, name));
+    const mount = this.findMount(posix.resolve(files.folder, name));
     if (mount) return mount.source.kind !== "files" && (hasSkipped || this.mayHoldPrograms(mount));
     // The real image may install a program that mockube has on the PATH in a different folder.
     const isElsewhere = !isComplete && folders.some((folder) => files.kind(`${folder}/${posix.basename(name)}`));
-    return hasSkipped || isInImage || isElsewhere || this.isUndescribed(name);
+    return hasSkipped || isInImage || isElsewhere || this.isOmittedFromImage(name);
   }
 
   private mayHaveInstalled(files: ProcessFiles, name: string): boolean {
@@ -117,7 +117,7 @@ export class ContainerKnowledge {
     return this.hasSkippedInstaller || (this.hasInstalledPackages && !files.kind(`${PACKAGE_FOLDER}/${name}`));
   }
 
-  private isUndescribed(path: string): boolean {
+  private isOmittedFromImage(path: string): boolean {
     const { isComplete, entrypoint } = this.image;
     return !isComplete && (LIBRARY_FILE.test(path) || (entrypoint !== undefined && ENTRYPOINT_FILE.test(path)));
   }
@@ -129,7 +129,7 @@ export class ContainerKnowledge {
   }
 
   /** The innermost mount that covers an absolute path. */
-  private mountOf(path: string): Mount | undefined {
+  private findMount(path: string): Mount | undefined {
     return this.config.mounts
       .filter((mount) => `${path}/`.startsWith(posix.join("/", mount.path, "/")))
       .sort((a, b) => b.path.length - a.path.length)[0];

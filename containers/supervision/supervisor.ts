@@ -51,30 +51,30 @@ export class Supervisor {
   /** A script has evaluated a condition after a gap. */
   hasBranched = false;
   hasBackgroundJobs = false;
-  private readonly kinds = new Set<Gap["kind"]>();
-  private latent: Gap | undefined;
+  private readonly gapKinds = new Set<Gap["kind"]>();
+  private latentGap: Gap | undefined;
   /** A script has captured the output of a program that could not find a file, so any later argument may be wrong. */
   private hasUnknownData = false;
   /** Why the latest command failed, if it would also have failed on a real node. */
-  private cause: "error" | "exit" | undefined;
+  private certainFailureCause: "error" | "exit" | undefined;
 
   constructor(readonly options: SupervisorOptions) {}
 
-  has(kind: Gap["kind"]): boolean {
-    return this.kinds.has(kind) || (kind === "program" && this.options.main?.has(kind) === true);
+  hasGap(kind: Gap["kind"]): boolean {
+    return this.gapKinds.has(kind) || (kind === "program" && this.options.main?.hasGap(kind) === true);
   }
 
   /** Whether anything in the container may differ from the real one. */
   get hasUnknownState(): boolean {
-    return this.has("program") || this.hasUnknownData;
+    return this.hasGap("program") || this.hasUnknownData;
   }
 
   get isFailureUncertain(): boolean {
-    return (this.kinds.size > 0 || this.has("program")) && this.cause === undefined;
+    return (this.gapKinds.size > 0 || this.hasGap("program")) && this.certainFailureCause === undefined;
   }
 
   get hasCertainError(): boolean {
-    return this.cause === "error";
+    return this.certainFailureCause === "error";
   }
 
   /** Whether the process writes to a pipe or a file, where something else can read it. */
@@ -87,12 +87,12 @@ export class Supervisor {
   addGap(gap: Gap, isNeeded = false): void {
     if (!this.isActive || (this.options.isStrict && gap.kind !== "program")) return;
     this.counts.gaps++;
-    this.kinds.add(gap.kind);
+    this.gapKinds.add(gap.kind);
     if (gap.isLatent) {
-      this.latent = gap;
+      this.latentGap = gap;
       return;
     }
-    this.cause = undefined;
+    this.certainFailureCause = undefined;
     this.options.onGap(gap);
     if (gap.kind === "content") this.hasUnknownData ||= isNeeded;
     if (gap.kind !== "program") return;
@@ -102,33 +102,33 @@ export class Supervisor {
   }
 
   /** Records a failure that would also occur on a real node, regardless of earlier gaps. */
-  failCertainly(): void {
+  recordCertainFailure(): void {
     if (this.hasUnknownData) return;
     this.counts.certainFailures++;
-    this.cause = "error";
+    this.certainFailureCause = "error";
   }
 
   /** Records a deliberate failure, such as `exit 1`. It is certain unless the script has branched after a gap. */
-  failExplicitly(): void {
-    if (!this.hasBranched) this.cause ??= "exit";
+  recordExplicitFailure(): void {
+    if (!this.hasBranched) this.certainFailureCause ??= "exit";
   }
 
   /** Records that a script has evaluated a condition. */
-  branch(): void {
-    if (this.kinds.size === 0 && !this.has("program")) return;
+  recordBranch(): void {
+    if (this.gapKinds.size === 0 && !this.hasGap("program")) return;
     this.hasBranched = true;
-    if (this.cause === "exit") this.cause = undefined;
+    if (this.certainFailureCause === "exit") this.certainFailureCause = undefined;
   }
 
   /** Forgets the cause of the last failure, because the script has continued past it. */
-  proceed(): void {
-    this.cause = undefined;
+  clearFailure(): void {
+    this.certainFailureCause = undefined;
   }
 
   /** Called when a built-in server has started, which shows that earlier missing files and results did not matter. */
   serverStarted(): void {
-    this.kinds.delete("content");
-    this.kinds.delete("result");
+    this.gapKinds.delete("content");
+    this.gapKinds.delete("result");
   }
 
   /** Called when the command's main process exits or times out. */
@@ -141,14 +141,14 @@ export class Supervisor {
   abandon(): void {
     if (!this.isActive) return;
     this.release();
-    if (this.latent) this.options.onGap(this.latent);
+    if (this.latentGap) this.options.onGap(this.latentGap);
     this.options.onAbandon();
   }
 
   /** Ends supervision when the user's program takes over, because its results are real. */
   handOver(): void {
     this.release();
-    this.kinds.clear();
+    this.gapKinds.clear();
     this.options.knowledge.hasOwnProgram = true;
   }
 

@@ -5,7 +5,7 @@
 import type { Duplex } from "node:stream";
 import { type FileAccess, type FileObserver, unobserved } from "../files/observer.js";
 import { type Connected, isLoopback } from "../kernel/network.js";
-import { isRefusal } from "../kernel/unsimulated.js";
+import { isNotSimulatedError } from "../kernel/unsimulated.js";
 import type { Process } from "../program.js";
 import { isInternetHost } from "./knowledge.js";
 import type { Gap, Supervisor } from "./supervisor.js";
@@ -17,11 +17,11 @@ export class ProcessTrace implements FileObserver {
   /** A shell has started the process with `&`. */
   isBackground = false;
   private hasBackgroundAncestor = false;
-  private misses: FileAccess[] = [];
+  private missingFiles: FileAccess[] = [];
   /** An account or variable that the real image may define. */
-  private definition: string | undefined;
+  private missingDefinition: string | undefined;
   /** Data that the process has read and that may differ on a real node, such as a placeholder's response. */
-  private response: Gap | undefined;
+  private uncertainInput: Gap | undefined;
   private hasWritten = false;
   private hasCertainError = false;
 
@@ -57,16 +57,16 @@ export class ProcessTrace implements FileObserver {
 
   private abandonIfWriterSkipped(path: string): void {
     const { supervisor } = this;
-    if (supervisor.options.isServer || supervisor.options.isStrict || !supervisor.has("program")) return;
+    if (supervisor.options.isServer || supervisor.options.isStrict || !supervisor.hasGap("program")) return;
     supervisor.addGap({ kind: "result", name: path });
     supervisor.abandon();
   }
 
-  missed(access: FileAccess): void {
-    if (this.misses.push(access) > MAX_MISSES) this.misses.shift();
+  onFileMissing(access: FileAccess): void {
+    if (this.missingFiles.push(access) > MAX_MISSES) this.missingFiles.shift();
   }
 
-  opened(access: FileAccess, isWrite: boolean): void {
+  onFileOpened(access: FileAccess, isWrite: boolean): void {
     const { knowledge } = this;
     const { path } = access;
     if (isWrite) {
@@ -74,32 +74,32 @@ export class ProcessTrace implements FileObserver {
       if (access.isInImage) knowledge.noteChange(path);
     } else if (knowledge.isForeign(access)) this.supervisor.addGap({ kind: "result", name: path, isLatent: true });
     else if (!knowledge.isSubstitute(access)) return;
-    else if (ACCOUNT_FILES.includes(path)) this.definition ??= path;
-    else this.response ??= { kind: "result", name: path };
+    else if (ACCOUNT_FILES.includes(path)) this.missingDefinition ??= path;
+    else this.uncertainInput ??= { kind: "result", name: path };
   }
 
   installedPackages(): void {
     this.knowledge.hasInstalledPackages = true;
   }
 
-  readUser(): void {
-    if (this.knowledge.isUnknownUser) this.response = { kind: "result", name: "the image's user" };
+  onUserRead(): void {
+    if (this.knowledge.isUnknownUser) this.uncertainInput = { kind: "result", name: "the image's user" };
   }
 
-  removed(path: string): void {
+  onFileRemoved(path: string): void {
     this.knowledge.noteChange(path);
   }
 
-  refusedWrite(): void {
+  onReadOnlyWrite(): void {
     // The error is not certain if a variable was missing, because the path may have been built from it.
-    if (this.definition === undefined) this.hasCertainError = true;
+    if (this.missingDefinition === undefined) this.hasCertainError = true;
   }
 
   mayHaveProgram(name: string): boolean {
     const { supervisor, process } = this;
-    if (this.knowledge.mayHaveProgram(process.files, process.env, name, supervisor.has("program"))) return true;
+    if (this.knowledge.mayHaveProgram(process.files, process.env, name, supervisor.hasGap("program"))) return true;
     // The program is certainly missing, unless an unsimulated download could have installed it.
-    if (!supervisor.has("result")) supervisor.failCertainly();
+    if (!supervisor.hasGap("result")) supervisor.recordCertainFailure();
     return false;
   }
 
@@ -108,59 +108,63 @@ export class ProcessTrace implements FileObserver {
   }
 
   missedVariable(name: string): void {
-    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.definition = `$${name}`;
+    if (this.knowledge.isUnknownImage && /^[A-Z]/.test(name)) this.missingDefinition = `$${name}`;
   }
 
   /** Records a DNS lookup. Only the last query counts, because a resolver walks its search list until a name exists. */
-  lookedUp(name: string, exists: boolean): void {
+  onDnsLookup(name: string, exists: boolean): void {
     const isOutside = !exists && isInternetHost(name);
-    if (isOutside) this.response = { kind: "result", name: `the request to ${name}` };
+    if (isOutside) this.uncertainInput = { kind: "result", name: `the request to ${name}` };
     this.hasCertainError = !exists && !isOutside;
   }
 
-  connected(connection: Duplex & Pick<Connected, "isPlaceholder">, port: number): void {
-    if (connection.isPlaceholder) this.response = { kind: "result", name: `the request to port ${port}` };
+  onConnected(connection: Duplex & Pick<Connected, "isPlaceholder">, port: number): void {
+    if (connection.isPlaceholder) this.uncertainInput = { kind: "result", name: `the request to port ${port}` };
   }
 
-  unreachable(address: string): void {
+  onUnreachable(address: string): void {
     // a skipped program might have started the server
-    if (!isLoopback(address) && !this.supervisor.has("program")) this.hasCertainError = true;
+    if (!isLoopback(address) && !this.supervisor.hasGap("program")) this.hasCertainError = true;
   }
 
   /**
    * Detects "not simulated" errors in the output, because a server's refusal is only visible in what its client prints.
    */
-  printed(text: string): void {
-    if (isRefusal(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
+  onOutput(text: string): void {
+    if (isNotSimulatedError(text)) this.supervisor.addGap({ kind: "result", name: this.process.args[0] });
   }
 
   /**
    * Called when the process or a shell command has ended. `isTest` marks a conditional test, for which a missing file
    * matters even on success, and an unset variable does not.
    */
-  settle(code: number, isTest = false): void {
-    const { supervisor, response } = this;
-    if (isTest) this.definition = undefined;
-    if (code !== 0 || isTest) this.explainFailure();
-    else if (response && (this.hasWritten || supervisor.isCaptured(this.process)))
-      supervisor.addGap({ ...response, isLatent: true });
-    if (this.misses.length > 0) this.misses = [];
-    this.definition = undefined;
+  onCommandEnd(code: number, isTest = false): void {
+    const { supervisor, uncertainInput } = this;
+    if (isTest) this.missingDefinition = undefined;
+    if (code !== 0 || isTest) this.classifyFailure();
+    else if (uncertainInput && (this.hasWritten || supervisor.isCaptured(this.process)))
+      supervisor.addGap({ ...uncertainInput, isLatent: true });
+    if (this.missingFiles.length > 0) this.missingFiles = [];
+    this.missingDefinition = undefined;
     this.hasCertainError = false;
   }
 
-  private explainFailure(): void {
-    const { supervisor, knowledge, process, response } = this;
+  private classifyFailure(): void {
+    const { supervisor, knowledge, process, uncertainInput } = this;
     const { files } = process;
-    const misses = unobserved(files, () => this.misses.filter(({ path }) => files.kind(path) === undefined));
-    if (this.hasCertainError || misses.some((access) => knowledge.isFromApi(access))) {
-      supervisor.failCertainly();
+    const missingFiles = unobserved(files, () =>
+      this.missingFiles.filter(({ path }) => files.kind(path) === undefined),
+    );
+    if (this.hasCertainError || missingFiles.some((access) => knowledge.isFromApi(access))) {
+      supervisor.recordCertainFailure();
       return;
     }
-    const unknown = unobserved(files, () => misses.findLast((access) => knowledge.mayHaveFile(files, access)));
-    const name = unknown?.path ?? (misses.length === 0 ? this.definition : undefined);
-    if (response && !unknown) supervisor.addGap(response);
-    else if (name !== undefined && !(unknown === undefined && supervisor.hasCertainError))
+    const possibleFile = unobserved(files, () =>
+      missingFiles.findLast((access) => knowledge.mayHaveFile(files, access)),
+    );
+    const name = possibleFile?.path ?? (missingFiles.length === 0 ? this.missingDefinition : undefined);
+    if (uncertainInput && !possibleFile) supervisor.addGap(uncertainInput);
+    else if (name !== undefined && !(possibleFile === undefined && supervisor.hasCertainError))
       supervisor.addGap({ kind: "content", name }, supervisor.isCaptured(process));
   }
 }

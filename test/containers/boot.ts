@@ -1,13 +1,13 @@
 /** Test containers with in-memory files and a manual clock. */
 import { manualClock } from "../../client/clock/clock.js";
 import type { ProcessUser } from "../../containers/files/files.js";
-import { executable, type FolderEntry, folder, merged } from "../../containers/files/layer.js";
+import { executable, type FolderEntry, folder, mergeFolders } from "../../containers/files/layer.js";
 import { memoryVolume } from "../../containers/files/memory.js";
 import { FileTree, type TreeMount } from "../../containers/files/tree.js";
 import { FileTreeView } from "../../containers/files/view.js";
-import { type Descriptor, reading, writing } from "../../containers/kernel/descriptor.js";
+import { type Descriptor, readableDescriptor, writing } from "../../containers/kernel/descriptor.js";
 import { Kernel } from "../../containers/kernel/kernel.js";
-import { VirtualNetwork, type WiresOptions } from "../../containers/kernel/network.js";
+import { VirtualNetwork, type VirtualNetworkOptions } from "../../containers/kernel/network.js";
 import { ProgramTurns } from "../../containers/kernel/turns.js";
 import type { Child, Program } from "../../containers/program.js";
 import { COMMANDS } from "../../containers/shell/commands.js";
@@ -33,7 +33,7 @@ export function collector(): Descriptor & { readonly text: string; readonly byte
 /** A descriptor that yields the text and then EOF. */
 export function given(text: string | Uint8Array): Descriptor {
   const left: Uint8Array[] = text.length > 0 ? [Buffer.from(text)] : [];
-  return reading({
+  return readableDescriptor({
     take(done) {
       done(left.shift());
       return () => {};
@@ -52,7 +52,7 @@ export interface BootOptions {
   /** The pod's name server. */
   readonly ask?: (message: Uint8Array) => Promise<Uint8Array | undefined>;
   /** Resolves Service ports to endpoints. */
-  readonly route?: WiresOptions["route"];
+  readonly route?: VirtualNetworkOptions["route"];
 }
 
 export interface Result {
@@ -84,7 +84,7 @@ export function boot({
     dev: folder({}),
     root: folder({}, { mode: 0o700 }),
   });
-  const volume = memoryVolume({ layer: merged(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
+  const volume = memoryVolume({ layer: mergeFolders(system, layer), size: 64 * 1024 * 1024, now: () => clock.now() });
   const tree = new FileTree(volume, mounts);
   const wires = new VirtualNetwork(route ? { route } : {});
   let working = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type NetworkAddress, VirtualNetwork, type WiresOptions } from "../../containers/kernel/network.js";
+import { type NetworkAddress, VirtualNetwork, type VirtualNetworkOptions } from "../../containers/kernel/network.js";
 import { cluster, execute } from "./containers.js";
 
 const AGNHOST = "registry.k8s.io/e2e-test-images/agnhost:2.57";
@@ -101,9 +101,9 @@ describe("UDP and services", () => {
   const SERVICE: NetworkAddress = { address: "10.96.0.9", port: 53 };
   const ENDS = [1, 2].map((last) => ({ address: `10.244.2.${last}`, port: 5353 }));
   /** What each of two endpoints is sent, and what the client hears. */
-  function world(options: WiresOptions = {}) {
+  function world(options: VirtualNetworkOptions = {}) {
     let turn = 0;
-    const route: WiresOptions["route"] = ({ address }) =>
+    const route: VirtualNetworkOptions["route"] = ({ address }) =>
       address === SERVICE.address ? { places: turn++ % 2 ? ENDS : ENDS.toReversed() } : undefined;
     const wires = new VirtualNetwork({ route, ...options });
     const at = (address: string) => wires.at(address, async () => undefined);

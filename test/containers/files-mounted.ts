@@ -7,7 +7,7 @@ import { Disks } from "../../containers/files/disk.js";
 import type { ProcessUser } from "../../containers/files/files.js";
 import { type FolderEntry, folder } from "../../containers/files/layer.js";
 import { memoryVolume } from "../../containers/files/memory.js";
-import { mountsOf } from "../../containers/files/mounts.js";
+import { createMounts } from "../../containers/files/mounts.js";
 import { FileTree } from "../../containers/files/tree.js";
 import { FileTreeView } from "../../containers/files/view.js";
 import { ROOT } from "./boot.js";
@@ -31,7 +31,7 @@ export function mounted(
   { disks = new Disks(scratch(), () => 0), user = ROOT, layer = folder({}), now = () => 0 }: Setting = {},
 ): FileTreeView {
   const root = memoryVolume({ layer, size: 1e6, now });
-  return new FileTreeView(new FileTree(root, mountsOf(mounts, { root, disks, now })), user);
+  return new FileTreeView(new FileTree(root, createMounts(mounts, { root, disks, now })), user);
 }
 
 export const TIME = Date.parse("2026-01-02T03:04:05Z");

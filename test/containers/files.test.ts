@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ProcessFiles } from "../../containers/files/files.js";
-import { file, folder, link, merged } from "../../containers/files/layer.js";
+import { file, folder, link, mergeFolders } from "../../containers/files/layer.js";
 import { memoryVolume } from "../../containers/files/memory.js";
 import { open } from "../../containers/kernel/open.js";
 import { boot } from "./boot.js";
@@ -93,7 +93,7 @@ describe("container file system", () => {
   });
   it("accepts names such as __proto__ and constructor", () => {
     const layer = folder({ ["__proto__"]: folder({ a: file("1") }), constructor: file("2") });
-    const { files } = boot({ layer: merged(layer, folder({ ["__proto__"]: folder({ b: file("3") }) })) });
+    const { files } = boot({ layer: mergeFolders(layer, folder({ ["__proto__"]: folder({ b: file("3") }) })) });
     expect([files.names("/__proto__"), files.kind("/toString"), text(files.read("/constructor"))]).toEqual([
       ["a", "b"],
       undefined,

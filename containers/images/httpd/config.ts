@@ -1,6 +1,6 @@
 /** Reads the parts of `httpd.conf` that mockube supports: ports, folders and TLS. */
 import type { ProcessFiles } from "../../files/files.js";
-import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 
 /** A fatal configuration error, with httpd's message. */
 export class HttpdConfigError extends Error {}
@@ -75,7 +75,7 @@ export function listenersOf(files: ProcessFiles): readonly Listener[] {
       key: load(files, find("sslcertificatekeyfile") ?? cert, "SSLCertificateKeyFile"),
     };
     try {
-      contextOf(identity);
+      createTlsContext(identity);
     } catch (error) {
       if (!(error instanceof TlsError)) throw error;
       // the real httpd writes the reason only to its error log

@@ -1,5 +1,5 @@
 /** MongoDB's CRUD commands. */
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { applyUpdate, matches, sortDocuments } from "./documents.js";
 import { MongoError } from "./errors.js";
 import type { MongoServer } from "./server.js";
@@ -89,10 +89,11 @@ const dropped = (collection: string): Omit<MongoChange, "id"> => ({ collection }
 
 export const READS: Readonly<Record<string, MongoHandler>> = {
   count: (call) => ({ n: find(call, call.command.query).length, ok: 1 }),
-  dbStats: (call) => ({ db: call.db, collections: namesIn(call).length, note: unsimulated("the rest"), ok: 1 }),
+  dbStats: (call) => ({ db: call.db, collections: namesIn(call).length, note: notSimulatedMessage("the rest"), ok: 1 }),
   find(call) {
     const { filter, sort, skip = 0, limit = 0, projection } = call.command;
-    if (Object.keys(documentOf(projection)).length > 0) throw new MongoError("BadValue", unsimulated("a projection"));
+    if (Object.keys(documentOf(projection)).length > 0)
+      throw new MongoError("BadValue", notSimulatedMessage("a projection"));
     const found = sortDocuments(find(call, filter), documentOf(sort));
     return {
       cursor: {

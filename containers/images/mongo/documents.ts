@@ -1,5 +1,5 @@
 /** Filters and updates of documents: the operators that tutorials use. */
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { MongoError } from "./errors.js";
 import { compare, isDocument, isSame, type MongoDocument, type MongoValue, specialType } from "./values.js";
 
@@ -43,12 +43,13 @@ export function matches(document: MongoDocument, filter: MongoDocument): boolean
         ? parts.every((part) => matches(document, part))
         : parts.some((part) => matches(document, part));
     }
-    if (name.startsWith("$")) throw new MongoError("BadValue", unsimulated(`the operator ${name}`));
+    if (name.startsWith("$")) throw new MongoError("BadValue", notSimulatedMessage(`the operator ${name}`));
     const found = valuesAt(document, name.split("."));
     if (!isDocument(wanted) || specialType(wanted) || !Object.keys(wanted).some((key) => key.startsWith("$")))
       return equal(found, wanted);
     return Object.entries(wanted).every(([operator, value]) => {
-      if (!Object.hasOwn(TESTS, operator)) throw new MongoError("BadValue", unsimulated(`the operator ${operator}`));
+      if (!Object.hasOwn(TESTS, operator))
+        throw new MongoError("BadValue", notSimulatedMessage(`the operator ${operator}`));
       return TESTS[operator](found, value);
     });
   });
@@ -86,7 +87,7 @@ export function applyUpdate(document: MongoDocument, change: MongoDocument): Mon
   let result = document;
   for (const [operator, fields] of Object.entries(change)) {
     if (!Object.hasOwn(CHANGES, operator))
-      throw new MongoError("FailedToParse", unsimulated(`the operator ${operator}`));
+      throw new MongoError("FailedToParse", notSimulatedMessage(`the operator ${operator}`));
     for (const [path, value] of Object.entries(isDocument(fields) ? fields : {}))
       result = withValue(result, path.split("."), (old) => CHANGES[operator](old, value));
   }

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { SystemError } from "../../errors.js";
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process } from "../../program.js";
 import { NextDecision } from "../decision-timer.js";
 import { type PeerHandler, PeerLinks, type SendValue } from "../peers.js";
@@ -138,7 +138,8 @@ export class MongoServer implements PeerHandler {
         throw new MongoError("NotPrimaryOrSecondary", "node is not in primary or recovering state");
       return READS[name](call);
     }
-    if (!Object.hasOwn(WRITES, name)) throw new MongoError("CommandNotFound", unsimulated(`the command '${name}'`));
+    if (!Object.hasOwn(WRITES, name))
+      throw new MongoError("CommandNotFound", notSimulatedMessage(`the command '${name}'`));
     if (this.set !== undefined && this.view.role !== "PRIMARY")
       throw new MongoError("NotWritablePrimary", "not primary");
     return WRITES[name](call);

@@ -1,5 +1,5 @@
 /** Commands on the server and its replica set. */
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { MongoCall, MongoHandler } from "./commands.js";
 import { type MongoSetConfig, readConfig } from "./config.js";
 import { MongoError } from "./errors.js";
@@ -165,7 +165,7 @@ export const SET_COMMANDS: Readonly<Record<string, MongoHandler>> = {
     pid: long(server.process.pid),
     uptime: Math.floor((server.process.now() - server.startedAt) / 1000),
     localTime: date(server.process.now()),
-    note: unsimulated("the rest"),
+    note: notSimulatedMessage("the rest"),
     ok: 1,
   }),
 };

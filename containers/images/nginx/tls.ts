@@ -4,7 +4,7 @@
  */
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
-import { contextOf, TlsError, type TlsIdentity } from "../../kernel/secure.js";
+import { createTlsContext, TlsError, type TlsIdentity } from "../../kernel/secure.js";
 import { NginxConfigError } from "./config.js";
 import { defaultSite, type NginxSite, namedSite, settingOf } from "./sites.js";
 
@@ -26,7 +26,7 @@ const NAMES = { cert: "certificate", key: "certificate key" } as const;
 /** Checks that OpenSSL accepts the certificate. `what`: the name of the step in nginx's message. */
 function check(identity: Partial<TlsIdentity>, what: string): void {
   try {
-    contextOf(identity);
+    createTlsContext(identity);
   } catch (error) {
     if (!(error instanceof TlsError)) throw error;
     const { message } = error;

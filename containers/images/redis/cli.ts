@@ -38,7 +38,7 @@ class RedisConsole {
         : this.isRaw
           ? `${formatRawReply(reply)}\n`
           : formatReply(reply);
-    if (isUnsimulated(reply)) this.process.trace?.printed(text);
+    if (isUnsimulated(reply)) this.process.trace?.onOutput(text);
     await this.process.stdout.write(Buffer.from(text, "latin1"));
   }
 

@@ -1,5 +1,5 @@
 /** The parts of Redis that mockube lacks. Source: the files in Redis' src/commands, and the modules of Redis 8. */
-import { unsimulated, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import { RedisError, type RedisReply } from "./protocol.js";
 
 const COMMANDS = new Set(
@@ -19,8 +19,8 @@ const OPTIONS = /^(?:BYLEX|BYSCORE|REV|LIMIT|NOVALUES|WITHSCORE|IFD?EQ|IFD?NE)$/
 export const isRealCommand = (name: string): boolean => COMMANDS.has(name) || FAMILIES.test(name);
 export const isRealOption = (name: string): boolean => OPTIONS.test(name);
 
-export const unsimulatedError = (what: string): RedisError => new RedisError(`ERR ${unsimulated(what)}`);
+export const unsimulatedError = (what: string): RedisError => new RedisError(`ERR ${notSimulatedMessage(what)}`);
 export const unknownError = (what: string): RedisError => new RedisError(`ERR ${unsimulatedOrUnknown(what)}`);
 
 export const isUnsimulated = (reply: RedisReply): boolean =>
-  reply instanceof RedisError && reply.message.includes(unsimulated(""));
+  reply instanceof RedisError && reply.message.includes(notSimulatedMessage(""));

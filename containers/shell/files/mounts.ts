@@ -3,7 +3,7 @@
 import { SystemError } from "../../errors.js";
 import { hasCapability } from "../../files/capabilities.js";
 import { memoryVolume } from "../../files/memory.js";
-import { unsimulated, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
@@ -40,7 +40,7 @@ export const mount: Program = async (process) => {
   if (path === undefined) throw new CommandError(`can't find ${device} in /etc/fstab`);
   const isBound = options.has("B") || settings.split(",").some((word) => word === "bind" || word === "rbind");
   try {
-    if (!isBound && type !== "tmpfs") throw new SystemError("ENODEV", unsimulated("this file system"));
+    if (!isBound && type !== "tmpfs") throw new SystemError("ENODEV", notSimulatedMessage("this file system"));
     if (options.has("r") || settings.split(",").includes("ro")) await warnOfIgnored(process, ["ro"]);
     process.files.mount(
       path,

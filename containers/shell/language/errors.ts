@@ -1,4 +1,4 @@
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import { forDialect, type PerDialect } from "./dialect.js";
 
 /** A syntax error. `isUnfinished` means that the input is only incomplete. */
@@ -36,7 +36,7 @@ export class ShellError extends Error {
 export const FATAL = 127;
 
 /** Ends the script, so that it does not continue as if the unsimulated feature had worked. */
-export const unsimulatedError = (what: string): ShellError => new ShellError(unsimulated(what), FATAL);
+export const unsimulatedError = (what: string): ShellError => new ShellError(notSimulatedMessage(what), FATAL);
 
 /** Thrown by `exit`. */
 export class ShellExit extends Error {

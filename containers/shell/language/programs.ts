@@ -1,5 +1,5 @@
 import { SystemError } from "../../errors.js";
-import { type Executable, find, locate } from "../../kernel/find.js";
+import { type Executable, findExecutableOrStub, locate } from "../../kernel/find.js";
 import type { Shell } from "./shell.js";
 
 /** The program of a command line. When there is none, prints the reason and returns the exit code. */
@@ -11,14 +11,14 @@ export async function findProgram(
   const { files } = shell.process;
   const [name] = args;
   try {
-    return find(files, env, args);
+    return findExecutableOrStub(files, env, args);
   } catch (error) {
     if (!(error instanceof SystemError)) throw error;
     // a file without `#!` is a script for this shell
     if (error.code === "ENOEXEC") {
       const path = locate(files, name, env.get("PATH"));
       const head = files.read(path, 80);
-      if (!head.includes(0)) return find(files, env, ["/bin/sh", path, ...args.slice(1)]);
+      if (!head.includes(0)) return findExecutableOrStub(files, env, ["/bin/sh", path, ...args.slice(1)]);
     }
     const isMissing = error.code === "ENOENT" || error.code === "ENOTDIR";
     await shell.printError(`${name}: ${reasonOf(shell, name, error)}`);

@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import type { Opening } from "../../files/files.js";
-import { type Descriptor, reading } from "../../kernel/descriptor.js";
+import { type Descriptor, readableDescriptor } from "../../kernel/descriptor.js";
 import { open } from "../../kernel/open.js";
 import { encode } from "./bytes.js";
 import { ShellError } from "./errors.js";
@@ -26,7 +26,7 @@ const OPEN_MODES: Readonly<Record<string, Opening>> = {
 /** A string as a stream. */
 function textStream(text: string): Descriptor {
   const left = text === "" ? [] : [encode(text)];
-  return reading({
+  return readableDescriptor({
     take(done) {
       done(left.shift());
       return () => {};

@@ -34,7 +34,7 @@ function* runChain(shell: Shell, { first, rest }: Pick<Chain, "first" | "rest">,
   for (const [i, { isAnd, pipeline }] of rest.entries()) {
     if (shell.skip) return;
     // a script that ends with `a && exit 1` fails whatever `a` returns
-    if (!isLast || !isAnd) supervisorOf(shell)?.branch();
+    if (!isLast || !isAnd) supervisorOf(shell)?.recordBranch();
     if (isAnd !== (shell.status === 0)) continue;
     if (i === rest.length - 1) yield* runPipeline(shell, pipeline, isLast);
     else yield* runCondition(shell, () => runPipeline(shell, pipeline, false));
@@ -231,7 +231,7 @@ function* runCompound(
         const status = yield* runCondition(shell, () => runList(shell, test));
         // the condition's result is unknown, and running the wrong branch could do harm
         if (supervisor?.counts.skippedPrograms !== skipped) abandon(shell);
-        supervisor?.branch();
+        supervisor?.recordBranch();
         if (shell.skip) return status;
         if (status === 0) return yield* runList(shell, body, isLast);
       }
@@ -285,7 +285,7 @@ function* loop(shell: Shell, command: Loop, next: () => Steps<boolean> | boolean
     for (;;) {
       const more = next();
       const isWanted = typeof more === "boolean" ? more : yield* more;
-      supervisor?.branch();
+      supervisor?.recordBranch();
       if (!isWanted) break;
       watch?.beginRound();
       const turn = shell.process.turn();
@@ -313,7 +313,7 @@ function* runCase(
   isLast: boolean,
 ): Steps<number> {
   const text = yield* joinedOf(shell, word);
-  supervisorOf(shell)?.branch();
+  supervisorOf(shell)?.recordBranch();
   if (shell.isBash && shell.options.has("xtrace")) yield* wait(trace(shell, `case ${written} in`));
   let status = 0;
   let falls = false;

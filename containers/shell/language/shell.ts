@@ -268,7 +268,7 @@ export class Shell {
   /** Runs a string in this shell, and restores the status afterwards. For traps. */
   async evaluate(text: string): Promise<number> {
     const { status } = this;
-    this.process.trace?.supervisor.branch();
+    this.process.trace?.supervisor.recordBranch();
     await runText(this, text, false, this.line);
     this.status = status;
     return status;

@@ -20,15 +20,15 @@ export function beforeCommand(shell: Shell, name: string, words: readonly ShellW
     recursionDepth(shell) >= MAX_RETRIES
   )
     abandon(shell);
-  if (!REPORTING.has(name)) supervisor?.proceed();
-  else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.failExplicitly();
+  if (!REPORTING.has(name)) supervisor?.clearFailure();
+  else if (name === "false" || (name === "exit" && Number(words[1]?.plain) > 0)) supervisor?.recordExplicitFailure();
 }
 
 export function afterCommand({ process }: Shell, command: ShellCommand, status: number): void {
   if (!process.trace) return;
   const [first] = command.kind === "simple" ? (command.words[0]?.parts ?? []) : [];
   const isTest = command.kind === "test" || (first?.kind === "text" && /^(?:test|\[\[?)$/.test(first.text));
-  process.trace.settle(status, isTest);
+  process.trace.onCommandEnd(status, isTest);
 }
 
 /** Abandons the whole command. Throws ProcessEnded, as the shell is one of its processes. */

@@ -1,6 +1,6 @@
 /** The shell's lexer. It reads one token at a time, because a character's meaning depends on the parser's context. */
 
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Dialect } from "./dialect.js";
 import { ShellSyntaxError } from "./errors.js";
 import { ShellScanner, wordOf } from "./scanner.js";
@@ -163,7 +163,7 @@ export abstract class ShellLexer extends ShellScanner {
   protected rejectUnsimulated(): void {
     const bare = this.isBash ? this.bare() : undefined;
     if (bare !== undefined && UNSIMULATED.has(bare))
-      throw this.syntaxError(unsimulated(bare), false, unsimulated(bare));
+      throw this.syntaxError(notSimulatedMessage(bare), false, notSimulatedMessage(bare));
   }
 
   protected accept(word: string): boolean {

@@ -1,7 +1,7 @@
 /** Connections from programs to ports of pods. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
+import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, ProgramInput, ProgramOutput } from "../../program.js";
 import { readerOf, writerOf } from "../streams.js";
 import { addressesOf } from "./dns/resolver.js";
@@ -44,7 +44,7 @@ export function wrapConnection(process: Process, stream: Duplex, address: string
   return {
     address,
     stream,
-    input: readerOf(process, sourceOf(stream)),
+    input: readerOf(process, toByteSource(stream)),
     output: writerOf(process, sinkOf(stream), "ECONNRESET"),
     end: () => void stream.end(),
   };
@@ -57,10 +57,10 @@ const CONNECT_TIMEOUT_MS = 131_000;
 export async function openConnection(process: Process, address: string, port: number): Promise<Duplex> {
   try {
     const connection = await process.until(process.machine.network.connect(address, port));
-    process.trace?.connected(connection, port);
+    process.trace?.onConnected(connection, port);
     return connection;
   } catch (error) {
-    if (error instanceof SystemError) process.trace?.unreachable(address);
+    if (error instanceof SystemError) process.trace?.onUnreachable(address);
     throw error;
   }
 }

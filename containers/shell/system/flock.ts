@@ -1,7 +1,7 @@
 import { SystemError } from "../../errors.js";
 import { type OpenedFile, tryLock, unlock, watchLock } from "../../kernel/locks.js";
 import { open } from "../../kernel/open.js";
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, readOptions, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
@@ -12,7 +12,7 @@ function openHere(process: Process, path: string): OpenedFile | undefined {
   let number = 3;
   while (process.descriptors.has(number)) number++;
   const isFolder = process.files.kind(path) === "directory";
-  if (isFolder) throw new CommandError(unsimulated("locking a directory"));
+  if (isFolder) throw new CommandError(notSimulatedMessage("locking a directory"));
   const stream = open(process, path, { read: true, create: process.files.kind(path) === undefined });
   process.assign(number, stream);
   return stream.file;

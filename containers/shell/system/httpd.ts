@@ -3,7 +3,7 @@
 import { SystemError } from "../../errors.js";
 import { serveHttp, type WebHandler, type WebRequest, type WebResponse } from "../../images/web/http.js";
 import { pipe } from "../../kernel/pipe.js";
-import { unsimulated, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { tryCall } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
@@ -56,7 +56,8 @@ function settingsOf({ files }: Process, path: string, home: string): Settings {
     if (key === "I") settings = { ...settings, index: value };
     else if (key === "H") settings = { ...settings, home: value };
     else if (key !== undefined) settings = { ...settings, types: { ...settings.types, [key.slice(1)]: value } };
-    else if (line !== "" && line !== "A:*") throw new CommandError(unsimulated(`the line "${line}" of ${path}`));
+    else if (line !== "" && line !== "A:*")
+      throw new CommandError(notSimulatedMessage(`the line "${line}" of ${path}`));
   }
   return settings;
 }

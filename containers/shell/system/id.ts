@@ -12,7 +12,7 @@ interface UserGroups {
 function show(process: Process, args: readonly string[]): string {
   const options = readOptions(args, "u,user g,group G,groups n,name r,real");
   const { files } = process;
-  process.trace?.readUser();
+  process.trace?.onUserRead();
   const [users, groups] = [usersOf(files), groupsOf(files)];
   const [wanted] = options.rest;
   const other = users.find(({ name }) => name === wanted) ?? users.find((account) => String(account.id) === wanted);
@@ -48,7 +48,7 @@ export const groups = printing((process) => show(process, ["groups", "-Gn", ...p
 
 export const whoami = printing((process) => {
   const { uid } = process.files.user;
-  process.trace?.readUser();
+  process.trace?.onUserRead();
   const name = nameIn(usersOf(process.files), uid);
   if (name === undefined) throw new CommandError(`unknown uid ${uid}`);
   return `${name}\n`;

@@ -1,5 +1,5 @@
 /** The pod's network interface, as programs in it see it. */
-import { unsimulated, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { printing } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
@@ -50,7 +50,8 @@ export const ifconfig = printing((process) => {
 });
 
 export const route = printing((process) => {
-  if (readOptions(process.args, "n,numeric e4").rest.length > 0) throw new CommandError(unsimulated("changing routes"));
+  if (readOptions(process.args, "n,numeric e4").rest.length > 0)
+    throw new CommandError(notSimulatedMessage("changing routes"));
   const { gateway, net } = interfaceOf(process);
   const row = (...[to, via, mask, flags]: readonly string[]): string =>
     `${to.padEnd(15)} ${via.padEnd(15)} ${mask.padEnd(15)} ${flags.padEnd(5)} 0      0        0 eth0\n`;

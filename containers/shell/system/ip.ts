@@ -1,4 +1,4 @@
-import { unsimulated, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, unsimulatedOrUnknown } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { CommandError, UsageError } from "../options.js";
 import { isGnu } from "../users.js";
@@ -51,7 +51,7 @@ function optionsOf(args: readonly string[]): IpOptions {
     else if (/^(?:4|6|0)$/.test(name)) family = { 4: "inet", 6: "inet6", 0: "link" }[name];
     else if (/^f(?:amily)?$/.test(name)) family = args[++at];
     else if (!/^(?:c(?:olor)?(?:=.*)?|n|N|r|resolve)$/.test(name))
-      throw new UsageError(unsimulated(`the option '${args[at]}'`));
+      throw new UsageError(notSimulatedMessage(`the option '${args[at]}'`));
   }
   return { isOneLine, isBrief, family, words: args.slice(at) };
 }

@@ -1,5 +1,5 @@
 /** Commands that send signals. */
-import { SIGNALS, type Signal, signalOf } from "../../kernel/signals.js";
+import { parseSignal, SIGNALS, type Signal } from "../../kernel/signals.js";
 import type { ContainerMachine, Process, ProcessInfo, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { UsageError } from "../options.js";
@@ -25,7 +25,7 @@ export function splitSignal(words: readonly string[]): { readonly name: string; 
 /** Parses the signal option and the remaining arguments. Throws UsageError. */
 function signalIn(words: readonly string[]): SignalArguments {
   const { name, rest } = splitSignal(words);
-  const signal = signalOf(name);
+  const signal = parseSignal(name);
   if (!signal && name !== "0") throw new UsageError(`bad signal name '${name}'`);
   return { signal, rest };
 }
@@ -42,7 +42,7 @@ function list(words: readonly string[]): string {
   return words
     .map((word) => {
       // an exit code above 128 contains a signal's number
-      const signal = signalOf(/^\d+$/.test(word) ? String(Number(word) % 128) : word);
+      const signal = parseSignal(/^\d+$/.test(word) ? String(Number(word) % 128) : word);
       if (!signal) throw new UsageError(`unknown signal '${word}'`);
       return `${/^\d+$/.test(word) ? signal : SIGNALS[signal]}\n`;
     })

@@ -1,8 +1,8 @@
 /** Connects standard streams with a port. */
 import type { Duplex } from "node:stream";
 import { SystemError } from "../../errors.js";
-import { reading, writing } from "../../kernel/descriptor.js";
-import { sinkOf, sourceOf } from "../../kernel/node-streams.js";
+import { readableDescriptor, writing } from "../../kernel/descriptor.js";
+import { sinkOf, toByteSource } from "../../kernel/node-streams.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
@@ -82,7 +82,7 @@ async function relayUdp(
 async function serve(process: Process, connection: ClientConnection, args: readonly string[]): Promise<void> {
   const descriptors = new Map([
     ...process.descriptors,
-    [0, reading(sourceOf(connection.stream))],
+    [0, readableDescriptor(toByteSource(connection.stream))],
     [1, writing(sinkOf(connection.stream))],
   ]);
   await process.until(process.run({ args, descriptors, supervisor: null }).exited);

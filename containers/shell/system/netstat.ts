@@ -1,12 +1,12 @@
 /** Which ports are open in the pod. Source: busybox networking/netstat.c. */
-import { unsimulated, warnOfIgnored } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../kernel/unsimulated.js";
 import { printing } from "../complain.js";
 import { readOptions } from "../options.js";
 
 export const netstat = printing(async (process) => {
   const options = readOptions(process.args, "a,all l,listening t,tcp u,udp n,numeric e,extend p,programs W,wide wx");
   if (options.has("p")) await warnOfIgnored(process, ["-p"]);
-  if (!options.has("l")) await process.stderr.write(`netstat: ${unsimulated("listing connections")}\n`);
+  if (!options.has("l")) await process.stderr.write(`netstat: ${notSimulatedMessage("listing connections")}\n`);
   const isListed = options.has("l") || options.has("a");
   const isAll = !["t", "u", "w", "x"].some((letter) => options.has(letter));
   const { tcp, udp } = await process.machine.network.ports();

@@ -1,5 +1,5 @@
 /** Finds processes by their names or command lines. */
-import { signalOf } from "../../kernel/signals.js";
+import { parseSignal } from "../../kernel/signals.js";
 import type { Process, ProcessInfo, Program } from "../../program.js";
 import { type CommandOptions, readOptions, UsageError } from "../options.js";
 import { fromWord } from "../text/bytes.js";
@@ -41,9 +41,9 @@ export const pgrep: Program = async (process) => {
 
 export const pkill: Program = async (process) => {
   const [name, first = "", ...rest] = process.args;
-  const named = /^-(?:\d+|[A-Z][A-Z0-9]+)$/.test(first) ? signalOf(first.slice(1)) : undefined;
+  const named = /^-(?:\d+|[A-Z][A-Z0-9]+)$/.test(first) ? parseSignal(first.slice(1)) : undefined;
   const options = readOptions(named ? [name, ...rest] : process.args, OPTIONS);
-  const signal = named ?? signalOf(options.value("s") ?? "TERM");
+  const signal = named ?? parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
   const all = findProcesses(process, options);
   for (const { pid } of all) process.machine.signal(pid, signal);

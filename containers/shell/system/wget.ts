@@ -1,6 +1,6 @@
 import { SystemError } from "../../errors.js";
 import { TlsError, type TlsTrust } from "../../kernel/secure.js";
-import { unsimulated } from "../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../kernel/unsimulated.js";
 import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { baseName } from "../files/copying.js";
@@ -72,7 +72,7 @@ async function fetchResponse(
   if (!first) throw new CommandError(`bad address '${text}'`);
   let [url, authority] = [first, authorityOf(text)];
   for (let i = 0; i <= MAX_REDIRECTS; i++) {
-    if (url.protocol === "ftp:") throw new CommandError(unsimulated("the protocol ftp://"));
+    if (url.protocol === "ftp:") throw new CommandError(notSimulatedMessage("the protocol ftp://"));
     if (!/^https?:$/.test(url.protocol)) throw new CommandError(`not an http or ftp url: ${url.href}`);
     const trust = url.protocol === "https:" ? trustOf(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {

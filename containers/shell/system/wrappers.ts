@@ -1,7 +1,7 @@
 /** Commands that run other commands. */
 import { SystemError } from "../../errors.js";
 import type { ProcessFiles } from "../../files/files.js";
-import { signalOf } from "../../kernel/signals.js";
+import { parseSignal } from "../../kernel/signals.js";
 import type { Child, Process, Program } from "../../program.js";
 import { attempt, printError } from "../complain.js";
 import { readOptions, UsageError } from "../options.js";
@@ -30,7 +30,7 @@ export const timeout: Program = async (process) => {
   const options = readOptions(process.args, "+ s,signal: k,kill-after: v,verbose p,preserve-status f,foreground");
   const [duration = "", ...args] = options.rest;
   if (args.length === 0) throw new UsageError("missing operand");
-  const signal = signalOf(options.value("s") ?? "TERM");
+  const signal = parseSignal(options.value("s") ?? "TERM");
   if (!signal) throw new UsageError(`bad signal name '${options.value("s")}'`);
   const ms = durationOf(duration);
   const child = await start(process, args);

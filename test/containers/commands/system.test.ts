@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { file, folder, merged } from "../../../containers/files/layer.js";
+import { file, folder, mergeFolders } from "../../../containers/files/layer.js";
 import { NULL } from "../../../containers/kernel/descriptor.js";
 import { boot } from "../boot.js";
 import { type Step, steps } from "./steps.js";
@@ -73,7 +73,7 @@ describe("system commands", () => {
       ],
       { layer, user },
     );
-    const debian = merged(layer, folder({ etc: folder({ debian_version: file("12.0\n") }) }));
+    const debian = mergeFolders(layer, folder({ etc: folder({ debian_version: file("12.0\n") }) }));
     await steps([["id", "uid=2000 gid=20 groups=20,5,10(wheel)\n"]], { layer: debian, user });
   });
   it("sleep waits on the cluster's clock", async () => {

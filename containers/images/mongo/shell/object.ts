@@ -1,4 +1,4 @@
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { isDocument, type MongoDocument } from "../values.js";
 import { type MongoshFunction, ScriptError, ScriptObject, type ScriptValue } from "./values.js";
 
@@ -11,7 +11,8 @@ export interface ShellServer {
 }
 
 export const documentOf = (value: ScriptValue): MongoDocument => (isDocument(value) ? (value as MongoDocument) : {});
-const notSimulated = (name: string): ScriptError => new ScriptError("MongoshUnimplementedError", unsimulated(name));
+const notSimulated = (name: string): ScriptError =>
+  new ScriptError("MongoshUnimplementedError", notSimulatedMessage(name));
 
 /** An object whose properties are functions. */
 export abstract class ShellObject extends ScriptObject {

@@ -1,5 +1,5 @@
 /** Parses the JavaScript subset that mongosh scripts use. Node never evaluates it. */
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { type MongoshToken, ScriptSyntaxError, tokensOf, unescaped } from "./tokens.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 
@@ -42,7 +42,7 @@ class MongoshParser {
   private fail(): never {
     const { kind, text } = this.token;
     throw new ScriptSyntaxError(
-      UNKNOWN.test(text) || text === "/" ? unsimulated(`'${text}' in scripts`) : `Unexpected token: ${text}`,
+      UNKNOWN.test(text) || text === "/" ? notSimulatedMessage(`'${text}' in scripts`) : `Unexpected token: ${text}`,
       kind === "end",
     );
   }

@@ -1,5 +1,5 @@
 /** Runs scripts for mongosh. */
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { isDocument } from "../values.js";
 import type { ScriptNode, ScriptStatement } from "./tree.js";
 import {
@@ -130,7 +130,7 @@ export class ScriptRunner {
         if (!found)
           throw new ScriptError(
             "ReferenceError",
-            REAL_GLOBALS.test(node.name) ? unsimulated(node.name) : `${node.name} is not defined`,
+            REAL_GLOBALS.test(node.name) ? notSimulatedMessage(node.name) : `${node.name} is not defined`,
           );
         return found.value;
       }

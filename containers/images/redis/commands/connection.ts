@@ -1,4 +1,4 @@
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import { type CommandGroup, parseInteger, type RedisCall } from "../command.js";
 import { OK, RedisError, type RedisReply, StatusReply } from "../protocol.js";
 import type { RedisSession } from "../session.js";
@@ -58,7 +58,7 @@ export const CONNECTION: CommandGroup = {
     "HELLO ...": (call, version = "2", ...words) => {
       if (version !== "2")
         throw new RedisError(
-          `NOPROTO unsupported protocol version${version === "3" ? `: ${unsimulated("RESP3")}` : ""}`,
+          `NOPROTO unsupported protocol version${version === "3" ? `: ${notSimulatedMessage("RESP3")}` : ""}`,
         );
       const { server, session } = call;
       if (words[0]?.toUpperCase() === "AUTH") auth(call, words[1], words[2]);

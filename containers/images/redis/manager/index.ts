@@ -1,5 +1,5 @@
 /** `redis-cli --cluster`: makes, checks and changes a Redis Cluster. Source: clusterManagerCommands in redis-cli.c. */
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { finish } from "../../write.js";
 import { RedisConnectionError } from "../client.js";
@@ -61,7 +61,7 @@ export async function manage(
   options: RedisOptions,
   [name, ...words]: readonly string[],
 ): Promise<number> {
-  if (MISSING.has(name)) return finish(process.stderr, `redis-cli: ${unsimulated(`--cluster ${name}`)}\n`, 1);
+  if (MISSING.has(name)) return finish(process.stderr, `redis-cli: ${notSimulatedMessage(`--cluster ${name}`)}\n`, 1);
   const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
   if (!command) return finish(process.stderr, "Unknown --cluster subcommand\n", 1);
   if (words.length < command.min || words.length > (command.max ?? Number.POSITIVE_INFINITY))

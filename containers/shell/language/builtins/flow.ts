@@ -1,5 +1,5 @@
 import { SystemError } from "../../../errors.js";
-import { SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
+import { parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
 import { inputOf, readAll } from "../../streams.js";
 import { decode } from "../bytes.js";
 import { ShellError, ShellExit, ShellSyntaxError } from "../errors.js";
@@ -125,7 +125,7 @@ export const source: ShellBuiltin = async (shell, args) => {
 function eventOf(word: string, isBash: boolean): TrapEvent | undefined {
   const name = word.toUpperCase();
   if (name === "EXIT" || name === "0") return "EXIT";
-  return isBash && (name === "ERR" || name === "DEBUG" || name === "RETURN") ? name : signalOf(word);
+  return isBash && (name === "ERR" || name === "DEBUG" || name === "RETURN") ? name : parseSignal(word);
 }
 
 export const trap: ShellBuiltin = async (shell, args) => {

@@ -1,4 +1,4 @@
-import { describeSignal, SIGNALS, type Signal, signalOf } from "../../../kernel/signals.js";
+import { describeSignal, parseSignal, SIGNALS, type Signal } from "../../../kernel/signals.js";
 import { sendSignal, splitSignal } from "../../system/kill.js";
 import { forDialect } from "../dialect.js";
 import { ShellError } from "../errors.js";
@@ -106,7 +106,7 @@ export const kill: ShellBuiltin = async (shell, args) => {
     return 0;
   }
   const { name, rest: words } = splitSignal(args.slice(1));
-  const signal = name === "0" ? undefined : signalOf(name);
+  const signal = name === "0" ? undefined : parseSignal(name);
   const { dialect } = shell;
   if (!signal && name !== "0") {
     await shell.printAppletError([

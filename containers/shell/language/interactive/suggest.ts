@@ -1,7 +1,7 @@
 /** Completion candidates: commands, files, variables, or a program's own suggestions. */
 
 import { NULL } from "../../../kernel/descriptor.js";
-import { find } from "../../../kernel/find.js";
+import { findExecutableOrStub } from "../../../kernel/find.js";
 import { pipe } from "../../../kernel/pipe.js";
 import { tryCall } from "../../complain.js";
 import { builtinNames } from "../builtins/index.js";
@@ -56,7 +56,7 @@ async function runCompleter(
   const { reader, writer } = pipe();
   const descriptors = new Map([NULL, writer, NULL].entries());
   const child = tryCall(() =>
-    shell.process.run({ ...find(shell.process.files, env, args), env, descriptors, leads: true }),
+    shell.process.run({ ...findExecutableOrStub(shell.process.files, env, args), env, descriptors, leads: true }),
   );
   if (!child) return "";
   // reads outside the process's own waits, because the wait below can be interrupted before the program exits

@@ -1,7 +1,7 @@
 /** Runs the jobs of crontabs at their times. */
 
 import { SystemError } from "../../../errors.js";
-import { unsimulated } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../kernel/unsimulated.js";
 import type { Child, Process, Program, ProgramOutput } from "../../../program.js";
 import { CommandError, readOptions } from "../../options.js";
 import { inputOf, outputOf, readAll } from "../../streams.js";
@@ -130,7 +130,7 @@ export const crontab: Program = async (process) => {
     await stdout.write(files.read(path));
   } else if (options.has("r") || options.has("d")) {
     if (files.kind(path) !== undefined) files.remove(path);
-  } else if (options.has("e")) throw new CommandError(unsimulated("an editor for crontabs"));
+  } else if (options.has("e")) throw new CommandError(notSimulatedMessage("an editor for crontabs"));
   else {
     const [source] = options.rest;
     if (source === undefined) throw new CommandError("missing operand");

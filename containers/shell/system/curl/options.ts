@@ -1,5 +1,5 @@
 import type { TlsTrust } from "../../../kernel/secure.js";
-import { unsimulated, warnOfIgnored } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage, warnOfIgnored } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { type CommandOptions, readOptions } from "../../options.js";
 import { inputOf, readAll } from "../../streams.js";
@@ -80,7 +80,7 @@ function checkInterface({ machine }: Process, options: CommandOptions): void {
 export async function buildRequest(process: Process, options: CommandOptions, text: string): Promise<HttpRequest> {
   const url = urlOf(text);
   if (!url) throw new CurlError(3, "URL rejected: Malformed input to a URL function");
-  if (OTHER_PROTOCOLS.test(url.protocol)) throw new CurlError(1, unsimulated(`the protocol ${url.protocol}//`));
+  if (OTHER_PROTOCOLS.test(url.protocol)) throw new CurlError(1, notSimulatedMessage(`the protocol ${url.protocol}//`));
   await warnOfIgnored(
     process,
     ["c", "0", "6"].filter(options.has).map((letter) => `-${letter}`),

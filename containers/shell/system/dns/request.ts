@@ -1,5 +1,5 @@
 /** The common parts of the commands that query name servers. */
-import { unsimulated, unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
+import { notSimulatedMessage, unsimulatedOrUnknown } from "../../../kernel/unsimulated.js";
 import type { Process } from "../../../program.js";
 import { UsageError } from "../../options.js";
 import { type DnsRecord, type RecordType, TYPES } from "./message.js";
@@ -44,7 +44,7 @@ export function readRequest(args: readonly string[]): LookupRequest {
       throw new UsageError(unsimulatedOrUnknown(`option ${word}`));
   }
   const [name, server] = words;
-  if (name === undefined) throw new UsageError(unsimulated("the interactive mode"));
+  if (name === undefined) throw new UsageError(notSimulatedMessage("the interactive mode"));
   if (words.length > 2) throw new UsageError("usage: nslookup [-type=QUERY_TYPE] HOST [DNS_SERVER]");
   return { name, server, types };
 }

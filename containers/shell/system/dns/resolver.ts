@@ -88,7 +88,7 @@ export async function query(
   server = resolverConfig(process.files).servers[0],
 ): Promise<LookupAnswer | undefined> {
   const answer = await exchange(process, encodeQuestion(randomInt(65_536), name, type), server);
-  process.trace?.lookedUp(name, answer?.rcode === 0);
+  process.trace?.onDnsLookup(name, answer?.rcode === 0);
   return answer;
 }
 

@@ -1,5 +1,5 @@
 /** The commands after `:`. */
-import { unsimulated } from "../../../../kernel/unsimulated.js";
+import { notSimulatedMessage } from "../../../../kernel/unsimulated.js";
 import { regexSearch } from "../find.js";
 import { readAddresses, type ViAddresses } from "./address.js";
 import { insertFile, openFile, writeFile } from "./disk.js";
@@ -22,7 +22,7 @@ const expandName = (vi: ViSession, text: string): string => (text === "%" ? vi.n
 
 function write(vi: ViSession, { first, last, hasLines, isForced, text }: ExCommand): void {
   const [, sign, path] = /^(>>|!)?\s*(.*)$/s.exec(text) ?? [];
-  if (sign === "!") throw new ViError(unsimulated("running commands in vi"));
+  if (sign === "!") throw new ViError(notSimulatedMessage("running commands in vi"));
   const [from, to] = hasLines ? [first, last] : [0, vi.lines.length - 1];
   writeFile(vi, expandName(vi, path) || vi.name, { first: from, last: to, isForced, isAppended: sign === ">>" });
 }
@@ -83,7 +83,7 @@ function* runGlobal(
     if (found.length > 2) vi.message = `${found.length} fewer lines`;
   } else if (/^s[^\w\s]/.test(name)) yield* substitute(vi, rest, found);
   else if (name === "p") vi.message = `${found.length} matching lines: ${found.slice(0, 9).map((line) => line + 1)}`;
-  else throw new ViError(unsimulated(`:g with ${name}`));
+  else throw new ViError(notSimulatedMessage(`:g with ${name}`));
 }
 
 function sortLines(vi: ViSession, { first, last, hasLines, text, isForced }: ExCommand): void {
@@ -175,7 +175,7 @@ export function* runCommandLine(vi: ViSession, typed: string): ViSteps<void> {
   const [, name = "", force = "", text = ""] =
     /^(s(?=[^\w\s!])|[gv](?=[/#|])|[a-zA-Z]+|[&<>!=]+)(!?)(.*)$/s.exec(rest) ?? [];
   const found = COMMANDS.find(([names]) => names.test(name));
-  if (name.startsWith("!")) throw new ViError(unsimulated("running commands in vi"));
+  if (name.startsWith("!")) throw new ViError(notSimulatedMessage("running commands in vi"));
   if (!found) throw new ViError(`E492: Not an editor command: ${typed}`);
   const { line } = vi.cursor;
   const lines = { first: Math.max(0, first ?? line), last: last ?? line, hasLines: first !== undefined };
