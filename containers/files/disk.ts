@@ -234,7 +234,7 @@ class DiskVolume implements ContainerVolume {
     return this.diskSpace.space();
   }
 
-  part(node: FileTreeNode): ContainerVolume {
+  subVolume(node: FileTreeNode): ContainerVolume {
     return new DiskVolume(this.disk, this.disk.anchor((node as DiskFolder).path), this.diskSpace, this);
   }
 }
@@ -258,6 +258,7 @@ class DiskSpace {
   }
 }
 
+/** A stand-in for lookups that never write, and so need no space accounting. */
 const UNTRACKED_SPACE = new DiskSpace(() => 0);
 
 /** Returns the total size of a path in bytes. Unreadable files count as empty. */

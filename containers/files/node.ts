@@ -74,8 +74,8 @@ export interface ContainerVolume {
   /** The volume's location on a disk, for mount propagation. */
   readonly onDisk?: DiskLocation | undefined;
   /** Exposes a file or folder of this volume as a separate volume. By default, the node is used unchanged. */
-  part?(node: FileTreeNode): ContainerVolume;
+  subVolume?(node: FileTreeNode): ContainerVolume;
 }
 
 export const createSubVolume = (volume: ContainerVolume, node: FileTreeNode): ContainerVolume =>
-  volume.part?.(node) ?? { ...volume, root: node as ContainerVolume["root"], space: () => volume.space() };
+  volume.subVolume?.(node) ?? { ...volume, root: node as ContainerVolume["root"], space: () => volume.space() };

@@ -70,7 +70,7 @@ function buildLayer(
   { group, isInMemory }: FilesSource,
   nestedMountPaths: readonly string[],
 ): FolderEntry {
-  const ownership = { gid: group ?? 0, isShared: group !== undefined };
+  const ownership = { gid: group ?? 0, hasFsGroup: group !== undefined };
   const data = buildFolderTree(files, ownership);
   const links = Object.keys(data.entries).map((top): [string, LayerEntry] => [top, link(`..data/${top}`)]);
   const entries = Object.fromEntries([...links, [name, data], ["..data", link(name)]]);
@@ -78,7 +78,7 @@ function buildLayer(
   return mergeFolders(
     mountPoints,
     folder(entries, {
-      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.isShared ? 0o2000 : 0),
+      mode: (isInMemory ? DEFAULT_TMPFS_MODE : 0o777) | (ownership.hasFsGroup ? 0o2000 : 0),
       gid: ownership.gid,
     }),
   );

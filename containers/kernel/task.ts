@@ -264,8 +264,8 @@ export class Task implements Process, Child {
    * Blocks the process until `startWait` calls back, which it may do synchronously. `startWait` can return a function that cancels
    * the wait.
    */
-  // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
   private wait<T>(
+    // biome-ignore lint/suspicious/noConfusingVoidType: a wait that cannot be cancelled returns nothing
     startWait: (done: (value: T) => void, fail: (error: unknown) => void) => (() => void) | void,
   ): Promise<T> {
     if (this.hasExited) return markHandled(Promise.reject(new ProcessEnded()));

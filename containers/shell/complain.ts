@@ -1,4 +1,4 @@
-/** The error messages of commands. */
+/** Helpers with which commands report errors. */
 import { SystemError } from "../errors.js";
 import type { Process, Program } from "../program.js";
 import { hint, toGnuMessage, usageCode } from "./gnu.js";
@@ -35,7 +35,7 @@ export const withErrorReporting =
     }
   };
 
-/** A program that only prints a string. */
+/** Creates a program that prints the string from `getOutput` and exits with 0. */
 export const printing =
   (textOf: (process: Process) => string | Promise<string>): Program =>
   async (process) => {
@@ -43,7 +43,10 @@ export const printing =
     return 0;
   };
 
-/** Wraps a program that has one exit code for all its errors, or one for busybox and one for GNU. */
+/**
+ * Wraps a program so that any error is printed and gives the exit code `code`. Pass a pair if busybox and GNU use
+ * different codes.
+ */
 export const failingWith =
   (code: number | readonly [busybox: number, gnu: number], program: Program): Program =>
   async (process) => {
@@ -81,7 +84,7 @@ export async function attempt<T>(process: Process, what: string, act: () => T | 
   }
 }
 
-/** Calls `act` for each operand in order, printing any errors. Returns 1 if one failed. */
+/** Calls `action` for each operand in order, printing any errors. Returns 1 if any operand failed. */
 export async function forEachOperand(
   process: Process,
   words: Iterable<string>,

@@ -21,7 +21,7 @@ function accounts(files: ProcessFiles, path: string): readonly AccountLine[] {
 
 export const usersOf = (files: ProcessFiles): readonly AccountLine[] => accounts(files, "/etc/passwd");
 export const groupsOf = (files: ProcessFiles): readonly AccountLine[] => accounts(files, "/etc/group");
-/** The groups that list a user as their member. The user's own group need not be one of them. */
+/** Returns the IDs of the groups that list a user as a member. These may not include the user's primary group. */
 export const groupsWith = (files: ProcessFiles, name: string): readonly number[] =>
   groupsOf(files).flatMap(({ id, fields }) => (fields[3]?.split(",").includes(name) ? id : []));
 export const nameIn = (list: readonly AccountLine[], id: number): string | undefined =>
@@ -32,6 +32,6 @@ export function idIn(list: readonly AccountLine[], word: string): number | undef
   return list.find((account) => account.name === word)?.id ?? (/^\d+$/.test(word) ? Number(word) : undefined);
 }
 
-/** Debian, and systems based on it, have GNU's commands instead of busybox's. */
+/** Whether the container has GNU commands rather than busybox, as Debian-based images do. */
 export const isGnu = (files: ProcessFiles): boolean =>
   unobserved(files, () => files.kind("/etc/debian_version")) !== undefined;

@@ -1,6 +1,6 @@
 import { matches, patternOf } from "./language/pattern.js";
 
-/** Returns a test for whole strings by a pattern with `*`, `?` and `[a-z]`, as in fnmatch. */
+/** Compiles a glob with `*`, `?` and `[a-z]` into a predicate on entire strings, like fnmatch. */
 export function wildcard(pattern: string, { ignoreCase = false } = {}): (text: string) => boolean {
   const known = patternOf(ignoreCase ? pattern.toLowerCase() : pattern);
   return (text) => matches(known, ignoreCase ? text.toLowerCase() : text);

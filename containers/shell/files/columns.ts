@@ -3,13 +3,13 @@ interface ColumnsOptions {
   readonly width: number;
   /** Fills rows first, and not columns. */
   readonly isByRow: boolean;
-  /** Each column has its own width, so that there are fewer rows. Busybox's columns all have the largest width. */
+  /** GNU sizes each column to fit, to save rows. Busybox gives every column the width of the longest name. */
   readonly isGnu: boolean;
 }
 
 const GAP = 2;
 
-/** Lays strings out in columns. `lengths`: their visible widths. */
+/** Lays strings out in columns. `lengths` holds their visible widths. */
 export function inColumns(
   texts: readonly string[],
   lengths: readonly number[],

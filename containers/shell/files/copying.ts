@@ -15,7 +15,7 @@ export const parentOf = (path: string): string => {
 };
 export const baseName = (path: string): string => path.replace(/\/+$/, "").replace(/^.*\//s, "") || "/";
 
-/** The file at a path, without following links; undefined when there is none. Throws any error except ENOENT. */
+/** Returns a path's metadata without following links, or undefined on ENOENT. Throws other errors. */
 export function findFile(files: ProcessFiles, path: string): Stat | undefined {
   try {
     return files.lstat(path);
@@ -53,7 +53,7 @@ async function copyBytes(process: Process, from: Handle, to: Handle): Promise<vo
 }
 
 function preserveAttributes(files: ProcessFiles, path: string, { mode, uid, gid, modified }: Stat): void {
-  // only root can change the owner, and others get no error here
+  // Only root can change the owner. For other users, skip that step silently.
   if (files.user.uid === 0) files.setOwner(path, uid, gid);
   files.setMode(path, mode);
   files.setTime(path, modified);
@@ -177,9 +177,9 @@ export interface RemoveOptions {
   readonly emptyFolders?: boolean;
   /** Prints no error for missing files. */
   readonly force?: boolean;
-  /** Asks before each removal; false if the file stays. */
+  /** Prompts before each removal. Resolves to false to keep the file. */
   readonly ask?: (question: string) => Promise<boolean>;
-  readonly onCopied?: (path: string, isFolder: boolean) => Promise<void>;
+  readonly onRemoved?: (path: string, isFolder: boolean) => Promise<void>;
 }
 
 async function removeFolder(process: Process, path: string, options: RemoveOptions): Promise<number> {
@@ -191,7 +191,7 @@ async function removeFolder(process: Process, path: string, options: RemoveOptio
   // the errors for the remaining entries were already printed
   if (code !== 0 && files.names(path).length > 0) return code;
   files.removeFolder(path);
-  await options.onCopied?.(path, true);
+  await options.onRemoved?.(path, true);
   return code;
 }
 
@@ -206,7 +206,7 @@ export async function remove(process: Process, path: string, options: RemoveOpti
     if (stat.kind === "directory" && options.recursive) return removeFolder(process, path, options);
     if (stat.kind === "directory" && options.emptyFolders) {
       files.removeFolder(path);
-      await options.onCopied?.(path, true);
+      await options.onRemoved?.(path, true);
       return 0;
     }
     if (stat.kind === "directory") {
@@ -215,7 +215,7 @@ export async function remove(process: Process, path: string, options: RemoveOpti
     }
     if (options.ask && !(await options.ask(`remove '${path}'? `))) return 0;
     files.remove(path);
-    await options.onCopied?.(path, false);
+    await options.onRemoved?.(path, false);
     return 0;
   });
   return code ?? 1;

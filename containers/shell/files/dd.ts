@@ -21,7 +21,7 @@ function operands(args: readonly string[]): ReadonlyMap<string, string> {
   return found;
 }
 
-/** Full blocks from a stream that arrives in chunks; the last one can be shorter. */
+/** Reads an input in blocks of `size` bytes. The last block may be shorter. */
 async function* readBlocks(process: Process, path: string, size: number): AsyncGenerator<Uint8Array, void> {
   const input = inputOf(process, path);
   let buffered: Uint8Array[] = [];

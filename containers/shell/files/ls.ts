@@ -66,7 +66,10 @@ function typeIndicator({ kind, mode }: Stat, options: CommandOptions): string {
   return kind === "link" ? "@" : mode & 0o111 ? "*" : "";
 }
 
-/** Sources: coreutils, ls.c, and busybox, ls.c. Undefined if GNU leaves the name as it is. */
+/**
+ * Returns the ANSI colour code for a file, or undefined if GNU does not colour it. Sources: ls.c in coreutils and
+ * busybox.
+ */
 function colourOf({ kind, mode, pipe }: Stat, isGnu: boolean): string | undefined {
   if (kind === "link") return isGnu ? "01;36" : "1;36";
   if (!isGnu) return kind === "directory" ? "1;34" : mode & 0o111 ? "1;32" : "0;0";
@@ -185,7 +188,7 @@ class Listing {
     );
   }
 
-  /** The names, in columns for a terminal. */
+  /** Formats a list of files, in columns if the output is a terminal. */
   text(items: readonly LsFile[]): string {
     const { options, isGnu, columns } = this;
     const cells = items.map((item) => this.cells(item));

@@ -8,7 +8,7 @@ import type { Process, Program } from "../../program.js";
 import { printError } from "../complain.js";
 import { CommandError, readOptions } from "../options.js";
 
-/** Half of the machine's memory, as Linux gives to a tmpfs without a size. */
+/** Linux gives a tmpfs half of the machine's memory by default. */
 const SIZE = 4 * 1024 ** 3;
 const UNITS: Readonly<Record<string, number>> = { "": 1, k: 1024, m: 1024 ** 2, g: 1024 ** 3 };
 
@@ -25,7 +25,7 @@ const formatMounts = (process: Process, type: string | undefined): string =>
     .map((entry) => `${entry.device} on ${entry.path} type ${entry.type} (${entry.readOnly ? "ro" : "rw"},relatime)\n`)
     .join("");
 
-/** The exit code of mount(2)'s errors in busybox. */
+/** Busybox's exit code when mount(2) fails. */
 const FAILED = 255;
 
 export const mount: Program = async (process) => {

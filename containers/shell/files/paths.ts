@@ -30,7 +30,7 @@ export const dirname = printing((process) => {
 
 type MissingNames = "none" | "last" | "any";
 
-/** Resolves symlinks. `missing`: which components need not exist. Throws SystemError. */
+/** Resolves the symlinks in a path. `missing` says which components need not exist. Throws SystemError. */
 export function realPath(files: ProcessFiles, path: string, missing: MissingNames = "last"): string {
   if (files.kind(path) || missing === "none") return files.real(path);
   const stat = findFile(files, path);
@@ -50,7 +50,7 @@ export function realPath(files: ProcessFiles, path: string, missing: MissingName
 const missingBy = (options: CommandOptions): MissingNames =>
   options.has("e") ? "none" : options.has("m") ? "any" : "last";
 
-/** The relative path from a folder to a path; both without links. */
+/** Returns the relative path from `folder` to `path`. Both must already have their symlinks resolved. */
 export function relativePath(folder: string, path: string): string {
   const [from, to] = [folder, path].map((text) => text.split("/").filter((name) => name !== ""));
   let same = 0;

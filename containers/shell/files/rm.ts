@@ -16,7 +16,7 @@ export const rm: Program = async (process) => {
     ...(options.has("i") && !options.has("f") ? { ask: (question) => confirm(process, question) } : {}),
     ...(options.has("v")
       ? {
-          onCopied: (path, isFolder) =>
+          onRemoved: (path, isFolder) =>
             process.stdout.write(`removed ${isFolder ? `directory${withGnu ? "" : ":"} ` : ""}'${path}'\n`),
         }
       : {}),

@@ -37,7 +37,7 @@ const tableOf = (gpus: readonly ContainerGPU[]): string[] => [
   LINE,
 ];
 
-/** What `--query-gpu` can ask for. */
+/** The fields that `--query-gpu` supports. */
 const FIELDS: Readonly<Record<string, (gpu: ContainerGPU, index: number) => string>> = {
   index: (_, index) => String(index),
   name: ({ model }) => model,

@@ -49,7 +49,7 @@ export const ping: Program = async (process) => {
       await process.stdout.write(`${size + 8} bytes from ${address}: seq=${received} ttl=64 time=${MS} ms\n`);
     received++;
   }
-  // the last request could still get an answer
+  // Like the real ping, wait for a late reply before reporting packet loss.
   if (received < sent && !isStopped)
     await Promise.race([
       process.sleep(Math.min(durationOf(options.value("W") ?? "10"), Math.max(0, end - process.now()))),

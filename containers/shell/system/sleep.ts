@@ -3,7 +3,7 @@ import { UsageError } from "../options.js";
 
 const FACTORS: Readonly<Record<string, number>> = { "": 1, s: 1, m: 60, h: 3600, d: 86_400 };
 
-/** The milliseconds in `1.5`, `10m`, `infinity`. Throws UsageError. */
+/** Parses a duration such as `1.5`, `10m` or `infinity` into milliseconds. Throws UsageError. */
 export function durationOf(text: string): number {
   if (/^inf(inity)?$/i.test(text)) return Number.POSITIVE_INFINITY;
   const [, digits, unit = ""] = /^(\d+\.?\d*|\.\d+)([smhd]?)$/.exec(text) ?? [];

@@ -9,7 +9,7 @@ interface Account extends ProcessUser {
   readonly shell: string;
 }
 
-/** A user in /etc/passwd, with all groups; undefined when there is none. */
+/** Looks up a user and their groups. Returns undefined if the user is not in /etc/passwd. */
 export function accountNamed({ files }: Process, name: string): Account | undefined {
   const fields = usersOf(files).find((account) => account.name === name)?.fields;
   if (!fields) return undefined;

@@ -15,7 +15,7 @@ function namesBelow({ files }: Process, path: string): string[] {
   return files.names(path).flatMap((name) => namesBelow({ files } as Process, `${path}/${name}`));
 }
 
-/** The settings in a file, as words `name=value`. */
+/** Parses a sysctl.conf file into `name=value` strings. */
 const wordsIn = (text: string): string[] =>
   text
     .split("\n")

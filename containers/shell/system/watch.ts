@@ -13,7 +13,7 @@ import { rowOf } from "../text/editors/characters.js";
 import { isGnu } from "../users.js";
 import { durationOf } from "./sleep.js";
 
-/** More output than fits on any screen. */
+/** The limit on captured output, which is more than fits on any screen. */
 const MAX_OUTPUT = 1024 * 1024;
 const TAB = 8;
 
@@ -68,7 +68,7 @@ class WatchScreen implements FullScreen {
   }
 }
 
-/** What the command has printed. */
+/** Runs a command line and returns its stdout and stderr combined. */
 async function outputOf(process: Process, line: string, begin: (child: Child) => void): Promise<string> {
   const { reader, writer } = pipe();
   reader.hold();
@@ -122,7 +122,7 @@ export const watch: Program = async (process) => {
   try {
     return await Promise.race([repeat(), runFullScreen(process, terminal, screen)]);
   } finally {
-    // the running command has a process group of its own
+    // The command runs in a separate process group, so it must be stopped explicitly.
     if (child) process.machine.signal(-child.pid, "TERM");
   }
 };

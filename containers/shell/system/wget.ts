@@ -49,7 +49,9 @@ function buildRequest(process: Process, options: CommandOptions, url: URL, autho
 
 const BUNDLE = "/etc/ssl/certs/ca-certificates.crt";
 
-/** busybox itself accepts all certificates. Alpine's `ssl_client` checks them. */
+/**
+ * Chooses which certificates to trust. Plain busybox accepts any certificate, whereas Alpine and GNU wget verify it.
+ */
 function trustOf({ files, env }: Process, options: CommandOptions): TlsTrust {
   if (options.has("no-check-certificate") || !(files.kind("/etc/alpine-release") || isGnu(files)))
     return { isOpen: true };
@@ -77,7 +79,7 @@ async function fetchResponse(
     const trust = url.protocol === "https:" ? trustOf(process, options) : undefined;
     const onAttempt = async (address: string): Promise<void> => {
       await logProgress(`Connecting to ${authority} (${address}:${portOf(url)})\n`);
-      // printed once, even with `-q`
+      // Busybox prints this note once, even with `-q`.
       if (trust?.isOpen && !options.has("no-check-certificate") && i === 0)
         await printError(process, "note: TLS certificate validation not implemented");
     };
@@ -138,7 +140,7 @@ async function fetch(
   await logProgress(`${progressBar(path, size)}${path === "-" ? "written to stdout" : `'${path}' saved`}\n`);
 }
 
-/** busybox's text for an error; undefined when it does not come from the network. */
+/** Returns busybox's message for a network error, or undefined for other errors. */
 function reason(error: unknown): string | undefined {
   if (error instanceof Unreachable) return `can't connect to remote host (${error.address}): ${error.message}`;
   if (error instanceof OperationTimeoutError) return "download timed out";

@@ -49,7 +49,7 @@ export const timeout: Program = async (process) => {
   for (const name of ["TERM", "INT", "HUP"] as const) process.on(name, () => child.signal(name));
   const code = await process.until(child.exited);
   timer?.signal("KILL");
-  // busybox returns the command's exit code after the signal, GNU a code of its own
+  // After a timeout, GNU exits with 124, whereas busybox passes on the command's exit code.
   return hasTimedOut && isGnu(process.files) && !options.has("p") && code !== 137 ? 124 : code;
 };
 

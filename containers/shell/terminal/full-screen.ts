@@ -14,7 +14,7 @@ export interface ScreenFrame {
 }
 
 export interface FullScreen {
-  /** The exit code, when the program is over. */
+  /** The exit code, or undefined while the program is running. */
   readonly status: number | undefined;
   /** Handles a key press. For the `paste` key, `text` is the pasted text. */
   press(key: string, text?: string): void;

@@ -1,4 +1,4 @@
-/** The input of a terminal as keys: `a`, `é`, `left`, `^W`, `Alt+.`. */
+/** Parses terminal input into named keys, such as `a`, `é`, `left`, `^W` and `Alt+.`. */
 import { decode } from "../language/bytes.js";
 
 const NAMES: Readonly<Record<string, string>> = {

@@ -76,7 +76,7 @@ export class LineEditor {
   }
 
   step(by: number): string {
-    // a combining character belongs to the one before it
+    // Skip combining characters, which belong to the preceding character.
     let to = this.cursor + by;
     while (to > 0 && to < this.chars.length && widthOf(this.chars[to]) === 0) to += Math.sign(by);
     return this.move(to);
@@ -91,7 +91,7 @@ export class LineEditor {
     return this.chars.slice(...this.range(count)).join("");
   }
 
-  /** Removes what `near` returns, and inserts another text. */
+  /** Replaces `count` characters after the cursor with `text`, or before the cursor if `count` is negative. */
   replace(count: number, text = ""): string {
     return this.change(() => {
       const [from, to] = this.range(count);
@@ -101,7 +101,7 @@ export class LineEditor {
     });
   }
 
-  /** The length of the word before or after the cursor. `isWhole`: it ends only at a space. */
+  /** Returns the distance from the cursor to the next or previous word boundary. */
   word(isBehind: boolean, isWhole = false): number {
     const isPart = (char: string | undefined): boolean =>
       char !== undefined && (isWhole ? !/\s/.test(char) : WORD.test(char));

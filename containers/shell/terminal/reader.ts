@@ -7,7 +7,7 @@ import { keyOf } from "./keys.js";
 const INTERRUPT = 3;
 
 export class KeyReader {
-  /** Typed bytes that are not used yet. */
+  /** Input that has been read from the terminal but not yet consumed. */
   private buffered: Uint8Array = new Uint8Array();
 
   constructor(
@@ -21,7 +21,7 @@ export class KeyReader {
     return this.buffered.length > 0 ? keyOf(this.buffered, this.hasAlt) : undefined;
   }
 
-  /** The next key, which `skip` removes; undefined at the end. */
+  /** Waits for the next key without consuming it. Resolves to undefined at EOF. */
   async peek(): Promise<ReturnType<typeof keyOf>> {
     for (;;) {
       const key = this.ahead;
@@ -48,7 +48,10 @@ export class KeyReader {
     this.buffered = new Uint8Array();
   }
 
-  /** Waits for the promise. Resolves to undefined if the user types ^C; other keys stay buffered. */
+  /**
+   * Waits for `promise` while watching the keyboard. Resolves to undefined if the user types ^C or the input ends. Keys
+   * typed meanwhile are buffered for later, but ^C discards the keys before it.
+   */
   async interruptible<T>(promise: Promise<T>): Promise<T | undefined> {
     const cancels: (() => void)[] = [];
     const interrupted = new Promise<undefined>((resolve) => {
@@ -63,7 +66,7 @@ export class KeyReader {
       };
       listen();
     });
-    // it can still fail after ^C
+    // After ^C nothing awaits `promise`, so keep a late rejection from being reported as unhandled.
     promise.catch(() => {});
     try {
       return await this.process.until(Promise.race([promise, interrupted]));

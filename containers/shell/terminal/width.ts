@@ -42,7 +42,7 @@ const TAB = 8;
 export function shownChar(char: string, column: number, tab = TAB): string {
   if (char === "\t") return " ".repeat(tab - (column % tab));
   if (char === "\x7f") return "^?";
-  // a byte that is not valid UTF-8. Source: language/bytes.ts
+  // `decode` in language/bytes.ts maps bytes that are not valid UTF-8 to these lone surrogates.
   if (char >= "\udc80" && char <= "\udcff") return "?";
   return char < " " ? `^${String.fromCharCode(char.charCodeAt(0) + 64)}` : char;
 }

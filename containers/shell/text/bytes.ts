@@ -78,7 +78,7 @@ export async function mapLines(
   });
 }
 
-/** All lines of an input. They count as memory of the process, until it ends or `memory` is freed. */
+/** Reads all lines of an input. They are charged to the process's memory until it exits or `memory` is freed. */
 export async function readLines(
   process: Process,
   input: ProgramInput,
@@ -104,7 +104,7 @@ export class BufferedOutput {
 
   constructor(private readonly output: ProgramOutput) {}
 
-  /** The caller must await the result, if there is one. */
+  /** Buffers output. If that triggers a flush, returns a promise that the caller must await. */
   add(text: string): Promise<void> | undefined {
     this.text += text;
     return this.text.length > 16_384 ? this.flush() : undefined;

@@ -6,7 +6,7 @@ import { count } from "./numbers.js";
 const widthOf = (text: string): number => [...toWord(text)].length;
 const padded = (text: string, width: number): string => text + " ".repeat(Math.max(0, width - widthOf(text)));
 
-/** A table whose columns are as wide as their widest cells. */
+/** Formats lines as a table, making each column as wide as its widest cell. */
 function table(lines: readonly string[], separators: string | undefined, between: string): string[] {
   const rows = lines.map((line) => {
     if (separators === undefined) return line.match(/[^ \t]+/g) ?? [];
@@ -22,7 +22,7 @@ function table(lines: readonly string[], separators: string | undefined, between
   return rows.map((row) => row.map((cell, i) => (i === row.length - 1 ? cell : padded(cell, widths[i]))).join(between));
 }
 
-/** As many columns as fit, filled from top to bottom. */
+/** Arranges lines in as many columns as fit, filling each from top to bottom. */
 function columns(lines: readonly string[], width: number): string[] {
   const wide = (Math.floor(Math.max(0, ...lines.map(widthOf)) / 8) + 1) * 8;
   const height = Math.ceil(lines.length / Math.max(1, Math.floor(width / wide)));

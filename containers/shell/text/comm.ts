@@ -2,7 +2,10 @@ import type { Program } from "../../program.js";
 import { readOptions, UsageError } from "../options.js";
 import { BufferedOutput, eachLine, requireInput } from "./bytes.js";
 
-/** Lines of two sorted files: only in the first, only in the second, or in both. */
+/**
+ * Compares two sorted files. The three columns show lines unique to the first, lines unique to the second, and common
+ * lines.
+ */
 export const comm: Program = async (process) => {
   const options = readOptions(process.args, "123");
   const [leftPath, rightPath] = options.rest;

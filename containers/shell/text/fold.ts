@@ -6,7 +6,7 @@ import { count, withNumber } from "./numbers.js";
 export const fold: Program = async (process) => {
   const options = readOptions(withNumber(process.args, "w"), "b,bytes s,spaces w,width:");
   const width = count(options.value("w") ?? "80") || 1;
-  /** The end of a line that begins at `from`. */
+  /** Finds where to wrap the part of `line` that starts at `from`. */
   const endOf = (line: string, from: number): number => {
     let column = 0;
     for (let at = from; at < line.length; at++) {

@@ -5,7 +5,7 @@ const SPEC = /%([-+ #0]*)(\d*)(?:\.(\d*))?[hlLqjzt]*([diouxXeEfFgGaA])/;
 /** Larger widths and precisions are reduced to this. */
 export const MAX_WIDTH = 1_000_000;
 
-/** The bases of whole numbers, by their letter. */
+/** The radix of each integer conversion. */
 const BASES: Readonly<Record<string, number>> = { d: 10, i: 10, u: 10, o: 8, x: 16 };
 const PREFIXES: Readonly<Record<string, string>> = { o: "0", x: "0x" };
 
@@ -47,7 +47,7 @@ export function padded(text: string, width: number, flags: string, sign = ""): s
   return (sign + text).padStart(width);
 }
 
-/** A number in a format such as `%5.2f`. Text around the format stays. */
+/** Formats a number with a printf format such as `%5.2f`. Text around the conversion is kept. */
 export function formatNumber(format: string, value: number | bigint): string {
   return format.replace(SPEC, (_, flags: string, width: string, precision: string | undefined, kind: string) => {
     const type = kind.toLowerCase();

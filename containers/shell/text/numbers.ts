@@ -1,7 +1,7 @@
 import { UsageError } from "../options.js";
 import { sizeOf } from "../sizes.js";
 
-/** Parses `10`, `4k`, `1M`. Throws UsageError. */
+/** Parses a count with an optional suffix, such as `10`, `4k` or `1M`. Throws UsageError. */
 export function count(text: string): number {
   const size = sizeOf(text);
   if (size === undefined) throw new UsageError(`invalid number '${text}'`);
@@ -17,6 +17,6 @@ export function checkedWidth(width: number): number {
   return width;
 }
 
-/** Turns `head -5 FILE` and `tail +5 FILE` into `-n`, or another option, for the first word only. */
+/** Rewrites an old-style first argument, as in `head -5` or `tail +5`, into the value of the option `letter`. */
 export const withNumber = (args: readonly string[], letter = "n"): string[] =>
   args.map((word, i) => (i === 1 ? word.replace(/^(?:-(?=\d)|(?=\+\d))/, `-${letter}`) : word));

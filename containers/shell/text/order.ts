@@ -2,7 +2,7 @@
 export const compareValues = <T extends string | number | bigint>(left: T, right: T): number =>
   left < right ? -1 : left > right ? 1 : 0;
 
-/** Comparison operators, by the order of two values. */
+/** Maps each comparison operator to a test on the result of `compareValues`. */
 export const RELATIONS: Readonly<Record<string, (order: number) => boolean>> = {
   "<": (order) => order < 0,
   "<=": (order) => order <= 0,

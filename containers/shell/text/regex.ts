@@ -20,7 +20,7 @@ export interface RegexMatch {
 
 /** How many backtracking attempts JavaScript's engine can make without a noticeable delay. */
 const MAX_ATTEMPTS = 10_000_000;
-/** Larger than a useful expression. */
+/** The size limit for an expression, far above that of any practical pattern. */
 const MAX_EXPRESSION_SIZE = 20_000;
 
 const hasBackReference = (node: RegexNode): boolean => node.kind === "back" || partsOf(node).some(hasBackReference);
@@ -75,7 +75,7 @@ export class Regex {
     return this.expression.test(text);
   }
 
-  /** The leftmost match from `from` on, and the longest one there. `^` matches only at the beginning of the text. */
+  /** Finds the leftmost-longest match at or after `from`. `^` still matches only at the start of the string. */
   find(text: string, from = 0): RegexMatch | undefined {
     if (this.isAmbiguous || this.isSlow(text)) {
       const found = this.linearMatcher().find(text, from);

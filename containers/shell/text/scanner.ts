@@ -1,10 +1,10 @@
-/** Reads a string from its beginning to its end. */
+/** A cursor over a source string, used as the base class of lexers. */
 export class TextScanner {
   protected at = 0;
 
   constructor(protected readonly source: string) {}
 
-  /** Reads what a sticky pattern matches here; empty when it does not match. */
+  /** Consumes and returns the match of a sticky pattern at the cursor, or an empty string if there is none. */
   protected match(pattern: RegExp): string {
     pattern.lastIndex = this.at;
     const found = pattern.exec(this.source)?.[0] ?? "";

@@ -25,7 +25,7 @@ export const strings: Program = (process) => {
           if (text === "" && !isShown) start = at - 1;
           text += String.fromCharCode(byte);
           if (text.length < min && !isShown) continue;
-          // a long text is written in parts
+          // Write the string as it grows, so that a long one is not buffered.
           await out.add((isShown ? "" : begin()) + text);
           isShown = true;
           text = "";

@@ -19,7 +19,7 @@ interface TailRange {
   readonly isFrom: boolean;
 }
 
-/** A file that may grow. Other inputs end, or their reads wait. */
+/** A file to follow. Only regular files have a `handle`, because other inputs block on read or end for good. */
 interface TailFile {
   readonly path: string;
   handle: Handle | undefined;

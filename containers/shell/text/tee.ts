@@ -7,7 +7,7 @@ export const tee: Program = async (process) => {
   const options = readOptions(process.args, "a,append i,ignore-interrupts");
   if (options.has("i")) process.on("INT", "ignore");
   const outputs: ReturnType<typeof outputOf>[] = [];
-  // here a dash is the name of a file
+  // For tee, `-` is a file name rather than stdout.
   const code = await forEachOperand(process, options.rest, (path) =>
     outputs.push(outputOf(process, path === "-" ? "./-" : path, options.has("a"))),
   );

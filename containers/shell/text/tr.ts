@@ -5,7 +5,7 @@ import { CLASSES } from "./regex/sets.js";
 
 const ESCAPES: Readonly<Record<string, number>> = { a: 7, b: 8, f: 12, n: 10, r: 13, t: 9, v: 11 };
 
-/** The bytes of a set, in order: `a-z`, `[:upper:]`, `\n`, `\012`, `[x*3]`. Throws UsageError. */
+/** Expands a set such as `a-z`, `[:upper:]`, `\012` or `[x*3]` into its bytes. Throws UsageError. */
 function expand(word: string): number[] {
   const text = fromWord(word);
   const codes: number[] = [];

@@ -39,8 +39,8 @@ async function measure(input: ProgramInput, needsMore: boolean): Promise<WordCou
 }
 
 /**
- * Busybox's columns have a fixed width; GNU's fit the total size of all files, or are 7 wide when one is not a regular
- * file.
+ * Returns the column width. Busybox uses a fixed width. GNU fits the total size of the files, or uses 7 if any input is
+ * not a regular file.
  */
 function widthOf({ files }: Process, paths: readonly string[], columns: number): number {
   if (columns === 1 && paths.length < 2) return 1;

@@ -63,7 +63,7 @@ export async function* createArchive(
     await how.onMember(member);
     yield headerOf(member);
     try {
-      // if the file's size changes meanwhile, the size in the header is still written
+      // Write exactly as many bytes as the header says, even if the file's size has changed since.
       for (let left = member.size; handle && left > 0; ) {
         const bytes = handle.read(Math.min(left, CHUNK));
         yield bytes.length > 0 ? bytes : new Uint8Array(Math.min(left, CHUNK));

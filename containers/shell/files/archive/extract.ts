@@ -45,8 +45,8 @@ async function createMember(files: ProcessFiles, path: string, member: Member, b
 }
 
 /**
- * Unpacks members below the working directory. The returned function unpacks one; it returns false after an error,
- * which it has printed.
+ * Returns a function that extracts one member into the working directory. On failure, that function prints the error
+ * and returns false.
  */
 export function createExtractor(
   process: Process,

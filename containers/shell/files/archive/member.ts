@@ -33,7 +33,7 @@ const MAX_NAME_LENGTH = 100;
 const padding = (size: number): number => (BLOCK - (size % BLOCK)) % BLOCK;
 export const paddingOf = (size: number): Uint8Array => new Uint8Array(padding(size));
 
-/** The checksum of a header, with its own field as spaces. */
+/** Computes a header's checksum, counting the checksum field itself as spaces. */
 function checksumOf(header: Buffer): number {
   let sum = 8 * 32;
   for (let i = 0; i < BLOCK; i++) if (i < 148 || i >= 156) sum += header[i];
@@ -67,8 +67,7 @@ function block(member: Omit<Member, "kind">, flag: string): Buffer {
 }
 
 /**
- * Puts a name that is too long for its field into an extra member before the header: GNU's format, which all readers
- * know.
+ * Encodes a name that is too long for its header field as an extra member, in GNU's widely supported LongLink format.
  */
 function longNameBlocks(text: string, flag: "L" | "K"): readonly Uint8Array[] {
   const bytes = Buffer.from(`${text}\0`);
@@ -84,7 +83,7 @@ export const headerOf = (member: Member): Buffer =>
     block(member, FLAGS[member.kind]),
   ]);
 
-/** A member as one header describes it, with the header's type. */
+/** A raw header, before extended headers are applied. `flag` is the tar type flag. */
 export interface MemberHeader extends Omit<Member, "kind"> {
   readonly flag: string;
 }

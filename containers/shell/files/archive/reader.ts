@@ -20,7 +20,7 @@ async function skip(input: ProgramInput, length: number): Promise<void> {
   for await (const _ of take(input, length, throwTruncated));
 }
 
-/** The fields of a pax header for the next member: `25 path=a/long/name\n…`. */
+/** Parses the records of a pax extended header, such as `25 path=a/long/name\n`. */
 function paxRecords(text: Buffer): ReadonlyMap<string, string> {
   const records = new Map<string, string>();
   for (let at = 0; at < text.length; ) {
@@ -71,7 +71,7 @@ export async function readArchive(
     if (!first) return isFirst ? throwTruncated() : undefined;
     input.unread(first);
     const block = await readExactly(input, BLOCK);
-    // a block of zeros is the end; the padding after it is read too, so that the writer does not fail
+    // A block of zeros ends the archive. Drain the remaining padding, so that the writer does not get SIGPIPE.
     if (block.every((byte) => byte === 0)) {
       while (await input.read());
       return;

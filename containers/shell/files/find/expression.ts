@@ -19,7 +19,7 @@ export interface FindWalk {
   shouldQuit: boolean;
   isOneDevice: boolean;
   code: number;
-  /** Work after the last file: `-exec … +`. */
+  /** Callbacks to run after the last file. They flush the batches of `-exec … +`. */
   readonly last: (() => Promise<void>)[];
 }
 
@@ -127,7 +127,7 @@ class FindParser {
     return ({ path }) => fits(path);
   }
 
-  /** GNU's actions that print, which busybox does not have. */
+  /** Parses `-printf` and `-ls`, which only GNU find has. */
   private parsePrintAction(word: string, value: () => string): FindPredicate | undefined {
     if (!isGnu(this.process.files) || !/^-(?:printf|ls)$/.test(word)) return undefined;
     this.hasAction = true;
@@ -148,7 +148,7 @@ class FindParser {
     if (word === "-quit")
       return () => {
         walk.shouldQuit = true;
-        // false: later actions do not run for this file
+        // Return false, so that later actions do not run for this file.
         return false;
       };
     if (!/^-(print0?|delete|exec|ok)$/.test(word)) return undefined;

@@ -17,7 +17,7 @@ interface RegexOptions {
   readonly isGnu: boolean;
 }
 
-/** Whether an expression matches a whole path. Throws RegexError. */
+/** Compiles an expression into a predicate that must match the entire path. Throws RegexError. */
 export function compilePathRegex(source: string, { ignoreCase, type, isGnu }: RegexOptions): (path: string) => boolean {
   const isEmacs = isGnu && (type === undefined || type === "emacs" || type === "findutils-default");
   const regex = new Regex(isEmacs ? emacsToExtended(fromWord(source)) : fromWord(source), {

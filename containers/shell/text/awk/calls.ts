@@ -99,7 +99,7 @@ function substitute(
   isGlobal: boolean,
 ): void {
   const isTarget = target.kind === "name" || target.kind === "element" || target.kind === "field";
-  // without a variable as the target, the result is dropped
+  // If the target is not assignable, the substitution only returns its count.
   const storage = isTarget ? compiler.compileTarget(target) : undefined;
   if (!storage) compiler.expression(target);
   compiler.pattern(pattern);

@@ -28,12 +28,12 @@ interface AwkStorage {
   store(machine: AwkMachine, value: AwkValue): void;
 }
 
-/** Compiles expressions into steps. Each expression leaves its value on the stack. */
+/** Compiles expressions into instructions. Each expression leaves its value on the stack. */
 export class ExpressionCompiler {
   readonly steps: AwkInstruction[] = [];
-  /** The first step of each function. */
+  /** The entry address and frame size of each user-defined function. */
   readonly entries = new Map<string, Label & { readonly size: Label }>();
-  /** The local names of the current function, and how many cells it needs; undefined outside of functions. */
+  /** The local variable names of the function being compiled. */
   protected locals: string[] = [];
   protected size: Label | undefined;
 
@@ -62,7 +62,7 @@ export class ExpressionCompiler {
     label.at = this.steps.length;
   }
 
-  /** Finds a variable of the function or of the program. */
+  /** Returns an accessor for a variable, preferring a local over a global. */
   cellOf(name: string): (machine: AwkMachine) => AwkVariable {
     const index = this.locals.indexOf(name);
     if (index >= 0) return (machine) => machine.cells[index];

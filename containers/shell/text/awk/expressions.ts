@@ -78,7 +78,7 @@ export class ExpressionParser {
     return items;
   }
 
-  /** The items of `print`. */
+  /** Parses the arguments of `print` or `printf`. */
   protected parsePrintItems(): readonly AwkExpression[] {
     if (this.token.kind === "newline" || this.token.kind === "end" || this.isAt(";", "}", ">", ">>", "|")) return [];
     this.isInPrint = true;
@@ -105,7 +105,7 @@ export class ExpressionParser {
     return result;
   }
 
-  /** The target of `print`: a concatenation without comparisons. */
+  /** Parses the target of an output redirection, which may be a concatenation but not a comparison. */
   protected destination(): AwkExpression {
     return this.concatenation();
   }
@@ -270,7 +270,7 @@ export class ExpressionParser {
     return this.fail();
   }
 
-  /** Within parentheses, all operators have their usual meaning. */
+  /** Parses the inside of parentheses, where `>` is a comparison even in a `print` statement. */
   private parenthesized<T>(read: () => T): T {
     const before = this.isInPrint;
     this.isInPrint = false;

@@ -20,7 +20,7 @@ const mathBuiltin = (calculate: (...numbers: number[]) => number, count = 1): Aw
 const bitwiseBuiltin = (calculate: (a: bigint, b: bigint) => bigint): AwkBuiltin =>
   mathBuiltin((a, b) => Number(BigInt.asUintN(64, calculate(BigInt(Math.trunc(a)), BigInt(Math.trunc(b))))), 2);
 
-/** Random numbers from 0 to 1, the same for the same seed. */
+/** Returns the next pseudo-random number in [0, 1). The sequence depends only on the seed. */
 function random(machine: AwkMachine): number {
   machine.random = (machine.random + 0x6d2b79f5) | 0;
   let mixed = Math.imul(machine.random ^ (machine.random >>> 15), 1 | machine.random);
@@ -28,7 +28,7 @@ function random(machine: AwkMachine): number {
   return ((mixed ^ (mixed >>> 14)) >>> 0) / 2 ** 32;
 }
 
-/** As POSIX requires, rounds both ends, and cuts off what is outside the text. */
+/** Implements `substr`. As POSIX requires, the start and length are rounded, and the range is clamped to the string. */
 function substr(text: string, from: number, length: number): string {
   const first = Math.round(from);
   const last = length === Number.POSITIVE_INFINITY ? text.length + 1 : first + Math.round(length);

@@ -35,7 +35,7 @@ class Operands implements MainInput {
       if (!this.reader && !(await this.open())) return undefined;
       const ready = this.take();
       if (ready !== undefined) return ready;
-      // the user must see the output before this waits for input
+      // Flush first, so that the user sees all output before awk blocks on input.
       await this.machine.streams.stdout.flush();
       try {
         const record = await this.reader?.next(this.separator);

@@ -28,7 +28,7 @@ interface AwkFrame {
 export type AwkJump = "next" | "nextfile" | "exit";
 
 const MAX_FRAMES = 20_000;
-/** How many steps run before the clock is checked. */
+/** How many instructions run between checks for whether to yield to the event loop. */
 const STEPS = 2000;
 
 /** The main input, which `getline` reads too. */
@@ -41,7 +41,7 @@ export interface MainInput {
  * yield.
  */
 export class AwkMachine {
-  /** Values, and the expressions and arrays for calls. */
+  /** The operand stack. Besides scalars, it holds the regular expressions and arrays that are passed to functions. */
   readonly stack: unknown[] = [];
   readonly globals = new Map<string, AwkVariable>();
   readonly record: RecordFields;
@@ -118,7 +118,7 @@ export class AwkMachine {
 
   private measure(): number {
     const cells = [...this.globals.values(), ...this.cells, ...this.frames.flatMap((frame) => frame.cells)];
-    // an array that was passed to a function is in several cells
+    // Count each array once, although passing it to a function puts it in several variables.
     return [...new Set(cells.map(({ value }) => value))].reduce((sum: number, value) => sum + sizeOf(value), 0);
   }
 
@@ -150,7 +150,7 @@ export class AwkMachine {
     this.at = frame.from;
   }
 
-  /** The format for numbers as text. */
+  /** The format for converting numbers to strings (CONVFMT). */
   get format(): string {
     return toText(this.convfmt.value as AwkValue, "%.6g");
   }
@@ -171,7 +171,7 @@ export class AwkMachine {
     return typeof value === "string" ? value : toText(value, this.format);
   }
 
-  /** Joins several keys into one. */
+  /** Pops `count` subscripts and joins them with SUBSEP. */
   popKey(count: number): string {
     if (count === 1) return this.popText();
     return this.stack
@@ -184,7 +184,7 @@ export class AwkMachine {
     return value instanceof Regex ? value : toRegex(this.text(value as AwkValue));
   }
 
-  /** `getline`: the line, or 0 at the end, or -1 when the source cannot be read. */
+  /** Reads a line for `getline`. Returns 0 at EOF, or -1 if the source cannot be read. */
   async readLine(from: "main" | "file" | "command", name: string): Promise<InputText | 0 | -1> {
     let line: string | undefined;
     try {

@@ -20,7 +20,7 @@ function divisor(number: number): number {
   return number;
 }
 
-/** Replaces two values with their result; a space concatenates them. */
+/** Returns the instruction for a binary operator. The operator " " means concatenation. */
 export function binary(operator: string): AwkInstruction {
   const calculate = CALCULATIONS[operator];
   if (calculate)

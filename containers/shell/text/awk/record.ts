@@ -3,7 +3,7 @@ import { CommandError } from "../../options.js";
 import { MAX_VALUE_LENGTH } from "../bytes.js";
 import { type AwkValue, type AwkVariable, InputText, toNumber, toRegex, toText } from "./values.js";
 
-/** More fields than any line has. */
+/** A limit on field numbers, far above that of any real record. */
 const MAX_FIELDS = 1_000_000;
 
 /** Splits a string by FS, or by the third argument of `split`. */
@@ -104,7 +104,7 @@ export class RecordFields {
   }
 }
 
-/** A field's number. */
+/** Converts a value to a field number. Throws CommandError if it is out of range. */
 export function indexOf(value: AwkValue): number {
   const index = Math.trunc(toNumber(value));
   if (!(index >= 0 && index <= MAX_FIELDS)) throw new CommandError("Access to negative field");

@@ -10,7 +10,7 @@ interface AwkLoop {
   readonly again: Label;
 }
 
-/** The first steps of the parts of a program; undefined for missing parts. */
+/** The start addresses of the BEGIN, main and END sections, if the program has them. */
 export interface AwkEntryPoints {
   readonly begin?: number;
   readonly rules?: number;
@@ -58,7 +58,8 @@ export class Compiler extends ExpressionCompiler {
 
   private rule({ patterns: [from, to], body }: AwkRule): void {
     const [inside, past] = [{ at: 0 }, { at: 0 }];
-    // no variable can have this name
+    // A hidden variable records whether the range is active. The space in its name prevents clashes with user
+    // variables.
     const state = this.cellOf(`range ${this.ranges++}`);
     if (to)
       this.emit((machine) => {

@@ -124,7 +124,7 @@ export class AwkStreams {
 
   private async put(end: Descriptor, data: string | Uint8Array): Promise<void> {
     const bytes = typeof data === "string" ? Buffer.from(data) : data;
-    // text for a command that has ended is lost
+    // Ignore a failed write: output to a command that has exited is discarded.
     await this.process.until(new Promise<boolean>((resolve) => end.sink?.put(bytes, resolve)));
   }
 }

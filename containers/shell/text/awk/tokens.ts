@@ -30,7 +30,7 @@ const CHARS: Readonly<Record<string, string>> = {
 };
 
 /**
- * The text with its escapes replaced. A backslash before other characters stays, as it may belong to a regular
+ * Decodes escape sequences. Unknown escapes keep their backslash, because the string may be used as a regular
  * expression.
  */
 export const unescaped = (text: string): string =>

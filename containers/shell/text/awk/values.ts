@@ -5,7 +5,7 @@ import { formatNumber } from "../format.js";
 import { compareValues } from "../order.js";
 import { Regex } from "../regex.js";
 
-/** A string from outside the program: it is compared as a number when it looks like one. */
+/** A string that comes from input. It compares numerically if it looks like a number. */
 export class InputText {
   constructor(readonly text: string) {}
 }
@@ -29,7 +29,7 @@ export function toNumber(value: AwkValue): number {
   return Number(NUMBER.exec(typeof value === "string" ? value : value.text)?.[1] ?? 0);
 }
 
-/** Integers are written as such, other numbers with CONVFMT or OFMT. */
+/** Converts a value to a string. `format` (CONVFMT or OFMT) applies only to non-integers. */
 export function toText(value: AwkValue, format: string): string {
   if (typeof value === "string") return value;
   if (typeof value !== "number") return value === undefined ? "" : value.text;
@@ -67,7 +67,7 @@ export function arrayOf(cell: AwkVariable): AwkArray {
   return array;
 }
 
-/** The memory of a value, or of an array with its elements. */
+/** Estimates the memory that a value or array uses, in bytes. */
 export function sizeOf(value: AwkVariable["value"]): number {
   if (typeof value === "string") return textSize(value);
   if (value instanceof InputText) return value.text.length + STRING_OVERHEAD;
@@ -76,5 +76,5 @@ export function sizeOf(value: AwkVariable["value"]): number {
   return size;
 }
 
-/** A string as a regular expression. */
+/** Compiles a string to a regular expression, with caching. */
 export const toRegex = memoize((source) => new Regex(source, { extended: true, escapes: "awk" }));

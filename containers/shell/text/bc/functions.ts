@@ -8,7 +8,7 @@ type Series = (x: bigint, unit: bigint) => bigint;
 const GUARD_DIGITS = 20;
 const MAX_TERMS = 100_000n;
 
-/** Adds terms until they are 0. */
+/** Sums a series until its terms round to 0. */
 function sum(
   first: bigint,
   next: (term: bigint, i: bigint) => bigint,
@@ -53,7 +53,7 @@ const logarithm: Series = (x, unit) => {
   return oddSum(part, (part * part) / unit, unit) << doubles;
 };
 
-/** Sine and cosine differ in their first term, and so in the divisors. */
+/** Builds the Taylor series for sine or cosine, which differ only in their first term and divisors. */
 const sineOrCosine =
   (isSine: boolean): Series =>
   (x, unit) => {

@@ -36,7 +36,7 @@ class Bc {
     if (hasLibrary) this.variables.set("scale", fromInteger(20));
   }
 
-  /** Returns whether the program has ended. */
+  /** Runs a program, and returns true if it executed `quit`. */
   async run(source: string): Promise<boolean> {
     const parser = new BcParser(source);
     for (let statement = parser.next(); statement; statement = parser.next())

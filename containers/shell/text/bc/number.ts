@@ -1,4 +1,4 @@
-/** Decimal numbers of bc: an integer, and how many of its digits are decimal places. */
+/** A fixed-point number, with the value `digits` / 10 ** `scale`. */
 import { CommandError } from "../../options.js";
 import { compareValues } from "../order.js";
 
@@ -18,7 +18,7 @@ export function rescaled({ digits, scale }: Decimal, to: number): Decimal {
   return { digits: to >= scale ? digits * powerOfTen(to - scale) : digits / powerOfTen(scale - to), scale: to };
 }
 
-/** Both numbers with the same number of decimal places. */
+/** Brings two numbers to a common scale. Returns their digits and that scale. */
 function aligned(left: Decimal, right: Decimal): [bigint, bigint, number] {
   const scale = Math.max(left.scale, right.scale);
   return [rescaled(left, scale).digits, rescaled(right, scale).digits, scale];
@@ -78,7 +78,7 @@ export function squareRoot(value: Decimal, scale: number): Decimal {
   return { digits: integerRoot(rescaled(value, 2 * places).digits), scale: places };
 }
 
-/** The number in a base. Up to base 16, digits above 9 are letters. */
+/** Formats a number in a base up to 16. */
 export function formatDecimal(value: Decimal, base: number): string {
   const sign = value.digits < 0n ? "-" : "";
   const digits = value.digits < 0n ? -value.digits : value.digits;

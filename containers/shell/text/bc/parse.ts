@@ -63,7 +63,7 @@ export class BcParser extends TokenScanner {
     this.advance();
   }
 
-  /** The next statement; undefined at the end. Throws CommandError. */
+  /** Parses the next statement, or returns undefined at EOF. Throws CommandError. */
   next(): BcStatement | undefined {
     while (this.accept("\n", ";"));
     if (this.token === "") return undefined;
@@ -85,7 +85,7 @@ export class BcParser extends TokenScanner {
     throw new CommandError(`bad token '${this.token.trim()}'`);
   }
 
-  /** The statements up to a closing brace. */
+  /** Parses statements up to the closing brace. */
   private block(): BcStatement {
     const statements: BcStatement[] = [];
     for (;;) {

@@ -19,7 +19,7 @@ const EMPTY_FILE: Lines = { lines: [], endsWithNewline: true };
 class Diff {
   private readonly out: BufferedOutput;
   private readonly isGnu: boolean;
-  /** The two files that are being compared. */
+  /** Accounts for the memory of the two files being compared. */
   private readonly memory: Allocation;
   /** The command line that GNU repeats before the differences of each file in a folder. */
   private readonly command: string;
@@ -40,7 +40,7 @@ class Diff {
     const isFolder = (path: string): boolean => path !== "-" && files.kind(path) === "directory";
     const name = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
     if (isFolder(leftPath) && isFolder(rightPath)) return this.compareFolders(leftPath, rightPath);
-    // a file and a folder: compares with the file of that name in the folder
+    // Given a file and a folder, compare the file with its namesake in the folder.
     if (isFolder(leftPath)) return this.comparePaths(`${leftPath}/${name(rightPath)}`, rightPath);
     if (isFolder(rightPath)) return this.comparePaths(leftPath, `${rightPath}/${name(leftPath)}`);
     return this.files(leftPath, rightPath);
@@ -114,7 +114,7 @@ class Diff {
     return `${path}\t${strftime("%Y-%m-%d %H:%M:%S.%N %z", time, zoneOf(env.get("TZ")))}`;
   }
 
-  /** The lines in the form in which they are compared. */
+  /** Normalizes lines for comparison, according to `-w`, `-b` and `-i`. */
   private async keys({ lines, endsWithNewline: isWhole }: Lines): Promise<readonly string[]> {
     const { has } = this.options;
     if (isWhole && !has("w") && !has("b") && !has("i")) return lines;
@@ -126,7 +126,8 @@ class Diff {
       keys.push(has("i") ? key.toLowerCase() : key);
       if (keys.length % BATCH_SIZE === 0) await this.process.turn();
     }
-    // a last line without a newline differs from one with it; no other line contains a newline
+    // Mark an unterminated last line, so that it differs from a terminated one. A newline is a safe marker, as no line
+    // contains one.
     if (!isWhole) keys[keys.length - 1] += "\n";
     return keys;
   }

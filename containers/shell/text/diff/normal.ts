@@ -5,7 +5,7 @@ import { formatDiffLine } from "./unified.js";
 const range = (from: number, to: number): string =>
   to - from > 1 ? `${from + 1},${to}` : `${to === from ? from : from + 1}`;
 
-/** The output of `diff` without options, by POSIX and GNU. */
+/** Formats changes in the default output format of POSIX and GNU diff. */
 export function* normal(oldLines: Lines, newLines: Lines, changes: readonly LineChange[]): Generator<string> {
   const lines = (mark: string, text: Lines, [from, to]: readonly [number, number]): string =>
     Array.from({ length: to - from }, (_, i) => formatDiffLine(mark, text, from + i)).join("");

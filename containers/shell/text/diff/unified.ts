@@ -1,7 +1,7 @@
 import type { Lines } from "../bytes.js";
 import type { LineChange } from "./script.js";
 
-/** One line in the output. `\\ No newline` follows a last line without one. */
+/** Formats one line of a diff, adding the "No newline at end of file" marker if needed. */
 export const formatDiffLine = (mark: string, { lines, endsWithNewline: isWhole }: Lines, at: number): string =>
   `${mark}${lines[at]}\n${!isWhole && at === lines.length - 1 ? "\\ No newline at end of file\n" : ""}`;
 const range = (from: number, count: number): string =>

@@ -11,7 +11,7 @@ interface Dump {
   line(bytes: Uint8Array, offset: number): string;
   /** The text after each line; a newline when absent. */
   readonly after?: string;
-  /** The last line, with the end of the input. */
+  /** Formats the final line, which shows the offset of the end of the input. */
   end?(offset: number): string;
 }
 

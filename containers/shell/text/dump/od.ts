@@ -10,7 +10,7 @@ interface OdFormat {
   readonly hasText: boolean;
 }
 
-/** The letters that stand for types. */
+/** Maps traditional options such as `-x` to their `-t` types. */
 const SHORT: Readonly<Record<string, string>> = {
   a: "a",
   b: "o1",
@@ -32,7 +32,7 @@ const SHORT: Readonly<Record<string, string>> = {
 };
 const SIZES: Readonly<Record<string, number>> = { C: 1, S: 2, I: 4, L: 8, F: 4, D: 8 };
 
-/** Parses `x1z`, `u2c`. Throws UsageError. */
+/** Parses a `-t` type string, such as `x1z` or `u2c`. Throws UsageError. */
 function readTypes(text: string): OdFormat[] {
   const types = [...text.matchAll(/([acdfoux])([CSILFD]|\d+)?(z?)/g)];
   if (types.length === 0 || types.map(([all]) => all).join("") !== text)

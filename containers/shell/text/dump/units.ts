@@ -24,7 +24,7 @@ const NAMES =
   );
 
 const isVisible = (byte: number): boolean => byte >= 32 && byte < 127;
-/** The characters, with a dot for invisible ones. */
+/** Shows bytes as characters, with a dot for each unprintable byte. */
 export function visible(bytes: Uint8Array): string {
   let text = "";
   for (const byte of bytes) text += isVisible(byte) ? String.fromCharCode(byte) : ".";
@@ -43,17 +43,20 @@ export const NAMED: DumpUnit = {
   text: ([byte]) => NAMES[byte & 127] ?? ((byte & 127) === 127 ? "del" : String.fromCharCode(byte & 127)),
 };
 
-/** Little-endian, as on the machines of real containers. */
+/** Reads a little-endian integer, matching the byte order of real nodes. */
 function integerOf(bytes: Uint8Array, isSigned: boolean, size: number): bigint {
   const value = bytes.reduceRight((sum, byte) => (sum << 8n) | BigInt(byte), 0n);
   return isSigned ? BigInt.asIntN(8 * size, value) : value;
 }
 
-/** An integer of `type` `x`, `o`, `u` or `d`. Without `blanks`, it is as wide as its largest value and one space. */
+/**
+ * Creates the format for integers of type `x`, `o`, `u` or `d`. `blanks` is the number of spaces before each value, by
+ * default 1.
+ */
 export function integerUnit(type: string, size: number, blanks?: number): DumpUnit {
   const base = type === "x" ? 16 : type === "o" ? 8 : 10;
   const digits = (2n ** BigInt(8 * size) - 1n).toString(base).length;
-  // decimal numbers have leading zeros only with a given width
+  // Decimal values are zero-padded only if `blanks` is given, as hexdump does.
   const fills = base !== 10 || blanks !== undefined;
   return {
     size,
@@ -65,7 +68,6 @@ export function integerUnit(type: string, size: number, blanks?: number): DumpUn
   };
 }
 
-/** A floating-point number. */
 export const floating = (size: number): DumpUnit => ({
   size,
   width: size === 4 ? 16 : 25,
@@ -84,7 +86,6 @@ export const floating = (size: number): DumpUnit => ({
   },
 });
 
-/** All units of a line. */
 export function unitsOf(bytes: Uint8Array, unit: DumpUnit): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += unit.size)

@@ -22,7 +22,7 @@ interface UndoStep {
   after: number;
 }
 
-/** The longest text: all editors share the memory of one process, and a long text makes each key slow. */
+/** The maximum buffer length. All editors share one heap, and a long buffer slows down every keystroke. */
 export const MAX_TEXT_LENGTH = 4 * 1024 * 1024;
 /** How many characters are kept to undo changes. */
 const MAX_UNDO_CHARS = 4 * MAX_TEXT_LENGTH;
@@ -39,7 +39,7 @@ export const isBefore = (a: TextPosition, b: TextPosition): boolean =>
 export const inOrder = (a: TextPosition, b: TextPosition): readonly [TextPosition, TextPosition] =>
   isBefore(b, a) ? [b, a] : [a, b];
 
-/** The place after a text that begins at `from`. */
+/** Returns the position at which `text` ends if it starts at `from`. */
 function endOf(from: TextPosition, text: string): TextPosition {
   const last = text.lastIndexOf("\n");
   if (last < 0) return { line: from.line, column: from.column + text.length };

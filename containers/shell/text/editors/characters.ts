@@ -67,7 +67,8 @@ export function rowOf(
   line: string,
   { from, width, tab, start = { column: 0, index: 0 }, isMarked }: RowOptions,
 ): string {
-  // characters take two UTF-16 units at most, and combining ones are few
+  // For speed, scan only part of the line. Eight UTF-16 units per column is enough for a surrogate pair and a few
+  // combining marks.
   const near = line.slice(start.index, start.index + (from - start.column + width) * 8);
   if (from === start.column && !isMarked && isPlain(near)) return near.slice(0, width);
   let [row, at, column, isOn] = ["", start.column, start.index, false];

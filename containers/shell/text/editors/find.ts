@@ -22,7 +22,7 @@ export const plainSearch =
   (wanted: string): LineSearch =>
   (line) => {
     const found: (readonly [number, number])[] = [];
-    // the lower case of a letter can have another length, as for İ
+    // Lowercasing can change a string's length (as for İ), which would shift the columns. Match case-sensitively then.
     const isSame = line.toLowerCase().length === line.length;
     const [text, part] = isSame ? [line.toLowerCase(), wanted.toLowerCase()] : [line, wanted];
     for (let at = part === "" ? -1 : text.indexOf(part); at >= 0; at = text.indexOf(part, at + part.length))

@@ -4,7 +4,7 @@ import { isPlain } from "./characters.js";
 
 export interface TextRow {
   readonly line: number;
-  /** Which row of the line. */
+  /** The index of the row within the wrapped line. */
   readonly row: number;
 }
 
@@ -57,7 +57,7 @@ export class TextRows {
     return starts;
   }
 
-  /** The last row of all. */
+  /** The last row of the last line. */
   get end(): TextRow {
     const line = this.lines.length - 1;
     return { line, row: this.starts(line).length - 1 };

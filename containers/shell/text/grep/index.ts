@@ -9,7 +9,7 @@ import type { RegexMatch } from "../regex.js";
 import { type GrepSearch, readSearch } from "./options.js";
 
 const STDIN = "(standard input)";
-/** The deepest folder that is searched. */
+/** The maximum recursion depth. */
 const MAX_DEPTH = 200;
 
 /** The leftmost-longest match at or after `from`. */
@@ -32,10 +32,10 @@ function* parts(search: GrepSearch, line: string): Generator<string> {
   }
 }
 
-/** The line with its matches in their colour. */
+/** Colours the matches in a line. */
 function highlightMatches(search: GrepSearch, line: string): string {
   const { match: paint } = search.colours;
-  // without a colour, nothing has to be searched for
+  // Skip the search if colours are off.
   if (paint("x") === "x") return line;
   let [text, from] = ["", 0];
   for (let at = 0; at <= line.length; ) {

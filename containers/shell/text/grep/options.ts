@@ -13,7 +13,7 @@ export interface GrepSearch {
   has(letter: string): boolean;
   readonly before: number;
   readonly after: number;
-  /** How many matching lines of a file are read. */
+  /** The number of matching lines after which to stop reading a file (`-m`). */
   readonly max: number;
   readonly colours: GrepColours;
   /** Whether a file in a folder is searched. */
@@ -21,7 +21,7 @@ export interface GrepSearch {
   entersFolder(name: string): boolean;
 }
 
-/** Matches the name of a file against `*.yaml`. */
+/** Compiles a glob such as `*.yaml` into a predicate on file names. */
 function glob(pattern: string): (name: string) => boolean {
   const source = fromWord(pattern).replace(/[.+^$(){}|]/g, "\\$&");
   const regex = new Regex(`^${source.replaceAll("*", ".*").replaceAll("?", ".").replaceAll("[!", "[^")}$`, {

@@ -1,4 +1,4 @@
-/** jq's functions that only read values. */
+/** jq's built-in functions whose arguments are plain values rather than filters. */
 import { strftime } from "../../dates.js";
 import { toJqString } from "./formats.js";
 import { compare, isArray, isObject, type JqJson, JsonError, JsonReader, keysOf, typeOf, write } from "./json.js";
@@ -99,7 +99,7 @@ function fromJson(value: JqJson): JqJson {
 const flattened = (value: readonly JqJson[], depth: number): JqJson[] =>
   value.flatMap((item) => (isArray(item) && depth > 0 ? flattened(item, depth - 1) : [item]));
 
-/** Items with their sort keys. */
+/** Pairs items with their keys from `by`, and sorts the pairs by key. */
 function sorted(value: JqJson, by: JqJson): [JqJson, JqJson][] {
   const items = array(value, "cannot be sorted, as it is not an array");
   return items

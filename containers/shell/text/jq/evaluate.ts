@@ -15,7 +15,7 @@ interface LocatedValue {
   readonly path?: JqPath;
 }
 
-/** A function with the names in its scope, or a filter that was passed to a function. */
+/** A function or filter argument, together with the scope that it was defined in. */
 interface Closure {
   readonly parameters: readonly string[];
   readonly body: JqFilter;
@@ -47,7 +47,7 @@ export class JqEvaluator {
   constructor(
     private readonly filter: JqFilter,
     private readonly variables: ReadonlyMap<string, JqJson>,
-    /** For `input`, and for the time. */
+    /** Supplies the next value for `input`, and the time for `now`. */
     readonly host: { next(): JqJson | undefined; now(): number },
   ) {}
 
@@ -227,7 +227,10 @@ export class JqEvaluator {
         yield* this.product(filters, scope, input, [...found, value]);
   }
 
-  /** `a // b`: all results of a that are neither null nor false; without any, those of b. */
+  /**
+   * Evaluates `a // b`. Yields the results of `a` that are neither null nor false, or the results of `b` if there are
+   * none.
+   */
   private *alternative(
     left: JqFilter,
     right: JqFilter,
@@ -430,10 +433,9 @@ export class JqEvaluator {
 }
 
 const NULL: LocatedValue = { value: null };
-/** The empty scope. */
 const EMPTY_SCOPE: JqScope = { name: "", value: null, next: undefined };
 
-/** The value alone, when no path is needed. */
+/** Drops a value's path, for subexpressions that do not need path tracking. */
 const withoutPath = (item: LocatedValue): LocatedValue => (item.path ? { value: item.value } : item);
 
 function childAt({ value, path }: LocatedValue, key: JqJson): LocatedValue {

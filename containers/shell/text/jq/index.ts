@@ -17,7 +17,7 @@ class Jq {
   private code = 0;
   private last: JqJson | undefined;
   private reader = new JsonReader("");
-  /** `-R`: lines instead of values. */
+  /** The remaining input lines in raw mode (`-R`). */
   private lines: string[] = [];
   /** The number of lines in earlier chunks. */
   private before = 0;
@@ -39,7 +39,7 @@ class Jq {
 
   async run(): Promise<number> {
     const { has, filter } = this.options;
-    // `input` cannot wait, so filters that may use it get the whole input first
+    // The evaluator is synchronous, so read all input first if the filter may call `input`.
     const needsAllInput = has("s") || has("n") || /\binputs?\b/.test(filter);
     let text = "";
     try {

@@ -25,9 +25,9 @@ const NUMBER = /-?\d+(?:\.\d*)?(?:[eE][-+]?\d+)?|nan|NaN/y;
 const WORD = /[^\s,:"[\]{}]*[\s\S]?/y;
 const PLAIN = /[^"\\]*/y;
 
-/** Reads the values of a string, one after the other. */
+/** Parses a sequence of JSON values from a string. */
 export class JsonReader extends TextScanner {
-  /** The next value; undefined at the end. Throws JsonError. */
+  /** Parses the next value, or returns undefined at EOF. Throws JsonError. */
   next(): JqJson | undefined {
     this.match(SPACES);
     return this.at >= this.source.length ? undefined : this.value(0);
@@ -78,7 +78,7 @@ export class JsonReader extends TextScanner {
     const constant = this.match(/true|false|null/y);
     if (constant !== "") return JSON.parse(constant);
     if (this.at >= this.source.length) this.fail("Unfinished JSON term");
-    // reads the word and the character after it
+    // Skip the invalid word and the character after it, to get the column for the error message.
     this.match(WORD);
     return this.fail("Invalid numeric literal");
   }
@@ -109,7 +109,7 @@ export interface JsonLayout {
 function numberText(value: number): string {
   if (Number.isNaN(value)) return "null";
   if (!Number.isFinite(value)) return value > 0 ? "1.7976931348623157e+308" : "-1.7976931348623157e+308";
-  // C's format for exponents: 1e+17, 1e-05
+  // Pad the exponent to two digits, as C does: 1e-07.
   return String(value).replace(/e([-+])(\d)$/, "e$10$2");
 }
 

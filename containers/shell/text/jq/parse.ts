@@ -56,7 +56,10 @@ export class FilterParser extends TokenScanner {
     );
   }
 
-  /** For a string or a number, only its first character is read. */
+  /**
+   * Moves to the next token. For a string or number, the token is only its first character, and the caller parses the
+   * rest.
+   */
   protected advance(): string {
     const { token } = this;
     this.match(SPACES);
@@ -163,7 +166,7 @@ export class FilterParser extends TokenScanner {
     }
   }
 
-  /** The part after an opening bracket. */
+  /** Parses an index, slice or `[]` after its opening bracket. */
   private brackets(of: JqFilter): JqFilter {
     if (this.accept("]")) return { kind: "each", of };
     if (this.accept(":")) {
@@ -181,7 +184,7 @@ export class FilterParser extends TokenScanner {
     return { kind: "slice", of, from: at, to };
   }
 
-  /** The name of a field, or a string. */
+  /** Parses a field name, which may be quoted. */
   private key(): JqFilter {
     return this.token === '"' ? this.string("text") : { kind: "literal", value: this.word() };
   }
@@ -268,7 +271,7 @@ export class FilterParser extends TokenScanner {
     return { kind: "call", name, args };
   }
 
-  /** The part after `if` or `elif`. */
+  /** Parses a conditional after its `if` or `elif`. */
   private conditional(): JqFilter {
     const condition = this.pipe();
     this.expect("then");
@@ -312,7 +315,7 @@ export class FilterParser extends TokenScanner {
     return { kind: "object", entries };
   }
 
-  /** A value in an object: it contains no commas, but may contain pipes. */
+  /** Parses an object member's value, which may contain pipes but not commas. */
   private member(): JqFilter {
     const left = this.alternative();
     return this.accept("|") ? { kind: "pipe", left, right: this.member() } : left;

@@ -1,7 +1,7 @@
 import { type JqJson, type JsonObject, objectOf, typeOf } from "./json.js";
 import { describeValue, JqError } from "./operators.js";
 
-/** Texts up to this length may be searched with any expression. */
+/** Inputs up to this length skip the check for catastrophic backtracking. */
 const MAX_UNCHECKED_LENGTH = 24;
 
 /** Whether the expression has nested quantifiers, which can cause catastrophic backtracking. */
@@ -44,7 +44,7 @@ const located = (text: string, at: number | undefined, part: string | undefined)
   string: part ?? null,
 });
 
-/** All matches, in the format of `match`. Offsets count characters. */
+/** Returns the matches in the format of jq's `match`, or a boolean with `isTest`. Offsets count code points. */
 export function matches(text: JqJson, pattern: JqJson, flags: JqJson, isTest: boolean): JqJson {
   if (typeof text !== "string") throw new JqError(`${describeValue(text)} cannot be matched, as it is not a string`);
   if (typeof pattern !== "string")

@@ -23,7 +23,7 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
         size += added;
         const isEnough = pager.add(lines.map(fromRegexText));
         if (isEnough) await process.until(isEnough);
-        // the pager's size limit
+        // Stop reading at the pager's size limit.
         if (size > MAX_VALUE_LENGTH) break;
       }
     } catch (error) {
@@ -31,7 +31,7 @@ async function load(process: Process, inputs: readonly ReturnType<typeof inputOf
       pager.setMessage(error.message);
     }
   pager.finish();
-  // the process waits for keys again
+  // Never resolve, so that `less` exits only when the user quits.
   return process.until(new Promise<never>(() => {}));
 }
 

@@ -129,7 +129,7 @@ export class LessPager implements FullScreen {
     return Math.max(1, this.size.rows - 1);
   }
 
-  /** Moves by rows, and not past the last page. */
+  /** Scrolls by a number of rows, stopping at the last page. */
   move(by: number): void {
     if (this.lines.length === 0) return;
     const { rows } = this;
@@ -138,7 +138,7 @@ export class LessPager implements FullScreen {
     this.top = isAbove(last, to) ? (by < 0 ? to : isAbove(this.top, last) ? last : this.top) : to;
   }
 
-  /** The line counts from 1. */
+  /** Scrolls to a one-based line number. */
   goTo(line: number): void {
     this.top = { line: Math.max(0, Math.min(line, this.lines.length) - 1), row: 0 };
   }

@@ -1,11 +1,13 @@
-/** The properties of an expression that decide how it is searched. */
+/** Analyses a regular expression to decide which engine can run it. */
 import type { RegexNode } from "./parse.js";
 import { type ByteSet, intersects } from "./sets.js";
 
 export const partsOf = (node: RegexNode): readonly RegexNode[] =>
   "nodes" in node ? node.nodes : "node" in node ? [node.node] : [];
 
-/** The byte sets of an expression with a fixed length; undefined for others. */
+/**
+ * Returns the set of bytes allowed at each position, or undefined if the expression has repetitions or alternatives.
+ */
 function steps(node: RegexNode): readonly ByteSet[] | undefined {
   if (node.kind === "set") return [node.set];
   if (node.kind === "place") return [];

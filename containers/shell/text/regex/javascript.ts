@@ -33,7 +33,7 @@ function bytes(set: ByteSet): string {
   return count === 1 ? escaped(only) : `[${text}]`;
 }
 
-/** The source of a JavaScript expression with the same matches. */
+/** Translates a syntax tree into the source of an equivalent JavaScript RegExp. */
 export function javascript(node: RegexNode): string {
   switch (node.kind) {
     case "set":

@@ -21,7 +21,7 @@ interface RegexThread {
   readonly captures: CaptureMark | undefined;
 }
 
-/** About half a second of work. */
+/** The step limit for one search, which takes about half a second to reach. */
 const MAX_WORK = 20_000_000;
 
 /** A Pike VM: finds the leftmost-longest match in linear time. It does not support back references. */

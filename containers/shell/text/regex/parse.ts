@@ -208,7 +208,7 @@ export class RegexParser {
     return isInverse ? inverse(full) : full;
   }
 
-  /** One character between brackets. */
+  /** Parses one character of a bracket expression. */
   private member(): number {
     const { source } = this;
     if (this.at >= source.length) throw new RegexError("Unmatched [, [^, [:, [., or [=");

@@ -3,9 +3,7 @@ import { outputOf } from "../../streams.js";
 import { BufferedOutput } from "../bytes.js";
 import type { SedCommand } from "./script.js";
 
-/**
- * The output for lines. When the last input line has no newline, the output has none either, unless more text follows.
- */
+/** Writes sed's output. If the last input line has no newline, the newline is held back until more output follows. */
 export class SedOutput {
   private readonly out: BufferedOutput;
   private hasPendingNewline = false;
@@ -35,8 +33,8 @@ export class SedOutput {
 }
 
 /**
- * Files that the script writes to. Each is emptied when it is opened first. `/dev/stdout` keeps its order with other
- * output.
+ * The files that a script writes with `w`. Each is truncated once at startup. `/dev/stdout` is excluded, so that it
+ * stays in order with the normal output.
  */
 export class SedFiles {
   private readonly files = new Map<string, { readonly output: SedOutput; close(): void }>();

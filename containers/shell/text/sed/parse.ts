@@ -134,7 +134,7 @@ export class ScriptParser extends TextScanner {
     }
   }
 
-  /** The text of `a`, `i` and `c`: it continues while a line ends with a backslash. */
+  /** Parses the text argument of `a`, `i` or `c`. A trailing backslash continues it on the next line. */
   private text(): string {
     this.match(/[ \t]*(?:\\[ \t]*\n|\\(?=[ \t]))?/y);
     const text = this.match(/(?:[^\\\n]|\\[\s\S])*\\?/y);

@@ -1,4 +1,4 @@
-/** The types of a sed script. Texts are bytes, see containers/shell/text/bytes.ts. */
+/** The syntax tree of a sed script. Its strings are binary strings (see containers/shell/text/bytes.ts). */
 import type { Regex } from "../regex.js";
 
 export type SedAddress =

@@ -14,13 +14,13 @@ interface SortKeyPosition {
 interface SortKey {
   readonly from: SortKeyPosition;
   readonly to: SortKeyPosition | undefined;
-  /** The key's own comparison options; empty for those of the command. */
+  /** The comparison options for this key. If empty, the global options apply. */
   readonly flags: string;
 }
 
 const KEY = /^(\d+)(?:\.(\d+))?([bdfghiMnrV]*)(?:,(\d+)(?:\.(\d+))?([bdfghiMnrV]*))?$/;
 
-/** Parses `2,2n`, `1.3,1.5r`. Throws UsageError. */
+/** Parses a `-k` key, such as `2,2n` or `1.3,1.5r`. Throws UsageError. */
 export function readKey(text: string): SortKey {
   const [, field, char, flags, lastField, lastChar, lastFlags = ""] = KEY.exec(text) ?? [];
   if (field === undefined || field === "0") throw new UsageError("bad field specification");
@@ -54,7 +54,7 @@ function fieldsOf(line: string, separator: string | undefined): readonly (readon
   return fields;
 }
 
-/** The part of a line for a key. */
+/** Extracts a sort key from a line. */
 export function keyOf(line: string, { from, to }: SortKey, separator: string | undefined): string {
   const fields = fieldsOf(line, separator);
   const at = ({ field, char, skipsBlanks }: SortKeyPosition): number => {
@@ -86,8 +86,7 @@ function general(text: string): number {
 }
 
 /**
- * Returns a function that gives the sort value of a string. `flags`: the comparison options. The values can be compared
- * directly.
+ * Returns a function that maps a string to a directly comparable value, according to the comparison options in `flags`.
  */
 export function valueBy(flags: string): (text: string) => SortValue {
   const has = (flag: string): boolean => flags.includes(flag);
@@ -97,7 +96,7 @@ export function valueBy(flags: string): (text: string) => SortValue {
   if (has("M"))
     return (text) =>
       MONTHS.findIndex((month) => month.slice(0, 3).toLowerCase() === text.trimStart().slice(0, 3).toLowerCase());
-  // compares runs of digits by their number
+  // Zero-pad runs of digits, so that they compare numerically.
   if (has("V")) return (text) => text.replace(/0*(\d+)/g, (_, digits: string) => digits.padStart(20, "0"));
   if (!/[bdfi]/.test(flags)) return (text) => text;
   return (text) => {

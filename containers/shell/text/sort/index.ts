@@ -7,7 +7,7 @@ import { isGnu } from "../../users.js";
 import { allLines, BufferedOutput, eachFile, fromWord } from "../bytes.js";
 import { keyOf, readKey, type SortValue, valueBy } from "./compare.js";
 
-/** Lines are sorted by their indexes, which needs the least memory. */
+/** Compares two lines by index. Sorting indexes instead of lines saves memory. */
 type LineComparison = (left: number, right: number) => number;
 
 /** How many lines are sorted before yielding to the event loop. */

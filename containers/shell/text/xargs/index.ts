@@ -45,7 +45,7 @@ class Xargs {
       throw new Stop(error.code === "ENOENT" ? 127 : 126, `${args[0]}: ${error.message}`);
     }
     const over = process.until(exited).then((code) => this.checkExitCode(args[0], code));
-    // an error is handled where the result is awaited later
+    // Avoid an unhandled rejection. `waitForSlot` rethrows the error later.
     over.catch(() => {});
     this.running.add(over);
     const max = options.has("P") ? count(options.value("P") as string) || Number.POSITIVE_INFINITY : 1;

@@ -215,12 +215,12 @@ export class NanoEditor implements FullScreen {
 
   private answer(question: ActivePrompt, key: string, pasted: string | undefined): void {
     if (!question.press(key, pasted)) return;
-    // the answer may lead to another question
+    // Close the prompt, unless its handler has opened a new one.
     if (this.question === question) this.question = undefined;
     if (key === "^C") this.setMessage("Cancelled");
   }
 
-  /** The cursor is on the first row, so that each key moves the text. */
+  /** Scrolls the help screen. Its cursor marks the top row, so that every key scrolls. */
   private scrollHelp({ buffer }: NanoText, key: string): void {
     const page = this.height - 1;
     const steps: Readonly<Record<string, number>> = {

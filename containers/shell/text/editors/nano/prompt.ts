@@ -5,7 +5,7 @@ export interface NanoPrompt {
   readonly label: string;
   /** The accepted keys and their labels. Without them, the prompt takes free text. */
   readonly keys?: Readonly<Record<string, string>>;
-  /** Gets the text, or the key. */
+  /** Receives the entered text, or the chosen key. */
   answer(text: string): void;
 }
 

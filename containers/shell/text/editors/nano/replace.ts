@@ -39,7 +39,7 @@ function replaceRest({ buffer, wanted, text }: ReplaceContext, from: TextPositio
   return count;
 }
 
-/** Prompts for each match up to the end of the text. `count`: the replacements so far. */
+/** Prompts for each match up to the end of the buffer. `count` is the number of replacements so far. */
 export function replaceFrom(work: ReplaceContext, from: TextPosition, count = 0): void {
   const { buffer, text, wanted } = work;
   const finish = (all: number): void => {

@@ -20,7 +20,7 @@ export class NanoText {
   private last = "";
   private readonly moves: VerticalMoves;
 
-  /** `clip`: the cut buffer, shared by all files. */
+  /** `clip` is the cut buffer, which all files share. */
   constructor(
     text: string,
     private readonly options: NanoOptions,

@@ -34,7 +34,7 @@ function addressAt(vi: ViSession, text: string): { readonly line: number; readon
   return { line, rest: text.slice(base.length + offsets.length) };
 }
 
-/** Throws ViError or RegexError. */
+/** Parses the line range at the start of a command. Throws ViError or RegexError. */
 export function readAddresses(vi: ViSession, text: string): ViAddresses {
   const trimmed = text.replace(/^[\s:]+/, "");
   const end = vi.lines.length - 1;

@@ -17,7 +17,7 @@ function classOf(char: string, isBig: boolean): number {
   return /[\p{L}\p{N}\p{M}_]/u.test(char) ? 2 : 1;
 }
 
-/** The end of the characters of one class. */
+/** Finds the end of the run of same-class characters that starts at `column`. */
 function endOfClassRun(text: string, column: number, isBig: boolean): number {
   const kind = classOf(text[column], isBig);
   let at = column;
@@ -25,7 +25,7 @@ function endOfClassRun(text: string, column: number, isBig: boolean): number {
   return at;
 }
 
-/** `w`: an empty line is a word, too. */
+/** Finds the start of the next word, for `w`. An empty line counts as a word. */
 export function wordForward(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at =
     column < lines[line].length && classOf(lines[line][column], isBig) !== 0
@@ -55,7 +55,7 @@ export function wordBack(lines: TextLines, { line, column }: TextPosition, isBig
   }
 }
 
-/** `e`: on the last character of a word. */
+/** Finds the last character of the current or next word, for `e`. */
 export function wordEnd(lines: TextLines, { line, column }: TextPosition, isBig: boolean): TextPosition {
   let at = column + 1;
   for (let i = line; ; i++) {
@@ -76,7 +76,7 @@ export function wordAround(text: string, column: number, isBig: boolean): readon
   return [from, endOfClassRun(text, column, isBig)];
 }
 
-/** `}` and `{`: the next empty line after some text. */
+/** Finds the next or previous paragraph boundary, for `}` and `{`. */
 export function paragraph(lines: TextLines, line: number, by: 1 | -1): TextPosition {
   let at = line;
   while (at + by >= 0 && at + by < lines.length && lines[at] === "") at += by;

@@ -1,4 +1,4 @@
-/** The commands after `:`. */
+/** vi's ex commands, which are typed after `:`. */
 import { notSimulatedMessage } from "../../../../kernel/unsimulated.js";
 import { regexSearch } from "../find.js";
 import { readAddresses, type ViAddresses } from "./address.js";

@@ -1,6 +1,6 @@
 import type { ViKey, ViSteps } from "./session.js";
 
-/** Larger than any text's line count. */
+/** The limit on a command's repeat count. */
 const MAX_COUNT = 1_000_000;
 
 /** Reads a count before a key. */

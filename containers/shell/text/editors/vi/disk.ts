@@ -1,4 +1,4 @@
-/** `:w`, `:e` and `:r`. */
+/** vi's file commands: `:w`, `:e` and `:r`. */
 import { SystemError } from "../../../../errors.js";
 import { isDos, withoutReturns } from "../file.js";
 import { ViError, type ViSession } from "./session.js";

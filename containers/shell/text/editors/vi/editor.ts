@@ -1,4 +1,4 @@
-/** Vi: passes keys to its commands, and repeats the last one for `.`. */
+/** vi's main loop. It dispatches keys to commands, and records the last change for `.`. */
 import type { WindowSize } from "../../../../container.js";
 import type { FullScreen, ScreenFrame } from "../../../terminal/full-screen.js";
 import { RegexError } from "../../regex.js";

@@ -1,4 +1,4 @@
-/** Typing text: `i`, `a`, `o`, `c` and `R`. */
+/** vi's insert and replace modes. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
 import { after, before, columnsTo } from "../characters.js";
 import { backward, forward } from "../moves.js";
@@ -19,7 +19,7 @@ function type(vi: ViSession, text: string): void {
   vi.cursor = vi.buffer.replace(vi.cursor, vi.cursor, text);
 }
 
-/** The blanks with which a new line begins. */
+/** Returns the indentation that `autoindent` copies from a line. */
 export const indentOf = ({ settings, lines }: ViSession, line: number): string =>
   settings.autoindent ? (/^[ \t]*/.exec(lines[line])?.[0] ?? "") : "";
 

@@ -11,7 +11,7 @@ export interface ViMotion {
   readonly kind: "lines" | "with" | "without";
 }
 
-/** `count`: undefined where the user has typed none. */
+/** Computes a key's motion. `count` is undefined if the user typed no count. */
 type MoveKey = (vi: ViSession, count: number | undefined) => ViMotion | undefined;
 
 const lines = (to: TextPosition): ViMotion => ({ to, kind: "lines" });
@@ -61,7 +61,10 @@ const toLine = (vi: ViSession, line: number): ViMotion => {
   return lines(vi.firstCharacter(line));
 };
 
-/** `f`, `F`, `t` and `T`. `isAgain`: a repeated `t` skips the character that it stopped at. */
+/**
+ * Moves to a character, for `f`, `F`, `t` and `T`. When repeated (`isAgain`), `t` skips the match that it last stopped
+ * at.
+ */
 function toCharacter(vi: ViSession, key: string, char: string, count = 1, isAgain = false): ViMotion | undefined {
   const { line, cursor } = vi;
   const isBack = key === "F" || key === "T";
@@ -189,7 +192,7 @@ export function* readMotion(vi: ViSession, key: string, count: number | undefine
   if (name === "g") return toLine(vi, (count ?? 1) - 1);
   if (name === "j" || name === "k") return MOVES[name](vi, count);
   if (name !== "e") return undefined;
-  // the last end of a word before the cursor
+  // `ge` moves to the end of the previous word.
   const isEnd = (at: TextPosition): boolean => isBefore(at, vi.cursor);
   const begin = wordBack(vi.lines, wordBack(vi.lines, vi.cursor, false), false);
   let to = wordEnd(vi.lines, { ...begin, column: begin.column - 1 }, false);

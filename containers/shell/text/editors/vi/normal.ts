@@ -205,7 +205,7 @@ const COMMANDS: Readonly<Record<string, CommandRun>> = {
   V: (vi) => selectText(vi, "VISUAL LINE"),
 };
 
-/** Moves the cursor. `typed`: keys of the motion that have been read already. */
+/** Runs a motion command. `typed` holds any of its keys that were already read. */
 function* move(vi: ViSession, { key, count }: ViCommand, typed: string[] = []): ViSteps<void> {
   const steps = readMotion(vi, key, count);
   let step = steps.next();

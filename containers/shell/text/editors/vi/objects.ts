@@ -43,7 +43,7 @@ function quotes(vi: ViSession, isAround: boolean, quote: string): ViRange | unde
   return undefined;
 }
 
-/** If the cursor is outside any brackets, the next pair is used. */
+/** Finds the next opening bracket, which is used if the cursor is not inside a pair. */
 function nextOpen({ lines, cursor }: ViSession, open: string): TextPosition | undefined {
   for (let line = cursor.line; line < lines.length; line++) {
     const column = lines[line].indexOf(open, line === cursor.line ? cursor.column : 0);

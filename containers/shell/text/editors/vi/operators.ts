@@ -1,4 +1,4 @@
-/** What `d`, `c`, `y`, `>` and the others do with a part of the text. */
+/** vi's operators, such as `d`, `c`, `y` and `>`, which act on a range of text. */
 import { inOrder, MAX_TEXT_LENGTH, type TextPosition, TextTooLong } from "../buffer.js";
 import { after } from "../characters.js";
 import type { ViMotion } from "./motions.js";
@@ -84,7 +84,7 @@ export function recase(vi: ViSession, { from, to }: ViRange, how: string): void 
   vi.cursor = vi.onCharacter(from);
 }
 
-/** `J`, and `gJ`, which inserts no spaces. */
+/** Joins lines, for `J`. `gJ` passes false for `hasSpaces`. */
 export function joinLines(vi: ViSession, first: number, count: number, hasSpaces = true): boolean {
   if (first + 1 >= vi.lines.length) return false;
   const last = Math.min(first + count, vi.lines.length) - 1;

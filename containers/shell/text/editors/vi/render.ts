@@ -11,7 +11,7 @@ import { selected } from "./visual.js";
 /** The width of the cursor position in the status line. */
 const RULER = 18;
 
-/** Where the screen begins, so that it shows the row of the cursor. */
+/** Chooses the top row of the screen so that the cursor is visible. */
 function topFor({ top }: ViSession, rows: TextRows, at: TextRow, height: number): TextRow {
   const isFar = Math.abs(at.line - top.line) >= 2 * height;
   const highest = rows.up(at, height - 1);

@@ -4,7 +4,7 @@ import type { TextPosition } from "../buffer.js";
 import { findFrom, regexSearch, toRegexText } from "../find.js";
 import { ViError, type ViSession, type ViSteps } from "./session.js";
 
-/** Vim's regular expressions are basic ones with extra escapes. */
+/** Compiles a Vim pattern, which is a POSIX basic regular expression with extra escapes. */
 export function viRegex({ settings }: ViSession, source: string): Regex {
   const isExtended = source.startsWith("\\v");
   const text = source.replace(/^\\[vmM]/, "").replace(/\\[cC]/g, "");
@@ -54,7 +54,7 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
   const isBackward = search.isBackward !== isReversed;
   let at = vi.cursor;
   let isWrapped = false;
-  // each step can search the whole text
+  // Cap the count, because each repetition may scan the entire buffer.
   for (let i = 0; i < Math.min(count, MAX_STEPS); i++) {
     const found = findFrom(vi.buffer, regexSearch(search.regex), at, isBackward);
     if (!found) throw new ViError(`E486: Pattern not found: ${search.text}`);
@@ -67,7 +67,7 @@ export function searchNext(vi: ViSession, count: number, isReversed = false): Te
   return at;
 }
 
-/** `/` and `?`. Throws ViError or RegexError. */
+/** Prompts for a pattern and searches, for `/` and `?`. Throws ViError or RegexError. */
 export function* searchTyped(vi: ViSession, mark: string, count: number): ViSteps<TextPosition | undefined> {
   const typed = yield* readLine(vi, mark);
   if (typed === undefined) return undefined;
@@ -81,7 +81,7 @@ export function* searchTyped(vi: ViSession, mark: string, count: number): ViStep
   return searchNext(vi, count);
 }
 
-/** `*` and `#`: the word at the cursor. */
+/** Searches for the word under the cursor, for `*` and `#`. */
 export function searchWord(vi: ViSession, isBackward: boolean, count: number): TextPosition {
   const { line, cursor } = vi;
   const start = line.slice(0, cursor.column).search(/[\p{L}\p{N}_]*$/u);

@@ -30,13 +30,13 @@ export class ViSession {
   name = "";
   /** The file has CRLF line endings. */
   isDos = false;
-  /** The exit code, at the end. */
+  /** The exit code, or undefined while vi is running. */
   status: number | undefined;
   message = "";
   mode: "" | "INSERT" | "REPLACE" | "VISUAL" | "VISUAL LINE" = "";
   /** The line of a `:` command or a search, as typed so far. */
   typed: string | undefined;
-  /** Where the visual mode has begun. */
+  /** The fixed end of the visual selection. */
   anchor: TextPosition | undefined;
   readonly marks = new Map<string, TextPosition>();
   readonly registers = new Map<string, ViRegister>();

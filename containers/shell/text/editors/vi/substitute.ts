@@ -27,7 +27,7 @@ function readSubstitution(vi: ViSession, text: string): { readonly what: ViSubst
   const pattern = plain === "" ? (vi.search?.text ?? "") : plain;
   if (pattern === "") throw new ViError("E35: No previous regular expression");
   const regex = viRegex(vi, flags.includes("i") ? `\\c${pattern}` : flags.includes("I") ? `\\C${pattern}` : pattern);
-  // in vim, \r is a new line, and \n a byte 0
+  // In a Vim replacement, a newline is written \r (\n means NUL). Convert it to sed's syntax.
   const parts = readParts(toRegexText(target.replaceAll(`\\${mark}`, mark).replace(/(?<!\\)((?:\\\\)*)\\r/g, "$1\\n")));
   return { what: { regex, pattern, parts }, flags };
 }

@@ -120,7 +120,7 @@ function* applyToSelection(
   return false;
 }
 
-/** A search without a result does not end the selection. */
+/** Reads a motion and shows any error in the status line, so that a failed search does not end visual mode. */
 function* guardedMotion(vi: ViSession, key: string, count: number | undefined): ReturnType<typeof readMotion> {
   try {
     return yield* readMotion(vi, key, count);
